@@ -33,16 +33,29 @@ class DemoTerminalTest {
     return started;
   }
 
+  private static void signalB(Tmux tmux, String signal) throws Exception {
+    ProcessHandle branch =
+        tmux.program()
+            .descendants()
+            .filter(each -> each.info().commandLine().orElse("").contains(" branch B "))
+            .findFirst()
+            .orElseThrow();
+    assertThat(new ProcessBuilder("kill", "-" + signal, "" + branch.pid()).start().waitFor())
+        .isZero();
+  }
+
   @Test
   void outputDoesNotDisturbTheLineBeingTyped() throws Exception {
-    try (Tmux tmux = start("--delay", "2500ms..2500ms")) {
+    try (Tmux tmux = start("--delay", "500ms..500ms")) {
       assertThat(tmux.screen().subList(0, 2))
           .containsExactly(
               "Bank of 2 branches · total $4,000 · seed 7", " A $2,000   B $2,000   in flight $0");
       tmux.line("hlep").awaitLine("^No command 'hlep'\\. Did you mean help\\?$");
+      signalB(tmux, "STOP"); // The snapshot can't end before this test has seen its progress.
       tmux.line("s").keys("s", "n", "a");
-      tmux.awaitLine("^Snapshot A.1.1 from A   \\[#* *\\] markers \\d+/2   [12]\\.\\d s$");
+      tmux.awaitLine("^Snapshot A.1.1 from A   \\[#* *\\] markers \\d+/2   \\d+\\.\\d s");
       tmux.awaitLine("^> sna$");
+      signalB(tmux, "CONT");
       tmux.awaitLine(EXACT);
       List<String> screen = tmux.awaitLine("^> sna$");
       assertThat(screen.stream().filter(line -> !line.isEmpty()).toList().getLast())
