@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
@@ -90,8 +91,8 @@ final class Cutter implements AutoCloseable {
     });
     Map<String, Long> kinds = new HashMap<>();
     snapshots.forEach(snapshot -> kinds.put(snapshot.text(), snapshot.number()));
-    Map<String, ServicePart> parts = new HashMap<>();
-    kinds.forEach((kind, last) -> parts.put(kind, pin(last, kind)));
+    Map<String, Supplier<ServicePart>> pinned = new HashMap<>();
+    kinds.forEach((kind, last) -> pinned.put(kind, pin(last, kind)));
     // Snapshots up to the number `before` have been skipped by an instance that waited too long for
     // this cut.
     long before =
@@ -100,6 +101,9 @@ final class Cutter implements AutoCloseable {
           ServiceRow.cut(connection, newest, newest);
           return cut;
         });
+    Map<String, ServicePart> parts = new HashMap<>();
+    pinned.forEach((kind, part) -> parts.put(kind, part.get()));
+    release(kept -> kept.pin().exported() == null);
     for (ControlTopic.Entry snapshot :
         snapshots.subList(Math.max(0, snapshots.size() - MAX_PARTS), snapshots.size())) {
       ServicePart part =
@@ -114,20 +118,28 @@ final class Cutter implements AutoCloseable {
     }
   }
 
-  private ServicePart pin(long snapshot, String kind) {
+  /** Pins the state, and returns a function that reads the service's part from it. */
+  private Supplier<ServicePart> pin(long snapshot, String kind) {
     try {
-      Pin pin = Pin.take(source, service, kind.equals(ControlTopic.DUMP));
-      if (pin.part().exported() == null) {
-        pin.close();
-      } else {
-        pins.add(new Kept(pin, snapshot, System.nanoTime() + PIN_TIMEOUT.toNanos()));
-      }
-      return pin.part();
+      Pin pin = Pin.take(source, kind.equals(ControlTopic.DUMP));
+      pins.add(new Kept(pin, snapshot, System.nanoTime() + PIN_TIMEOUT.toNanos()));
+      return () -> part(pin);
     } catch (SQLException e) {
-      String first = ("" + e.getMessage()).lines().findFirst().orElse("");
-      return ServicePart.failed(
-          service, "the state of the database could not be pinned: %s".formatted(first));
+      return () -> failed(e);
     }
+  }
+
+  private ServicePart part(Pin pin) {
+    try {
+      return pin.part(service);
+    } catch (SQLException e) {
+      return failed(e);
+    }
+  }
+
+  private ServicePart failed(SQLException e) {
+    String first = ("" + e.getMessage()).lines().findFirst().orElse("");
+    return ServicePart.failed(service, "the state of the database could not be pinned: " + first);
   }
 
   private void release(Predicate<Kept> isOver) {

@@ -127,20 +127,11 @@ final class Database {
     return handling(work, () -> {}, () -> false);
   }
 
-  /**
-   * Begins a {@link #handling} transaction with the given statements, in a single round trip.
-   * Returns the rows of the only statement that has any.
-   */
+  /** Begins a {@link #handling} transaction with a {@link #query}, in a single round trip. */
   <T> List<T> begin(Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
       throws SQLException {
     String begin = HANDLING.formatted(handlerTimeout.toMillis());
-    try (PreparedStatement statement = prepared(connection, begin + "; " + sql, arguments)) {
-      boolean hasRows = statement.execute();
-      while (!hasRows) {
-        hasRows = statement.getMoreResults();
-      }
-      return rows(row, statement.getResultSet());
-    }
+    return query(connection, row, begin + "; " + sql, arguments);
   }
 
   /** Call this method right before running a handler, because its statements may take minutes. */
@@ -177,21 +168,21 @@ final class Database {
     }
   }
 
+  /** Returns the rows of the only statement in {@code sql} that has any. */
   static <T> List<T> query(
       Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
       throws SQLException {
-    try (PreparedStatement statement = prepared(connection, sql, arguments);
-        ResultSet rows = statement.executeQuery()) {
-      return rows(row, rows);
+    try (PreparedStatement statement = prepared(connection, sql, arguments)) {
+      boolean hasRows = statement.execute();
+      while (!hasRows && statement.getUpdateCount() >= 0) {
+        hasRows = statement.getMoreResults();
+      }
+      List<T> result = new ArrayList<>();
+      for (ResultSet rows = statement.getResultSet(); rows.next(); ) {
+        result.add(row.of(rows));
+      }
+      return result;
     }
-  }
-
-  private static <T> List<T> rows(Row<T> row, ResultSet rows) throws SQLException {
-    List<T> result = new ArrayList<>();
-    while (rows.next()) {
-      result.add(row.of(rows));
-    }
-    return result;
   }
 
   static int update(Connection connection, String sql, @Nullable Object... arguments)

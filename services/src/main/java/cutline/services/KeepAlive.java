@@ -50,9 +50,15 @@ final class KeepAlive {
     this.connection = connection;
     this.onTimeout = onTimeout;
     this.isLost = isLost;
-    schedule(this::ping, INTERVAL_MILLIS);
-    schedule(this::check, CHECK_INTERVAL_MILLIS);
-    schedule(this::end, timeout.toMillis());
+    // Most handlers return within a moment, so they need only this one timer.
+    long delay = Math.min(INTERVAL_MILLIS, timeout.toMillis());
+    schedule(
+        () -> {
+          schedule(this::check, CHECK_INTERVAL_MILLIS - delay);
+          schedule(this::end, timeout.toMillis() - delay);
+          ping();
+        },
+        delay);
   }
 
   private static Thread daemon(Runnable work) {

@@ -4,6 +4,7 @@ import cutline.services.Outbox.Content;
 import cutline.services.Received.Origin;
 import cutline.services.Received.Position;
 import cutline.services.TopicLog.Entry;
+import cutline.services.Transactions.Work;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -15,7 +16,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -63,6 +68,9 @@ public final class Losses {
               .toList());
     }
   }
+
+  private static final ExecutorService THREADS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
 
   private final Broker broker;
   private final SortedMap<String, Database> databases = new TreeMap<>();
@@ -220,20 +228,32 @@ public final class Losses {
   /** Returns the services that don't know all messages that other services have received. */
   static Set<String> outdated(Map<String, Database> databases) throws Exception {
     Map<String, Map<ChannelName, Position>> handled = new HashMap<>();
-    for (Map.Entry<String, Database> receiver : databases.entrySet()) {
-      addBySender(handled, receiver.getKey(), receiver.getValue().transaction(Received::positions));
-    }
-    Set<String> outdated = new TreeSet<>();
-    for (Map.Entry<String, Database> sender : databases.entrySet()) {
-      Map<ChannelName, Position> last = handled.getOrDefault(sender.getKey(), Map.of());
-      if (!sender
-          .getValue()
-          .transaction(connection -> Forgotten.unknown(connection, last))
-          .isEmpty()) {
-        outdated.add(sender.getKey());
+    inParallel(databases, service -> Received::positions)
+        .forEach((receiver, positions) -> addBySender(handled, receiver, positions));
+    Map<String, Map<ChannelName, Position>> unknown =
+        inParallel(
+            databases,
+            sender ->
+                connection -> Forgotten.unknown(connection, handled.getOrDefault(sender, Map.of())));
+    unknown.values().removeIf(Map::isEmpty);
+    return unknown.keySet();
+  }
+
+  /** Runs one transaction in each service's database, all at the same time. */
+  private static <T> Map<String, T> inParallel(
+      Map<String, Database> databases, Function<String, Work<T>> work) throws Exception {
+    Map<String, Future<T>> running = new TreeMap<>();
+    databases.forEach((service, database) ->
+        running.put(service, THREADS.submit(() -> database.transaction(work.apply(service)))));
+    Map<String, T> results = new TreeMap<>();
+    try {
+      for (Map.Entry<String, Future<T>> each : running.entrySet()) {
+        results.put(each.getKey(), each.getValue().get());
       }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof Exception cause ? cause : e;
     }
-    return outdated;
+    return results;
   }
 
   /** Returns the losses, by sender and receiver; an empty list if nothing was lost. */

@@ -27,6 +27,10 @@ final class Relay implements Service.Loop {
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(5);
   private static final Duration MAX_PAUSE = Duration.ofMillis(250);
+
+  /** The pause while messages keep coming. Each batch costs six round trips, whatever its size. */
+  private static final Duration BATCH_PAUSE = Duration.ofMillis(25);
+
   private static final Duration STANDBY_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
@@ -124,8 +128,7 @@ final class Relay implements Service.Loop {
           send(producer, control, row);
         }
         sendAgain(producer, control, System.nanoTime());
-        // Large batches are cheaper, so wait for more messages unless the batch was full.
-        pause = rows.size() < Outbox.MAX_ROWS ? pause(System.nanoTime() - sentAt) : Duration.ZERO;
+        pause = pause(rows.size(), System.nanoTime() - sentAt);
       }
     }
   }
@@ -134,7 +137,10 @@ final class Relay implements Service.Loop {
    * Returns how long to wait before looking for new messages. The longer the service has been idle,
    * the less often the relay queries the database.
    */
-  private static Duration pause(long idleNanos) {
+  private static Duration pause(int batchSize, long idleNanos) {
+    if (batchSize > 2) {
+      return batchSize < Outbox.MAX_ROWS ? BATCH_PAUSE : Duration.ZERO;
+    }
     return Duration.ofNanos(Math.clamp(idleNanos / 8, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos()));
   }
 

@@ -75,6 +75,7 @@ final class ServiceFigures {
     double full = measureSnapshots();
     // Halve the load: after every transfer, each client pauses for as long as a transfer takes.
     bank.load().pause(Duration.ofNanos((long) (INSTANCES * NAMES.size() * 1e9 / full)));
+    var _ = rate(run, false); // The receivers catch up with the backlog from the full load.
     cuts = new Histogram(3);
     var _ = rate(run, true);
     setting.figures().printPercentiles("services.cut", cuts);
