@@ -70,7 +70,7 @@ public final class Service implements AutoCloseable {
   private final Broker broker;
   private final MessageHandler handler;
   private final Cuts cuts;
-  private volatile Inbox inbox;
+  private volatile Receiver receiver;
   private final StartedSnapshots started;
   private final Map<String, Thread> threads = new ConcurrentHashMap<>();
   private final long epoch;
@@ -133,7 +133,7 @@ public final class Service implements AutoCloseable {
     }
     epoch = database.transaction(ServiceRow::state).epoch();
     cuts = new Cuts(this, database);
-    inbox = new Inbox(this, database, cuts, handler);
+    receiver = new Receiver(this, database, cuts, handler);
     started = new StartedSnapshots(broker, epoch);
   }
 
@@ -147,12 +147,12 @@ public final class Service implements AutoCloseable {
   private void startThreads(DataSource source) {
     String instance = UUID.randomUUID().toString();
     startThread("relay", new Relay(this, source, instance));
-    startThread("inbox", inbox);
+    startThread("receiver", receiver);
   }
 
-  void startInbox() {
-    inbox = new Inbox(this, database, cuts, handler);
-    startThread("inbox", inbox);
+  void startReceiver() {
+    receiver = new Receiver(this, database, cuts, handler);
+    startThread("receiver", receiver);
   }
 
   private void startThread(String what, Loop loop) {
@@ -230,7 +230,7 @@ public final class Service implements AutoCloseable {
   }
 
   public Status status() throws Exception {
-    return database.transaction(connection -> Status.of(connection, inbox.blocked()));
+    return database.transaction(connection -> Status.of(connection, receiver.blocked()));
   }
 
   /**

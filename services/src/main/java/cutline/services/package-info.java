@@ -4,7 +4,7 @@
  *
  * <p>{@link cutline.services.Service#send} writes a message to the sender's {@code outbox} table.
  * {@link cutline.services.Relay} assigns the next number in the channel to the message, commits the
- * number, and sends the message. The receiver's {@link cutline.services.Inbox} passes the message
+ * number, and sends the message. The other service's {@link cutline.services.Receiver} passes the message
  * to the {@link cutline.services.MessageHandler} and stores the message's number in the same
  * transaction. Each message therefore takes effect exactly once. The receiver then confirms the
  * message, and the sender deletes it from the {@code outbox}.

@@ -57,7 +57,7 @@ class ServiceTest extends ServiceFixture {
   void aMessageIsAcceptedOnlyAfterItsPredecessor() throws Exception {
     DataSource database = database("order");
     Service service = idle("order", database);
-    Inbox inbox = inbox(service, database);
+    Receiver receiver = receiver(service, database);
     List<ConsumerRecord<String, byte[]>> records =
         List.of(
             numbered(1, 100, 0, "first"),
@@ -65,14 +65,14 @@ class ServiceTest extends ServiceFixture {
             // This message must be refused: the previous one was sent at time 200, not 201.
             numbered(3, 300, 201, "after another second"));
     for (ConsumerRecord<String, byte[]> record : records) {
-      take(database, inbox, record, null);
+      take(database, receiver, record, null);
     }
     awaitEffects(database, "first", "second");
   }
 
   private static void take(
       DataSource database,
-      Inbox inbox,
+      Receiver receiver,
       ConsumerRecord<String, byte[]> record,
       @Nullable String reason)
       throws Exception {
@@ -80,14 +80,14 @@ class ServiceTest extends ServiceFixture {
         (Envelope.Numbered) Objects.requireNonNull(Envelope.of(record.headers()));
     new Database(database)
         .handling(connection -> {
-          inbox.take(connection, record, numbered, reason);
+          receiver.take(connection, record, numbered, reason);
           return numbered;
         });
   }
 
-  private static Inbox inbox(Service service, DataSource source) {
+  private static Receiver receiver(Service service, DataSource source) {
     Database database = new Database(source);
-    return new Inbox(service, database, new Cuts(service, database), ServiceTest::store);
+    return new Receiver(service, database, new Cuts(service, database), ServiceTest::store);
   }
 
   @Test
@@ -98,9 +98,9 @@ class ServiceTest extends ServiceFixture {
   }
 
   private static String setAside(DataSource database, String text) throws Exception {
-    Inbox inbox = inbox(idle("characters", database), database);
-    take(database, inbox, numbered(1, 100, 0, text), text);
-    take(database, inbox, numbered(2, 200, 100, text), null);
+    Receiver receiver = receiver(idle("characters", database), database);
+    take(database, receiver, numbered(1, 100, 0, text), text);
+    take(database, receiver, numbered(2, 200, 100, text), null);
     List<String> stored =
         read(database, "SELECT key || ' ' || reason FROM cutline.set_aside ORDER BY id");
     assertThat(stored.getLast()).endsWith("an earlier message with the same key was set aside");
@@ -146,7 +146,7 @@ class ServiceTest extends ServiceFixture {
     Service service = idle("repeated", database);
     Confirmations confirmations = new Confirmations(service, new Database(database));
     ConsumerRecord<String, byte[]> first = numbered(1, 100, 0, "first");
-    take(database, inbox(service, database), first, null);
+    take(database, receiver(service, database), first, null);
     assertThat(confirmations.isRepeated(first)).isFalse();
     confirmations.received(new Received.Origin("sender", 0));
     MockProducer<String, byte[]> producer =
@@ -484,7 +484,7 @@ class ServiceTest extends ServiceFixture {
     DataSource other = database("theirs");
     idle("theirs", other);
     assertThatThrownBy(
-            () -> take(other, inbox(service, other), numbered(1, 100, 0, "not for them"), null))
+            () -> take(other, receiver(service, other), numbered(1, 100, 0, "not for them"), null))
         .hasMessageContaining("the database of theirs");
   }
 

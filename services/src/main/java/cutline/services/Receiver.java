@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * number in a channel is accepted. Messages that arrive too early are dropped, because their sender
  * will send them again.
  */
-final class Inbox implements Service.Loop {
+final class Receiver implements Service.Loop {
 
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
   private static final Duration POSTPONEMENT = Duration.ofMillis(500);
@@ -75,17 +75,17 @@ final class Inbox implements Service.Loop {
   private long resumeAt;
 
   /**
-   * The database's id when this inbox began to read. The id changes when the service joins again,
+   * The database's id when this receiver began to read. The id changes when the service joins again,
    * for example after a failover. Then the database may have lost messages that were already read.
    */
   private @Nullable String id;
 
   private volatile @Nullable Running running;
 
-  /** Whether another inbox has replaced this one, because a handler didn't return. */
+  /** Whether another receiver has replaced this one, because a handler didn't return. */
   private volatile boolean isReplaced;
 
-  Inbox(Service service, Database database, Cuts cuts, MessageHandler handler) {
+  Receiver(Service service, Database database, Cuts cuts, MessageHandler handler) {
     this.service = service;
     this.cuts = cuts;
     this.confirmations = new Confirmations(service, database);
@@ -231,7 +231,7 @@ final class Inbox implements Service.Loop {
   }
 
   /**
-   * Ends the transaction of a handler that has not returned for minutes, and starts a new inbox.
+   * Ends the transaction of a handler that has not returned for minutes, and starts a new receiver.
    * The handler's message is set aside when it arrives again.
    */
   private void abandonHandler() {
@@ -258,7 +258,7 @@ final class Inbox implements Service.Loop {
     } catch (SQLException e) {
       // Ignore the error: the database will soon end the idle transaction anyway.
     }
-    service.startInbox();
+    service.startReceiver();
   }
 
   private boolean hasLostTransaction() throws Exception {
