@@ -127,6 +127,7 @@ record Finding(Fault fault, Set<Round> rounds, int count) {
     return results.stream()
         .filter(result -> works && result.round() == Round.SEGMENTS)
         .flatMap(result -> result.obstacle().stream())
+        .filter(fault -> !isUsual(fault.mistake(), results))
         .map(fault ->
             new Finding(
                 new Fault(
@@ -138,5 +139,15 @@ record Finding(Fault fault, Set<Round> rounds, int count) {
                 EnumSet.of(Round.SEGMENTS),
                 1))
         .findFirst();
+  }
+
+  /** Whether this mistake also stopped the bank in most rounds in which messages aren't joined. */
+  private static boolean isUsual(Mistake mistake, List<RoundResult> results) {
+    return results.stream()
+            .filter(result -> !JOINED.contains(result.round()))
+            .flatMap(result -> result.obstacle().stream())
+            .filter(fault -> fault.mistake() == mistake)
+            .count()
+        > 1;
   }
 }

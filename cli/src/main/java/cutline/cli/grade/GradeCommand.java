@@ -94,9 +94,9 @@ public final class GradeCommand implements Callable<Integer> {
     List<RoundResult> results = new ArrayList<>();
     for (Round round : Round.values()) {
       started.accept(round);
-      try (RoundRun run = new RoundRun(round, timeout)) {
-        results.add(run.run(branch, controller));
-      }
+      RoundResult result = RoundRun.run(round, timeout, branch, controller);
+      results.add(
+          result.isFalseStart() ? RoundRun.run(round, timeout, branch, controller) : result);
       if (results.getLast().isHopeless()) {
         break;
       }

@@ -54,6 +54,18 @@ record RoundResult(
     return !audit.snapshots().withMoneyInFlight().isEmpty();
   }
 
+  /**
+   * Whether the bank ended before anything happened. That isn't its fault if an unrelated program
+   * has taken a branch's port, or has connected to it.
+   */
+  boolean isFalseStart() {
+    return audit.snapshots().events().stream().noneMatch(event -> event.message().isMoney())
+        && obstacle
+            .map(Fault::mistake)
+            .filter(mistake -> mistake == Mistake.ENDED || mistake == Mistake.NO_SNAPSHOTS)
+            .isPresent();
+  }
+
   /** Whether the other rounds can't work either. */
   boolean isHopeless() {
     return !hadMoneyInFlight() && obstacle.filter(fault -> fault.mistake().isBasic()).isPresent();

@@ -40,7 +40,7 @@ final class RoundRun implements AutoCloseable {
   private final Path file;
   private final List<StudentProgram> programs = new ArrayList<>();
 
-  RoundRun(Round round, Duration timeout) throws IOException {
+  private RoundRun(Round round, Duration timeout) throws IOException {
     this.round = round;
     this.timeout = timeout;
     while (ports.size() < round.branches) {
@@ -62,8 +62,10 @@ final class RoundRun implements AutoCloseable {
    */
   private void reservePort(String branch) throws IOException {
     int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
-    try (var _ = new ServerSocket(port)) {
+    try {
+      // Reserve the port first. Another Cutline process would take the trial socket for its branch.
       reserved.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+      new ServerSocket(port).close();
       ports.put(branch, port);
     } catch (BindException e) {
       // The port is taken. The caller tries again with another one.
@@ -71,7 +73,15 @@ final class RoundRun implements AutoCloseable {
   }
 
   /** Runs the bank until it has taken enough snapshots, can't continue, or the time is up. */
-  RoundResult run(String branch, String controller) throws IOException, InterruptedException {
+  static RoundResult run(Round round, Duration timeout, String branch, String controller)
+      throws IOException, InterruptedException {
+    try (RoundRun run = new RoundRun(round, timeout)) {
+      return run.run(branch, controller);
+    }
+  }
+
+  private RoundResult run(String branch, String controller)
+      throws IOException, InterruptedException {
     for (String name : ports.keySet()) {
       start(
           name,
@@ -140,6 +150,9 @@ final class RoundRun implements AutoCloseable {
     for (Snapshots snapshots = snapshots(); !snapshots.isEnough(); snapshots = snapshots()) {
       Thread.sleep(CHECK_INTERVAL);
       boolean hasFinished = programs.getLast().hasEnded();
+      if (hasFinished && isPartMissing()) {
+        Thread.sleep(StudentProgram.CLOSING_TIME); // A branch may have crashed at the same time.
+      }
       Optional<Fault> failure = failure();
       if (failure.isPresent()) {
         return failure;
@@ -184,7 +197,8 @@ final class RoundRun implements AutoCloseable {
 
   /**
    * If one program ends, others may end because of it. So this blames the first one, unless it is
-   * the controller and has finished its work.
+   * the controller and has finished its work. A branch that crashes closes its connections before
+   * it ends, so a controller that was waiting for this branch's part may end first.
    */
   private Optional<Fault> failure() {
     if (recording.isFull() && snapshots().size() == 0) {
@@ -195,9 +209,15 @@ final class RoundRun implements AutoCloseable {
     }
     return programs.stream()
         .filter(StudentProgram::hasEnded)
+        .filter(program -> !(program.hasFinished() && isPartMissing()))
         .min(Comparator.comparingLong(StudentProgram::endedAt))
         .filter(first -> !first.hasFinished())
         .map(StudentProgram::failure);
+  }
+
+  private boolean isPartMissing() {
+    Snapshots snapshots = snapshots();
+    return snapshots.unfinished().flatMap(snapshots::debtor).isPresent();
   }
 
   @Override

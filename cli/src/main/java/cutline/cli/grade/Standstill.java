@@ -60,15 +60,23 @@ final class Standstill {
         message.value() == snapshot && !message.isMoney() && message.kind() != Kind.INIT_BRANCH;
   }
 
-  /**
-   * Whether a branch that should have returned its part can't just be slow. It has all markers, and
-   * since then it has sent more messages than it can still have had to read before them.
-   */
+  /** Whether the bank can't just be slow, because it has done so much else in the meantime. */
   boolean isCertain() {
-    return snapshot.isPresent()
-        && snapshots.debtor(snapshot.get()).filter(this::hasContinued).isPresent();
+    return (isWithoutMoney() && partsSinceMoney() / branches.size() >= MIN_OVERDUE)
+        || snapshot.flatMap(snapshots::debtor).filter(this::hasContinued).isPresent();
   }
 
+  private long partsSinceMoney() {
+    return events.reversed().stream()
+        .takeWhile(event -> !event.message().isMoney())
+        .filter(event -> !event.isArrival() && event.message().kind() == Kind.RETURN_SNAPSHOT)
+        .count();
+  }
+
+  /**
+   * Whether a branch that owes its part has all markers, and has since sent more messages than it
+   * can still have had to read before them.
+   */
   private boolean hasContinued(String branch) {
     long unfinished = snapshot.orElseThrow();
     List<Event> history = snapshots.history(branch);

@@ -49,7 +49,7 @@ final class StudentProgram implements AutoCloseable {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
   /** If the controller closes its connections and ends, a branch may end this much earlier. */
-  private static final Duration CLOSING_TIME = Duration.ofSeconds(2);
+  static final Duration CLOSING_TIME = Duration.ofSeconds(2);
 
   final String name;
   private final Process process;

@@ -82,6 +82,19 @@ class GradeReportTest {
         .isEqualTo("0 of 5 rounds passed: transfers stop");
   }
 
+  @Test
+  void aBankThatStopsInMostRoundsMayStillReadMessagesOneByOne() {
+    takeSnapshot(1, 5);
+    Fault standstill = new Fault(Mistake.STOPPED, "A", "the branches stopped sending money");
+    assertThat(
+            summary(
+                result(Round.UNDISTURBED, false, standstill),
+                result(Round.LATE, false, standstill),
+                result(Round.OVERTAKING, false),
+                result(Round.SEGMENTS, false, standstill)))
+        .isEqualTo("1 of 5 rounds passed: transfers stop");
+  }
+
   /** The standstill alone looks as if the bank took what one recv returns for one message. */
   @Test
   void aMistakeThatWasProvenInAnotherRoundIsNotHidden() {

@@ -54,6 +54,16 @@ class StandstillTest {
     assertThat(new Standstill(bank.audit().snapshots()).isCertain()).isTrue();
   }
 
+  @Test
+  void aBankThatTakesManySnapshotsWithoutMoneyIsNotJustSlow() {
+    bank.sleep(Duration.ofSeconds(35));
+    for (int snapshot = 1; snapshot <= 10; snapshot++) {
+      assertThat(new Standstill(bank.audit().snapshots()).isCertain()).isFalse();
+      bank.start("A", snapshot).returned("A", snapshot, 0).returned("B", snapshot, 0);
+    }
+    assertThat(new Standstill(bank.audit().snapshots()).isCertain()).isTrue();
+  }
+
   /** A controller may take the next snapshot if it gets no answer. */
   @Test
   void aSnapshotThatWasSkippedIsNotForgotten() {

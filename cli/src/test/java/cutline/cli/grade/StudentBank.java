@@ -46,9 +46,7 @@ record StudentBank(String command) {
   }
 
   RoundResult run(Round round) throws IOException, InterruptedException {
-    try (RoundRun run = new RoundRun(round, TIMEOUT)) {
-      return run.run(branch(), controller());
-    }
+    return RoundRun.run(round, TIMEOUT, branch(), controller());
   }
 
   GradeReport grade() throws IOException, InterruptedException {
