@@ -1,6 +1,7 @@
 // This module is open because picocli and Jackson use reflection.
 open module cutline.cli {
   requires HdrHistogram;
+  requires com.zaxxer.hikari;
   requires cutline.backup;
   requires cutline.bank;
   requires cutline.console;
@@ -18,6 +19,8 @@ open module cutline.cli {
   requires io.netty.common;
   requires java.logging;
   requires java.sql;
+  requires jdk.httpserver;
+  requires kafka.clients;
   requires org.jline;
   requires static org.jspecify;
   requires com.fasterxml.jackson.annotation;

@@ -55,6 +55,41 @@ public record Backup(Path directory) {
   }
 
   /**
+   * Deletes all backups in a directory except the newest {@code count}. Backups that were renamed,
+   * or whose manifests are damaged or not signed with the user's key, are left alone and don't
+   * count.
+   *
+   * @param count at least 1
+   * @return the deleted backups
+   */
+  public static List<Backup> keep(Path parent, int count) throws IOException {
+    if (count < 1) {
+      throw new IllegalArgumentException("at least one backup must be kept, not " + count);
+    }
+    List<Backup> old = list(parent).stream().filter(Backup::isOwn).skip(count).toList();
+    for (Backup backup : old) {
+      UnfinishedBackup.discard(backup.directory);
+    }
+    return old;
+  }
+
+  /** Doesn't read the dumps, which would take too long. */
+  private boolean isOwn() {
+    try {
+      return !Files.isSymbolicLink(directory)
+          && manifest().id().equals("" + directory.getFileName())
+          && isSigned();
+    } catch (BackupException | IOException e) {
+      return false;
+    }
+  }
+
+  private boolean isSigned() throws IOException {
+    UserKey key = UserKey.ofThisUser();
+    return key == null || key.hasSigned(Files.readString(file(Manifest.FILE)).stripTrailing());
+  }
+
+  /**
    * Pads the numbers in a backup's name with zeros, so that backup 1.9 sorts before backup 1.17.
    */
   private static String sortKey(Path path) {
@@ -115,9 +150,7 @@ public record Backup(Path directory) {
   public Map<String, String> verify(boolean unsigned) throws BackupException, IOException {
     Manifest manifest = manifest();
     Map<String, String> reasons = Manifest.inconsistencies(manifest.services());
-    UserKey key = UserKey.ofThisUser();
-    String json = Files.readString(file(Manifest.FILE)).stripTrailing();
-    if (!unsigned && key != null && !key.hasSigned(json)) {
+    if (!unsigned && !isSigned()) {
       reasons.put(
           Manifest.FILE,
           "is not signed with your key (see CUTLINE_KEY). A restore runs the SQL in the dumps, so"

@@ -162,7 +162,7 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
       boolean isComplete = false;
       try {
         checkNames(snapshots);
-        String id = "%d.%d".formatted(snapshots.epoch(), taken.number());
+        String id = "%s.%s".formatted(snapshots.epoch(), taken.number());
         Manifest manifest = save(taken, dumps, id, startedAt, started);
         isComplete = true;
         return manifest;

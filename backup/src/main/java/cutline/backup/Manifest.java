@@ -1,12 +1,16 @@
 package cutline.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import cutline.services.ServicePart;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param status {@code COMPLETE} or {@code ABORTED}
  * @param reason why the backup was aborted; {@code null} if it is complete
  * @param startedAt in ISO 8601 format
- * @param inFlight how many messages had been sent but not received
+ * @param inFlight how many messages had been sent but not handled
  */
 public record Manifest(
     String schema,
@@ -47,8 +51,8 @@ public record Manifest(
   }
 
   /**
-   * One service's part of the backup. For {@code sent}, {@code deleted}, {@code received} and
-   * {@code unsent}, see {@link ServicePart}.
+   * One service's part of the backup. For {@code sent}, {@code deleted}, {@code received}, {@code
+   * unsent} and {@code waiting}, see {@link ServicePart}.
    *
    * @param pin if it is {@link Pin#DUMP}, {@code file} contains the database
    * @param lsn the position in the log ({@code recovery_target_lsn})
@@ -66,11 +70,15 @@ public record Manifest(
       Map<String, Long> deleted,
       Map<String, Long> received,
       long unsent,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) long waiting,
       @Nullable Map<String, List<String>> roles) {
 
     public Service {
       if (pin == Pin.DUMP ? file == null || sha256 == null : pin == null || lsn == null) {
         throw new IllegalArgumentException("each service needs a dump's file, or an lsn");
+      }
+      if (lsn != null && !lsn.matches("[0-9A-F/]*")) { // People paste it into commands.
+        throw new IllegalArgumentException("an lsn is invalid");
       }
       for (Map<String, Long> channels : Arrays.asList(sent, deleted, received)) {
         if (channels == null
@@ -79,6 +87,28 @@ public record Manifest(
           throw new IllegalArgumentException("channel numbers are missing");
         }
       }
+    }
+
+    /**
+     * Returns the settings that recover the database: lines for {@code postgresql.conf}, and
+     * options for {@code pgbackrest restore}. Returns {@code null} for a dump.
+     */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public @Nullable SortedMap<String, String> recovery() {
+      return pin == Pin.DUMP
+          ? null
+          : new TreeMap<>(
+              Map.of(
+                  "postgresql",
+                  """
+                  recovery_target_lsn = '%s'
+                  recovery_target_timeline = '%s'
+                  recovery_target_action = 'promote'\
+                  """
+                      .formatted(lsn, timeline),
+                  "pgbackrest",
+                  "--type=lsn --target=%s --target-timeline=%s --target-action=promote"
+                      .formatted(lsn, timeline)));
     }
   }
 
@@ -117,6 +147,7 @@ public record Manifest(
         part.deleted(),
         part.received(),
         part.unsent(),
+        part.waiting(),
         roles);
   }
 
@@ -149,7 +180,7 @@ public record Manifest(
   private static long inFlight(Map<String, Service> services) {
     long sum = 0;
     for (Map.Entry<String, Service> sender : services.entrySet()) {
-      sum += sender.getValue().unsent();
+      sum += sender.getValue().unsent() + sender.getValue().waiting();
       for (Map.Entry<String, Long> sent : sender.getValue().sent().entrySet()) {
         long deleted = sender.getValue().deleted().getOrDefault(sent.getKey(), 0L);
         sum +=
@@ -175,7 +206,7 @@ public record Manifest(
         if (received.getValue() > sent) {
           found.put(
               "%s from %s".formatted(name, received.getKey()),
-              "%d received, %d sent".formatted(received.getValue(), sent));
+              "%s received, %s sent".formatted(received.getValue(), sent));
         }
       }
       for (Map.Entry<String, Long> deleted : state.deleted().entrySet()) {
@@ -185,7 +216,7 @@ public record Manifest(
         if (deleted.getValue() > received) {
           found.put(
               "%s to %s".formatted(name, deleted.getKey()),
-              "%d deleted, %d received".formatted(deleted.getValue(), received));
+              "%s deleted, %s received".formatted(deleted.getValue(), received));
         }
       }
     });

@@ -58,15 +58,15 @@ final class PostgresTool {
   }
 
   private String path(String program) throws BackupException, InterruptedException {
-    Path installed = Path.of("/usr/lib/postgresql/%d/bin".formatted(version), program);
+    Path installed = Path.of("/usr/lib/postgresql/%s/bin".formatted(version), program);
     if (Files.isExecutable(installed)) {
       return installed.toString();
     }
     String found = output(List.of(program, "--version"));
-    if (!found.matches("\\D*%d\\b.*".formatted(version))) {
+    if (!found.matches("\\D*%s\\b.*".formatted(version))) {
       throw new BackupException(
           Kind.CONFIGURATION,
-          "the server is PostgreSQL %d, but the installed program is %s: install version %1$d"
+          "the server is PostgreSQL %s, but the installed program is %s: install version %1$s"
               .formatted(version, found));
     }
     return program;

@@ -128,7 +128,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
           state.part().service(),
           wrong,
           saved.file() == null
-              ? "recover its server with recovery_target_lsn = '%s' and recovery_target_timeline = '%d'"
+              ? "recover its server with recovery_target_lsn = '%s' and recovery_target_timeline = '%s'"
                   .formatted(saved.lsn(), saved.timeline())
               : "use a new database");
     }

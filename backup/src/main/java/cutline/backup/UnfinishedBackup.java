@@ -56,6 +56,13 @@ final class UnfinishedBackup implements AutoCloseable {
     }
   }
 
+  /** Deletes a finished backup. If this is cut short, the next backup deletes the rest. */
+  static void discard(Path directory) throws IOException {
+    Path path = directory.resolveSibling(directory.getFileName() + Backup.UNFINISHED);
+    Files.write(directory.resolve(LOCK), new byte[0]);
+    delete(Files.move(directory, path, StandardCopyOption.ATOMIC_MOVE));
+  }
+
   Backup backup() {
     return new Backup(path);
   }

@@ -14,7 +14,8 @@ class ManifestTest {
   @TempDir private Path directory;
 
   private static Manifest.Service part(Map<String, Long> sent, Map<String, Long> received) {
-    return new Manifest.Service(Pin.LSN, null, null, "0/1", 1, sent, Map.of(), received, 0, null);
+    return new Manifest.Service(
+        Pin.LSN, null, null, "0/1", 1, sent, Map.of(), received, 0, 0, null);
   }
 
   private static Manifest backup(String id, Manifest.Service orders, Manifest.Service payments) {
@@ -45,7 +46,7 @@ class ManifestTest {
   void ignoresChannelsOfServicesThatNoLongerExist() {
     Map<String, Long> gone = Map.of("gone/3", 5L);
     Manifest.Service part =
-        new Manifest.Service(Pin.LSN, null, null, "0/1", 1, gone, gone, gone, 0, null);
+        new Manifest.Service(Pin.LSN, null, null, "0/1", 1, gone, gone, gone, 0, 0, null);
     Manifest backup = backup("1.1", part, part);
     assertThat(Manifest.inconsistencies(backup.services())).isEmpty();
     assertThat(backup.inFlight()).isZero();
@@ -91,6 +92,33 @@ class ManifestTest {
     try (UnfinishedBackup unfinished = new UnfinishedBackup(directory, "1.2")) {
       assertThat(unfinished.finish(backup("1.2", part, part)).verify(false)).isEmpty();
     }
+  }
+
+  @Test
+  void keepsTheNewestBackupsAndEverythingThatIsNotItsOwn() throws Exception {
+    Manifest.Service part = part(Map.of(), Map.of());
+    for (String id : new String[] {"1.1", "1.9", "1.17", "2.3"}) {
+      try (UnfinishedBackup unfinished = new UnfinishedBackup(directory, id)) {
+        unfinished.finish(backup(id, part, part));
+      }
+    }
+    Files.move(directory.resolve("1.1"), directory.resolve("before-the-migration"));
+    write("1.2", backup("1.2", part, part).json());
+    write("3.1", "damaged");
+    Backup.keep(directory, 2);
+    assertThat(directory.toFile().list())
+        .containsExactlyInAnyOrder("before-the-migration", "1.2", "1.17", "2.3", "3.1");
+  }
+
+  @Test
+  void hasRecoverySettingsAndReadsManifestsFromBeforeInboxes() throws Exception {
+    Manifest.Service part = part(Map.of(), Map.of());
+    Manifest manifest = backup("1.1", part, part);
+    assertThat(manifest.json())
+        .contains(
+            "recovery_target_lsn = '0/1'", "--target=0/1 --target-timeline=1", "\"waiting\":0,");
+    assertThat(write("1.1", manifest.json().replace("\"waiting\":0,", "")).manifest())
+        .isEqualTo(manifest);
   }
 
   /** Without the lock, the next backup would delete the directory. */

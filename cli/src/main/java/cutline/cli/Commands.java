@@ -16,6 +16,7 @@ import cutline.cli.scenario.ExportCommand;
 import cutline.cli.scenario.GenerateCommand;
 import cutline.cli.scenario.ReplayCommand;
 import cutline.cli.scenario.RunCommand;
+import cutline.cli.sidecar.SidecarCommand;
 import cutline.cli.simulate.SimulateCommand;
 import cutline.cli.snapshots.SnapshotCommand;
 import cutline.cli.snapshots.SnapshotsCommand;
@@ -46,7 +47,7 @@ final class Commands {
                   BranchProcessCommand.Kill.class,
                   BranchProcessCommand.Restart.class)),
           new Group("Snapshots", List.of(SnapshotCommand.class, SnapshotsCommand.class)),
-          new Group("Back up services", List.of(BackupCommand.class)),
+          new Group("Services with databases", List.of(BackupCommand.class, SidecarCommand.class)),
           new Group(
               "Teach", List.of(GradeCommand.class, CheckCommand.class, GenerateCommand.class)),
           new Group(

@@ -64,7 +64,7 @@ final class Broker {
   }
 
   static String topic(long epoch, String service) {
-    return "cutline.%d.%s".formatted(epoch, service);
+    return "cutline.%s.%s".formatted(epoch, service);
   }
 
   /**

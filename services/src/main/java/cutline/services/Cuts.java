@@ -61,7 +61,7 @@ final class Cuts {
     if (skipped > 0) {
       service.log(
           System.Logger.Level.WARNING,
-          "snapshot %d is incomplete: this service did not record its state in time"
+          "snapshot %s is incomplete: this service did not record its state in time"
               .formatted(snapshot));
     }
     // A stopped service makes no cuts, so later requests must not wait for this one again.

@@ -111,7 +111,7 @@ final class Cutter implements AutoCloseable {
               ? Objects.requireNonNull(parts.get(snapshot.text()))
               : ServicePart.failed(service, "it did not record its state in time");
       control.add(
-          ControlTopic.PART, "%d %s\n%s".formatted(snapshot.number(), service, part.text()));
+          ControlTopic.PART, "%s %s\n%s".formatted(snapshot.number(), service, part.text()));
     }
     if (newest <= before) {
       control.fillUpTo(before);

@@ -49,7 +49,7 @@ final class Database {
    */
   private static final String HANDLING =
       LIMITS
-          + "; SET LOCAL statement_timeout = %d; DECLARE cutline_handling CURSOR WITH HOLD FOR SELECT cutline.unfinished()";
+          + "; SET LOCAL statement_timeout = %s; DECLARE cutline_handling CURSOR WITH HOLD FOR SELECT cutline.unfinished()";
 
   private static final String HANDLED = "CLOSE cutline_handling; SET LOCAL synchronous_commit = ";
 

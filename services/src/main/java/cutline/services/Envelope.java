@@ -41,11 +41,11 @@ sealed interface Envelope {
     String text =
         switch (this) {
           case Numbered m ->
-              "message %s %d %d %d %d %d %s"
+              "message %s %s %s %s %s %s %s"
                   .formatted(
                       m.sender, m.number, m.sentAt, m.previous, m.deleted, m.snapshot, m.type);
           case Confirmation c ->
-              "confirmation %s %d %d %d %d"
+              "confirmation %s %s %s %s %s"
                   .formatted(c.receiver, c.partition, c.number, c.sentAt, c.snapshot);
         };
     return text.getBytes(StandardCharsets.UTF_8);

@@ -30,6 +30,11 @@ final class HandlerConnection implements AutoCloseable {
   private static final Pattern SETS_SESSION =
       pattern(SKIP + "(SET(?!\\s+(LOCAL|CONSTRAINTS|TRANSACTION)\\b)|RESET|DISCARD)\\b.*");
 
+  private static final Pattern CLOSES_ALL = pattern(SKIP + "CLOSE\\s+ALL\\b.*");
+
+  /** The SQLSTATE of a refused commit. The transaction is over, so nothing refuses the next one. */
+  private static final String REFUSED_COMMIT = "2D000";
+
   private static final Pattern SQL_METHODS = pattern("(execute|prepare|addBatch).*");
   private static final Pattern SESSION_METHODS = pattern("set(?!AutoCommit|Savepoint).*");
 
@@ -43,6 +48,7 @@ final class HandlerConnection implements AutoCloseable {
   private final ReadWriteLock running = new ReentrantReadWriteLock();
 
   private boolean isClosed;
+  private volatile boolean hasTriedToCommit;
 
   HandlerConnection(Connection connection) {
     this.connection = connection;
@@ -97,6 +103,9 @@ final class HandlerConnection implements AutoCloseable {
                 ? proxy(returned, result, self)
                 : result;
           } catch (InvocationTargetException e) {
+            if (Retries.state(e.getCause()).equals(REFUSED_COMMIT)) {
+              hasTriedToCommit = true;
+            }
             throw e.getCause();
           } finally {
             running.readLock().unlock();
@@ -107,8 +116,13 @@ final class HandlerConnection implements AutoCloseable {
   private void check(boolean isConnection, String method, Object @Nullable [] arguments) {
     String sql =
         SQL_METHODS.matcher(method).matches() && arguments != null ? "" + arguments[0] : "";
-    if (ends(method, arguments) || ENDS.matcher(sql).matches()) {
+    if (ends(method, arguments)
+        || ENDS.matcher(sql).matches()
+        || (hasTriedToCommit && !method.equals("close"))) {
       throw new IllegalStateException("a message handler must not end its own transaction");
+    } else if (CLOSES_ALL.matcher(sql).matches()) {
+      throw new IllegalStateException(
+          "a message handler must close its cursors by name: CLOSE ALL would close Cutline's, too");
     } else if ((isConnection && SESSION_METHODS.matcher(method).matches())
         || SETS_SESSION.matcher(sql).matches()) {
       throw new IllegalStateException(

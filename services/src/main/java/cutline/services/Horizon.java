@@ -13,6 +13,11 @@ final class Horizon {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+  /** How often to look below the horizon, in case somebody has set the table's sequence back. */
+  private static final int LOOKS_PER_CHECK = 30;
+
+  private long looks;
+  private boolean isChecking;
   private String place = "";
   private long id;
 
@@ -36,16 +41,18 @@ final class Horizon {
   }
 
   long id() {
-    return id;
+    return isChecking ? 0 : id;
   }
 
   /** Returns whether to call {@link #look} before the next search for new rows. */
   boolean isDue(long now) {
     haveEnded = false;
+    isChecking = false;
     if (lookAt != null && now - lookAt < 0) {
       return false;
     }
     lookAt = now + INTERVAL.toNanos();
+    isChecking = ++looks % LOOKS_PER_CHECK == 0;
     return true;
   }
 
@@ -68,7 +75,9 @@ final class Horizon {
 
   /** Call this with the sorted ids of all rows that get numbers in this transaction. */
   void found(List<Long> ids) {
-    if (haveEnded && (ids.isEmpty() || ids.getFirst() > next)) {
+    if (!ids.isEmpty() && ids.getFirst() <= id) {
+      place = ""; // Start again from the beginning.
+    } else if (haveEnded && (ids.isEmpty() || ids.getFirst() > next)) {
       id = next;
       next = last;
       firstLater = firstLaterNow;

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -90,8 +91,9 @@ public final class Losses {
    * Compares what all services have sent and received. The services may be running.
    *
    * @param databases each service's database. The user needs the privileges of a service
-   * @throws IllegalStateException if a database belongs to another service or has never been used,
-   *     or if a service must be started first, because it has not received all messages yet
+   * @throws IllegalStateException if a database belongs to another service, has never been used or
+   *     has been replaced, or if a service must be started first, because it has not received all
+   *     messages yet
    */
   public static Losses find(Map<String, ?> kafka, Map<String, DataSource> databases)
       throws Exception {
@@ -107,6 +109,7 @@ public final class Losses {
 
   private void compare() throws Exception {
     epoch = ServiceSnapshots.states(databases).getFirst().epoch();
+    refuseReplaced();
     // The services may be running, so read what the senders have deleted before reading what the
     // receivers have handled. Otherwise, a receiver could seem to lack a message.
     Map<String, Map<ChannelName, Sent.Position>> sent = new HashMap<>();
@@ -126,6 +129,22 @@ public final class Losses {
             Objects.requireNonNull(sent.get(sender)),
             handled.getOrDefault(sender, Map.of()),
             log);
+      }
+    }
+  }
+
+  /** An old primary knows nothing of the new one's messages, although they aren't lost. */
+  private void refuseReplaced() throws Exception {
+    try (KafkaProducer<String, byte[]> producer = broker.producer();
+        ControlTopic control = new ControlTopic(broker, epoch, producer)) {
+      for (String service : databases.keySet()) {
+        Optional<String> successor =
+            new Membership(service, database(service), new RelayRight("none"), control).successor();
+        if (successor.isPresent()) {
+          throw new IllegalStateException(
+              "another database has taken over service %s: connect to %s instead"
+                  .formatted(service, successor.get()));
+        }
       }
     }
   }
@@ -234,7 +253,8 @@ public final class Losses {
         inParallel(
             databases,
             sender ->
-                connection -> Forgotten.unknown(connection, handled.getOrDefault(sender, Map.of())));
+                connection ->
+                    Forgotten.unknown(connection, handled.getOrDefault(sender, Map.of())));
     unknown.values().removeIf(Map::isEmpty);
     return unknown.keySet();
   }

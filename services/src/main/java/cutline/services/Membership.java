@@ -3,6 +3,7 @@ package cutline.services;
 import cutline.services.ControlTopic.Entry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -105,9 +106,7 @@ final class Membership {
               + WAY_OUT);
     }
     boolean isOther = before != null && owner != null && !owner.id().equals(identity.id());
-    // This database has read its own entry. If the topic has only older ones, Kafka has lost the
-    // entry in a crash.
-    boolean isLost = isOther && owner != null && owner.number() <= identity.read() && isSameKafka;
+    boolean isLost = isOther && owner != null && isOlder(owner) && isSameKafka;
     if (before == null ? isKnown : !isChosen && isOther && !isLost) {
       throw belongsToAnother(topic);
     }
@@ -126,6 +125,23 @@ final class Membership {
       throw belongsToAnother(topic);
     }
     store(owner, topic);
+  }
+
+  /**
+   * This database has read its own entry. If the topic has only older ones, Kafka has lost the
+   * entry in a crash.
+   */
+  private boolean isOlder(Join owner) {
+    return owner.number() <= identity.read();
+  }
+
+  /** Returns the address of the database that has replaced this one, if there is one. */
+  Optional<String> successor() {
+    return Optional.ofNullable(owner(entries(0, control.end())))
+        .filter(owner -> !CHOSEN.equals(identity.joined()) && !isOlder(owner))
+        .filter(
+            owner -> !owner.id().equals(identity.id()) && !owner.server().equals(identity.server()))
+        .map(Join::address);
   }
 
   /** A service reports its part of a snapshot only after it has committed the snapshot's cut. */

@@ -63,18 +63,16 @@ final class Outbox {
 
   private Outbox() {}
 
-  static int add(Connection connection, String receiver, Message message) throws SQLException {
-    // Assign the transaction's id before the row's id. Horizon relies on this order.
-    return Database.update(
+  static void add(Connection connection, String receiver, Message message) throws SQLException {
+    Database.query(
         connection,
-        "INSERT INTO cutline.outbox (receiver, "
-            + StoredMessage.COLUMNS
-            + ") SELECT ?, ?, ?, ?, ? WHERE pg_current_xact_id() IS NOT NULL",
+        row -> true,
+        "SELECT cutline.send(?, ?, ?, ?::bytea, ?)",
         receiver,
-        message.key(),
         message.type(),
-        StoredMessage.headers(connection, message),
-        message.payload());
+        message.key(),
+        message.payload(),
+        StoredMessage.headers(connection, message));
   }
 
   private static List<Row> rows(
@@ -86,8 +84,8 @@ final class Outbox {
         """
         SELECT * FROM (
           SELECT *, sum(size) OVER (ORDER BY %2$s) AS bytes
-          FROM (SELECT %3$s FROM cutline.outbox WHERE %1$s ORDER BY %2$s LIMIT %4$d) o) b
-        WHERE bytes - size < %5$d ORDER BY %2$s
+          FROM (SELECT %3$s FROM cutline.outbox WHERE %1$s ORDER BY %2$s LIMIT %4$s) o) b
+        WHERE bytes - size < %5$s ORDER BY %2$s
         """
             .formatted(condition, order, COLUMNS, MAX_ROWS, MAX_BYTES),
         arguments);

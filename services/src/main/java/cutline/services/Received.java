@@ -108,6 +108,23 @@ final class Received {
         .isEmpty();
   }
 
+  /**
+   * Ends the transactions of handlers that froze while they were sending a batch of statements, and
+   * returns how many there were. None of PostgreSQL's timeouts before version 17 covers this case.
+   */
+  static int endFrozen(Connection connection) throws SQLException {
+    return Database.query(
+            connection,
+            row -> true,
+            """
+            SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+            WHERE datname = current_database() AND usename = current_user AND state = 'active'
+              AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
+              AND pid IN (SELECT pid FROM pg_locks WHERE relation = 'cutline.received'::regclass)
+            """)
+        .size();
+  }
+
   /** Starts a channel with its first message. Fails if another instance was faster. */
   static void start(Connection connection, Origin origin, Numbered first) throws SQLException {
     Database.update(

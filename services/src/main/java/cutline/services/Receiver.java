@@ -75,8 +75,9 @@ final class Receiver implements Service.Loop {
   private long resumeAt;
 
   /**
-   * The database's id when this receiver began to read. The id changes when the service joins again,
-   * for example after a failover. Then the database may have lost messages that were already read.
+   * The database's id when this receiver began to read. The id changes when the service joins
+   * again, for example after a failover. Then the database may have lost messages that were already
+   * read.
    */
   private @Nullable String id;
 
@@ -117,6 +118,7 @@ final class Receiver implements Service.Loop {
           consumer.resume(consumer.paused());
         }
         consumer.poll(POLL_TIMEOUT).forEach(records::add);
+        refusals.resumed(each -> !consumer.assignment().contains(new TopicPartition(topic, each)));
         records.removeIf(confirmations::isRepeated);
         take(records, consumer, producer);
         confirmations.sendIfDue(producer);
@@ -154,7 +156,11 @@ final class Receiver implements Service.Loop {
         refusals.handled(record.partition(), record.offset());
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
+        endFrozenHandlers(e);
         if (!e.isToBlame) {
+          refusals
+              .postpones(record.partition(), e.getCause(), Duration.ofNanos(System.nanoTime()))
+              .ifPresent(reason -> service.log(System.Logger.Level.WARNING, reason));
           postpone(record, records, consumer);
         } else if (isLast(record, e, began)) {
           setAside(record, e.getCause());
@@ -167,6 +173,13 @@ final class Receiver implements Service.Loop {
       if (!pause.isZero() || System.nanoTime() - polledAt > MAX_POLL_INTERVAL.toNanos()) {
         pollPaused(consumer, pause).forEach(records::add);
       }
+    }
+  }
+
+  private void endFrozenHandlers(Refused refused) throws Exception {
+    if (Retries.state(refused.getCause()).equals(LOCK_TIMEOUT)
+        && database.transaction(Received::endFrozen) > 0) {
+      service.log(System.Logger.Level.WARNING, "ended the transaction of a frozen instance");
     }
   }
 

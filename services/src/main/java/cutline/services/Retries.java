@@ -4,6 +4,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,12 @@ final class Retries {
    */
   private final Map<Integer, Failure> failures = new HashMap<>();
 
+  /** Since when each partition has been waiting for something other than its own message. */
+  private final Map<Integer, Duration> postponed = new HashMap<>();
+
+  /** Why the partitions are waiting that have been postponed for more than a few seconds. */
+  private final Map<Integer, String> stuck = new ConcurrentHashMap<>();
+
   private int attempts;
   private Duration waited = Duration.ZERO;
   private Duration lastAt = Duration.ZERO;
@@ -58,6 +67,22 @@ final class Retries {
     return isNew;
   }
 
+  /** Records that a partition has to wait. Returns the reason when it is time to log it. */
+  Optional<String> postpones(int partition, @Nullable Throwable why, Duration now) {
+    Duration since = postponed.computeIfAbsent(partition, unknown -> now);
+    String reason = "messages have been waiting for several seconds: " + text(why);
+    return now.minus(since).compareTo(REPORT_DELAY.multipliedBy(2)) > 0
+            && stuck.put(partition, reason) == null
+        ? Optional.of(reason)
+        : Optional.empty();
+  }
+
+  /** Forgets that these partitions were postponed. */
+  void resumed(IntPredicate partitions) {
+    postponed.keySet().removeIf(partitions::test);
+    stuck.keySet().removeIf(partitions::test);
+  }
+
   /** Returns whether to give up the message whose failed attempt was recorded last. */
   boolean isLast(@Nullable Throwable why, Duration attempt, Duration now) {
     if (attempts < MAX_ATTEMPTS) {
@@ -79,11 +104,12 @@ final class Retries {
   }
 
   @Nullable String blocked() {
-    return blocked;
+    return stuck.values().stream().findAny().orElse(blocked);
   }
 
   /** Call this method when a message has been handled. If it had failed, that was temporary. */
   void handled(int partition, long offset) {
+    resumed(each -> each == partition);
     Failure last = failures.get(partition);
     if (last != null && last.offset() == offset) {
       failures.remove(partition);
@@ -94,6 +120,7 @@ final class Retries {
 
   /** Call this method when the message that failed last in a partition has been set aside. */
   void end(int partition) {
+    resumed(each -> each == partition);
     failures.remove(partition);
     blocked = null;
   }

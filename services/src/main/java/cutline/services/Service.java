@@ -239,7 +239,7 @@ public final class Service implements AutoCloseable {
    */
   public void inject(Map<String, String> headers) throws Exception {
     ServiceRow.State state = database.transaction(ServiceRow::state);
-    headers.put(HEADER, "%d.%d".formatted(state.epoch(), state.announced()));
+    headers.put(HEADER, "%s.%s".formatted(state.epoch(), state.announced()));
   }
 
   /**

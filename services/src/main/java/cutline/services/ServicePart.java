@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     sent}
  * @param received the last handled message number in each channel {@code sender/partition}
  * @param unsent how many messages in the outbox had no number yet
+ * @param waiting how many received messages were still in the {@link Inbox}
  * @param reason why the state could not be pinned; {@code null} if it was pinned
  */
 public record ServicePart(
@@ -30,10 +31,11 @@ public record ServicePart(
     Map<String, Long> deleted,
     Map<String, Long> received,
     long unsent,
+    long waiting,
     @Nullable String reason) {
 
   static ServicePart failed(String service, String reason) {
-    return new ServicePart(service, null, "", 0, Map.of(), Map.of(), Map.of(), 0, reason);
+    return new ServicePart(service, null, "", 0, Map.of(), Map.of(), Map.of(), 0, 0, reason);
   }
 
   /** Reads the channels' positions in the connection's current transaction. */
@@ -53,7 +55,9 @@ public record ServicePart(
         .forEach((origin, position) ->
             received.put(origin.sender() + "/" + origin.partition(), position.number()));
     long unsent = Outbox.countUnnumbered(connection, Long.MAX_VALUE);
-    return new ServicePart(service, exported, lsn, timeline, sent, deleted, received, unsent, null);
+    long waiting = Inbox.read(connection).waiting();
+    return new ServicePart(
+        service, exported, lsn, timeline, sent, deleted, received, unsent, waiting, null);
   }
 
   /** Returns the part as an entry for the control topic. */
@@ -65,12 +69,12 @@ public record ServicePart(
     if (exported != null) {
       text.append("exported ").append(exported).append('\n');
     }
-    text.append("lsn %s %d\n".formatted(lsn, timeline));
+    text.append("lsn %s %s\n".formatted(lsn, timeline));
     sent.forEach((channel, number) ->
-        text.append("sent %s %d %d\n".formatted(channel, number, deleted.get(channel))));
+        text.append("sent %s %s %s\n".formatted(channel, number, deleted.get(channel))));
     received.forEach(
-        (channel, number) -> text.append("received %s %d\n".formatted(channel, number)));
-    return text.append("unsent %d\n".formatted(unsent)).toString();
+        (channel, number) -> text.append("received %s %s\n".formatted(channel, number)));
+    return text.append("unsent %s\nwaiting %s\n".formatted(unsent, waiting)).toString();
   }
 
   static ServicePart of(String service, String text) {
@@ -82,6 +86,7 @@ public record ServicePart(
     Map<String, Long> deleted = new TreeMap<>();
     Map<String, Long> received = new TreeMap<>();
     long unsent = 0;
+    long waiting = 0;
     for (String line : text.lines().toList()) {
       String[] words = line.split(" ", -1);
       switch (words[0]) {
@@ -96,11 +101,12 @@ public record ServicePart(
         }
         case "received" -> received.put(words[1], Long.valueOf(words[2]));
         case "unsent" -> unsent = Long.parseLong(words[1]);
+        case "waiting" -> waiting = Long.parseLong(words[1]);
         case "reason" -> reason = line.substring("reason ".length());
         default -> {} // A later version of Cutline may add other lines.
       }
     }
     return new ServicePart(
-        service, exported, lsn, timeline, sent, deleted, received, unsent, reason);
+        service, exported, lsn, timeline, sent, deleted, received, unsent, waiting, reason);
   }
 }

@@ -125,7 +125,7 @@ final class ServiceRow {
    *     the database belongs to another service
    */
   static boolean isNew(Connection connection, String service) throws SQLException {
-    String file = "run V%d__cutline.sql from cutline-services";
+    String file = "run V%s__cutline.sql from cutline-services";
     if (text(connection, "SELECT to_regclass('cutline.service')::text").isEmpty()) {
       throw new IllegalStateException(
           "Cutline's tables are missing from the database of %s: ".formatted(service)
@@ -134,7 +134,7 @@ final class ServiceRow {
     int version = only(connection, row -> row.getInt(1), "SELECT version FROM cutline.service");
     if (version != VERSION) {
       throw new IllegalStateException(
-          "the database of %s has version %d of Cutline's tables, not %d"
+          "the database of %s has version %s of Cutline's tables, not %s"
                   .formatted(service, version, VERSION)
               + (version < VERSION ? ": " + file.formatted(version + 1) : ""));
     }
@@ -299,7 +299,7 @@ final class ServiceRow {
         instance,
         term,
         ", relay_ready = false",
-        "relay = ? OR relay_until NOT BETWEEN clock_timestamp() AND clock_timestamp() + interval '%d ms'"
+        "relay = ? OR relay_until NOT BETWEEN clock_timestamp() AND clock_timestamp() + interval '%s ms'"
             .formatted(2 * term.toMillis()));
   }
 

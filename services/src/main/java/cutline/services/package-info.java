@@ -4,10 +4,10 @@
  *
  * <p>{@link cutline.services.Service#send} writes a message to the sender's {@code outbox} table.
  * {@link cutline.services.Relay} assigns the next number in the channel to the message, commits the
- * number, and sends the message. The other service's {@link cutline.services.Receiver} passes the message
- * to the {@link cutline.services.MessageHandler} and stores the message's number in the same
- * transaction. Each message therefore takes effect exactly once. The receiver then confirms the
- * message, and the sender deletes it from the {@code outbox}.
+ * number, and sends the message. The other service's {@link cutline.services.Receiver} passes the
+ * message to the {@link cutline.services.MessageHandler} and stores the message's number in the
+ * same transaction. Each message therefore takes effect exactly once. The receiver then confirms
+ * the message, and the sender deletes it from the {@code outbox}.
  *
  * <p>A snapshot starts with an entry in the control topic. The entry's number identifies the
  * snapshot. Each service announces the number in its database, pins the database's state ({@link

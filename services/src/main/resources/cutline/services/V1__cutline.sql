@@ -28,9 +28,8 @@ INSERT INTO cutline.service DEFAULT VALUES;
 -- the cursor's rows, so the COMMIT fails, too.
 CREATE FUNCTION cutline.unfinished() RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
-  RAISE 'a message handler must not end the transaction it runs in';
+  RAISE 'a message handler must not end the transaction it runs in' USING ERRCODE = '2D000';
 END $$;
-GRANT EXECUTE ON FUNCTION cutline.unfinished() TO PUBLIC; -- Many databases don't do so by default.
 
 -- Messages that are not confirmed yet. A row gets its partition and number before it is sent.
 CREATE TABLE cutline.outbox (
@@ -49,6 +48,29 @@ CREATE TABLE cutline.outbox (
 CREATE INDEX outbox_new ON cutline.outbox (id) WHERE number IS NULL;
 CREATE UNIQUE INDEX outbox_channel ON cutline.outbox (receiver, partition, number)
   WHERE number IS NOT NULL;
+
+-- Sends a message as part of the current transaction. The limit is Service.MAX_BYTES.
+CREATE FUNCTION cutline.send(receiver text, type text, key text, payload bytea, headers text[] DEFAULT '{}')
+RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+  bytes bigint := octet_length(payload) + 5 * cardinality(headers)
+    + octet_length(convert_to(concat(type, key, array_to_string(headers, '')), 'UTF8'));
+BEGIN
+  IF receiver = '' OR length(receiver) > 64 OR receiver COLLATE "C" ~ '[^A-Za-z0-9_-]' THEN
+    RAISE 'a service''s name must consist of 1 to 64 letters, digits, _ or -: %', receiver;
+  ELSIF array_ndims(headers) > 1 OR cardinality(headers) % 2 = 1 OR array_position(headers, NULL) IS NOT NULL THEN
+    RAISE 'headers must be a list of names and values, such as ARRAY[''trace'', ''a1'']';
+  ELSIF bytes > 900000 THEN
+    RAISE 'a message of % bytes is too large; the maximum is 900000', bytes;
+  END IF;
+  -- The relay relies on the transaction getting its id before the row does.
+  INSERT INTO cutline.outbox (receiver, type, key, payload, headers)
+  SELECT receiver, type, key, payload, headers WHERE pg_current_xact_id() IS NOT NULL;
+END $$;
+
+-- Sends text as UTF-8. A cast to bytea would misread backslashes.
+CREATE FUNCTION cutline.send(receiver text, type text, key text, payload text, headers text[] DEFAULT '{}')
+RETURNS void LANGUAGE sql AS $$ SELECT cutline.send(receiver, type, key, convert_to(payload, 'UTF8'), headers) $$;
 
 -- One row for each channel, which leads to one partition of a receiver's topic. The row changes all the
 -- time, and the database keeps all versions of the row while a dump is running. The key includes the number,
@@ -99,3 +121,31 @@ CREATE TABLE cutline.hanging (
   number    bigint  NOT NULL,
   PRIMARY KEY (sender, partition, number)
 );
+
+-- Messages that a sidecar has received, and that its service hasn't taken yet.
+CREATE TABLE cutline.inbox (
+  id        bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+  at        timestamptz NOT NULL DEFAULT clock_timestamp(),
+  sender    text        NOT NULL,
+  key       text,
+  type      text        NOT NULL,
+  headers   text[]      NOT NULL,
+  payload   bytea       NOT NULL,
+  retry_at  timestamptz                        -- set by the service if it couldn't handle the message
+);
+CREATE INDEX inbox_key ON cutline.inbox (sender, left(key, 100), id);
+
+-- Deletes and returns the oldest message that no other transaction has taken, if there is one. A message
+-- waits until the deletion of all earlier messages with its sender and key has been committed.
+CREATE FUNCTION cutline.receive() RETURNS SETOF cutline.inbox LANGUAGE sql
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
+  DELETE FROM cutline.inbox WHERE id = (
+    SELECT id FROM cutline.inbox m
+    WHERE coalesce(retry_at <= clock_timestamp(), true) AND (
+      SELECT true FROM cutline.inbox
+      WHERE sender = m.sender AND left(key, 100) = left(m.key, 100) AND key = m.key AND id < m.id LIMIT 1) IS NULL
+    ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED)
+  RETURNING *
+$$;
+
+GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA cutline TO PUBLIC; -- Many databases don't do so by default.

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import cutline.servers.PostgresCluster;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
 
 /**
  * Whatever a handler does, each message must take effect exactly once or be set aside, and must not
@@ -61,6 +65,8 @@ class HandlerTest extends ServiceFixture {
             "SELECT 1; COMMIT",
             "SELECT 1; ROLLBACK",
             "commit()",
+            "COMMIT twice",
+            "CLOSE ALL, then COMMIT",
             "setSchema()",
             "SET default_transaction_read_only = on");
     send(database, "ends", "one", "two");
@@ -75,6 +81,17 @@ class HandlerTest extends ServiceFixture {
       switch (way) {
         case "commit()" -> statement.getConnection().commit();
         case "setSchema()" -> statement.getConnection().setSchema("pg_catalog");
+        case "COMMIT twice" -> {
+          try {
+            statement.execute("SELECT 1; COMMIT");
+          } catch (SQLException e) {
+            statement.execute("INSERT INTO effect VALUES ('second try'); COMMIT");
+          }
+        }
+        case "CLOSE ALL, then COMMIT" -> {
+          statement.execute("CLOSE ALL");
+          statement.execute("SELECT 1; COMMIT");
+        }
         default -> statement.execute(way);
       }
     }
@@ -107,6 +124,41 @@ class HandlerTest extends ServiceFixture {
       connection.rollback();
       run(connection, "INSERT INTO effect VALUES ('again')");
       connection.commit();
+    }
+  }
+
+  /** An unfinished COPY leaves the server in the same state as half of a batch does. */
+  @Test
+  void anInstanceThatFreezesInTheMiddleOfABatchLosesItsLocks() throws Exception {
+    DataSource database = database("half-batch");
+    start("half-batch", database);
+    send(database, "half-batch", "Aa");
+    awaitEffects(database, "Aa");
+    Connection frozen =
+        DriverManager.getConnection(
+            Servers.POSTGRES.url("half-batch"), PostgresCluster.SERVICE, null);
+    try {
+      frozen.setAutoCommit(false);
+      run(frozen, "UPDATE cutline.received SET sent_at = sent_at");
+      frozen.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY effect FROM STDIN");
+      send(database, "half-batch", "BB"); // The same hash code, and so the same partition.
+      awaitEffects(database, "Aa", "BB");
+    } finally {
+      frozen.abort(Runnable::run);
+    }
+  }
+
+  @Test
+  void worksInALocaleWithItsOwnDigits() throws Exception {
+    Locale before = Locale.getDefault();
+    Locale.setDefault(Locale.forLanguageTag("ar-EG"));
+    try {
+      DataSource database = database("digits");
+      start("digits", database);
+      send(database, "digits", "one");
+      awaitEffects(database, "one");
+    } finally {
+      Locale.setDefault(before);
     }
   }
 

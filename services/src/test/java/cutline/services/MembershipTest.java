@@ -1,6 +1,7 @@
 package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayList;
@@ -105,6 +106,8 @@ class MembershipTest extends ServiceFixture {
         .until(() -> read(standby, "SELECT what FROM effect").size() == more.length + 1);
     assertThat(read(original, "SELECT what FROM effect")).isEmpty();
     old.close();
+    assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("primary", original)))
+        .hasMessageContaining("has taken over");
     execute(original, "UPDATE cutline.service SET stopped = NULL");
     execute(original, FAKE_RESTART);
     assertThat(awaitStopped(start("primary", original))).contains("already uses another database");

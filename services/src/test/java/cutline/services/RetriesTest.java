@@ -31,6 +31,17 @@ class RetriesTest {
   }
 
   @Test
+  void aPartitionThatWaitsForALockIsReportedOnceWhileOthersContinue() {
+    assertThat(refusals.postpones(0, conflict, now)).isEmpty();
+    assertThat(refusals.postpones(0, conflict, now.plusSeconds(11))).isPresent();
+    assertThat(refusals.postpones(0, conflict, now.plusSeconds(12))).isEmpty();
+    refusals.handled(1, 1);
+    assertThat(refusals.blocked()).contains("conflict");
+    refusals.handled(0, 1);
+    assertThat(refusals.blocked()).isNull();
+  }
+
+  @Test
   void anErrorIsRetriedAFewTimes() {
     assertThat(attempts(1, new IllegalStateException())).isEqualTo(5);
     assertThat(attempts(2, new SQLException("duplicate", "23505"))).isEqualTo(5);

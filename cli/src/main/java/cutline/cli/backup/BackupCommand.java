@@ -1,9 +1,8 @@
 package cutline.cli.backup;
 
 import cutline.cli.command.ExitCode;
+import cutline.cli.command.LibraryLog;
 import java.util.concurrent.Callable;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -25,14 +24,8 @@ import picocli.CommandLine.Spec;
     })
 public final class BackupCommand implements Callable<Integer> {
 
-  /**
-   * The logger that Kafka's clients use. It is turned off, because the clients log every failed
-   * attempt to connect.
-   */
-  private static final Logger KAFKA = Logger.getLogger("org.apache.kafka");
-
   static {
-    KAFKA.setLevel(Level.OFF);
+    LibraryLog.mute("org.apache.kafka");
   }
 
   @Spec private CommandSpec spec = CommandSpec.create();

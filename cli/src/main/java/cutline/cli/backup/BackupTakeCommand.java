@@ -6,14 +6,18 @@ import cutline.backup.Manifest;
 import cutline.backup.Pin;
 import cutline.backup.Progress;
 import cutline.backup.Services;
+import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.terminal.Terminals;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -41,6 +45,12 @@ final class BackupTakeCommand implements Callable<Integer> {
       description = "Take dumps (the default), or note positions in the databases' archived logs.")
   private Pin pin = Pin.DUMP;
 
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description = "Afterwards, delete all backups in DIR except the newest N.")
+  private @Nullable Integer keep;
+
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
@@ -48,17 +58,35 @@ final class BackupTakeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (keep != null && keep < 1) {
+      throw new ParameterException(spec.commandLine(), "--keep must be at least 1");
+    }
     PrintWriter out = spec.commandLine().getOut();
     Progress progress = new BackupProgress(spec.commandLine().getErr(), Terminals.isError());
     try {
       Manifest manifest = Backup.take(Services.read(config), to, pin, progress);
-      out.println(json ? manifest.json() : BackupText.line(manifest));
+      try {
+        if (keep != null) {
+          deleteOld(keep, progress);
+        }
+      } finally {
+        out.println(json ? manifest.json() : BackupText.line(manifest));
+      }
       return ExitCode.OK;
     } catch (BackupException e) {
       if (json && e.aborted() != null) {
         out.println(e.aborted().json());
       }
       throw e;
+    }
+  }
+
+  private void deleteOld(int count, Progress progress) throws CommandException {
+    try {
+      Backup.keep(to, count).forEach(old -> progress.say("Deleted " + old.directory()));
+    } catch (IOException e) {
+      throw new CommandException(
+          ExitCode.CONFIGURATION, "an old backup can't be deleted: " + e.getMessage());
     }
   }
 }

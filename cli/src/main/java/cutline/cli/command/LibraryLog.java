@@ -1,5 +1,7 @@
 package cutline.cli.command;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -20,6 +22,9 @@ public final class LibraryLog extends Handler {
 
   private static final SimpleFormatter FORMATTER = new SimpleFormatter();
 
+  /** The JDK forgets a logger's level unless somebody holds on to the logger. */
+  private static final Set<Logger> MUTED = ConcurrentHashMap.newKeySet();
+
   private final Consumer<String> lines;
 
   private LibraryLog(Consumer<String> lines) {
@@ -31,6 +36,15 @@ public final class LibraryLog extends Handler {
     Logger root = Logger.getLogger("");
     root.setLevel(Level.WARNING);
     root.addHandler(new LibraryLog(lines));
+  }
+
+  /** Turns off the loggers of libraries that log every failed attempt to connect. */
+  public static void mute(String... names) {
+    for (String name : names) {
+      Logger logger = Logger.getLogger(name);
+      logger.setLevel(Level.OFF);
+      MUTED.add(logger);
+    }
   }
 
   @Override

@@ -1,0 +1,81 @@
+package cutline.cli.sidecar;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import cutline.services.Inbox;
+import cutline.services.Service;
+import cutline.services.Status;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Executors;
+import javax.sql.DataSource;
+
+/** Serves a sidecar's health, and its metrics in Prometheus's text format. */
+record Monitor(Service service, DataSource database) {
+
+  private record Reply(int status, String text) {}
+
+  /** Serves until this process ends. */
+  void serve(InetSocketAddress address) throws IOException {
+    System.setProperty("jdk.httpserver.maxConnections", "64");
+    System.setProperty("sun.net.httpserver.maxReqTime", "5");
+    HttpServer server = HttpServer.create(address, 0, "/", this::handle);
+    server.setExecutor(Executors.newCachedThreadPool());
+    server.start();
+  }
+
+  private void handle(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      Reply reply = reply(exchange.getRequestURI().getPath());
+      byte[] body = (reply.text() + "\n").getBytes(StandardCharsets.UTF_8);
+      boolean hasBody = !exchange.getRequestMethod().equals("HEAD");
+      exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
+      exchange.sendResponseHeaders(reply.status(), hasBody ? body.length : -1);
+      if (hasBody) {
+        exchange.getResponseBody().write(body);
+      }
+    }
+  }
+
+  /** Answers one request at a time, so that requests can't use up the database connections. */
+  private synchronized Reply reply(String path) {
+    try {
+      return switch (path) {
+        case "/health" -> health(service.status());
+        case "/metrics" -> metrics(service.status(), Inbox.of(database));
+        default -> new Reply(404, "try /health or /metrics");
+      };
+    } catch (Exception e) {
+      return new Reply(503, "the database can't be read: " + e.getMessage());
+    }
+  }
+
+  private static Reply health(Status status) {
+    String reason = status.stopped() == null ? status.blocked() : status.stopped();
+    return reason == null ? new Reply(200, "ok") : new Reply(503, reason);
+  }
+
+  private static Reply metrics(Status status, Inbox inbox) {
+    Instant backup = status.lastBackup();
+    return new Reply(
+        200,
+        """
+        cutline_inbox_waiting %d
+        cutline_inbox_oldest_seconds %d
+        cutline_messages_unconfirmed %d
+        cutline_messages_oldest_seconds %d
+        cutline_messages_set_aside %d
+        cutline_backup_age_seconds %s\
+        """
+            .formatted(
+                inbox.waiting(),
+                inbox.oldest().toSeconds(),
+                status.unconfirmed(),
+                status.oldest().toSeconds(),
+                status.setAside(),
+                backup == null ? "NaN" : Duration.between(backup, Instant.now()).toSeconds()));
+  }
+}

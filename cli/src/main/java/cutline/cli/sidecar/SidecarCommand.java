@@ -1,0 +1,148 @@
+package cutline.cli.sidecar;
+
+import com.zaxxer.hikari.HikariDataSource;
+import cutline.backup.BackupException;
+import cutline.backup.Services;
+import cutline.cli.command.CommandException;
+import cutline.cli.command.ExitCode;
+import cutline.cli.command.HostPort;
+import cutline.cli.command.Interrupts;
+import cutline.cli.command.LibraryLog;
+import cutline.services.Inbox;
+import cutline.services.Service;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "sidecar",
+    description = {
+      "Sends and receives messages for a service in any language.",
+      "Set the password in PGPASSWORD or a password file. See docs/services.md."
+    },
+    mixinStandardHelpOptions = true)
+public final class SidecarCommand implements Callable<Integer> {
+
+  /** Enough for the relay, the receiver, a health check and two backups. */
+  private static final int MAX_CONNECTIONS = 6;
+
+  private static final int CONNECTION_TIMEOUT_MILLIS = 5_000;
+
+  @Option(names = "--service", paramLabel = "NAME", required = true, description = "Its name.")
+  private String name = "";
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description = "Its database: jdbc:postgresql://HOST/NAME.")
+  private @Nullable String url;
+
+  @Option(names = "--user", paramLabel = "ROLE", description = "Its role in the database.")
+  private @Nullable String user;
+
+  @Option(names = "--kafka", paramLabel = "HOST:PORT,...", description = "Kafka's brokers.")
+  private @Nullable String brokers;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "A file like services.json, for what the other options don't say.")
+  private @Nullable Path config;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      converter = HostPort.class,
+      description = "Where to serve /health and /metrics (default: nowhere).")
+  private @Nullable InetSocketAddress listen;
+
+  @Override
+  public Integer call() throws Exception {
+    LibraryLog.mute("org.apache.kafka", "com.zaxxer.hikari");
+    Map<String, String> kafka = configure();
+    Interrupts interrupts = new Interrupts();
+    try (HikariDataSource database = pool();
+        Service service = Service.start(name, database, kafka, Inbox::add)) {
+      if (listen != null) {
+        serve(listen, new Monitor(service, database));
+      }
+      service.retry(); // Whatever kept these messages out of the inbox may have been fixed.
+      System.out.printf("The sidecar of %s is running. Press Ctrl-C to stop it.%n", name);
+      Thread.currentThread().join();
+    } catch (InterruptedException e) {
+      // A signal has asked for this stop.
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      throw new CommandException(ExitCode.CONFIGURATION, "" + e.getMessage());
+    } catch (SQLException e) {
+      Throwable cause = e.getCause() instanceof SQLException inner ? inner : e;
+      throw new CommandException(
+          ExitCode.NETWORK, "the database of %s: %s".formatted(name, cause.getMessage()));
+    } catch (ExecutionException | KafkaException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      throw new CommandException(
+          ExitCode.NETWORK,
+          "Kafka at %s: %s".formatted(kafka.get("bootstrap.servers"), cause.getMessage()));
+    }
+    return interrupts.exitCode();
+  }
+
+  /** Completes the options from the file, and returns the settings for Kafka's clients. */
+  private Map<String, String> configure() throws BackupException, CommandException {
+    Map<String, String> kafka = new HashMap<>();
+    if (config != null) {
+      Services file = Services.read(config);
+      kafka.putAll(file.kafka());
+      Services.Database own = file.services().get(name);
+      if (own != null) {
+        url = url == null ? own.url() : url;
+        user = user == null ? own.user() : user;
+      }
+    }
+    if (brokers != null) {
+      kafka.put("bootstrap.servers", brokers);
+    }
+    if (url == null || !url.startsWith("jdbc:postgresql:")) {
+      throw new CommandException(
+          ExitCode.USAGE,
+          "name the database of %s: --url jdbc:postgresql://HOST/NAME".formatted(name));
+    }
+    if (!kafka.containsKey("bootstrap.servers")) {
+      throw new CommandException(ExitCode.USAGE, "name Kafka's brokers: --kafka HOST:PORT");
+    }
+    return kafka;
+  }
+
+  private HikariDataSource pool() {
+    HikariDataSource pool = new HikariDataSource();
+    pool.setDriverClassName("org.postgresql.Driver");
+    pool.setJdbcUrl(url);
+    pool.setUsername(user);
+    pool.setPassword(System.getenv("PGPASSWORD"));
+    pool.addDataSourceProperty("ApplicationName", "cutline sidecar");
+    pool.setMaximumPoolSize(MAX_CONNECTIONS);
+    pool.setMinimumIdle(0);
+    pool.setConnectionTimeout(CONNECTION_TIMEOUT_MILLIS);
+    return pool;
+  }
+
+  private static void serve(InetSocketAddress address, Monitor monitor) throws CommandException {
+    try {
+      monitor.serve(new InetSocketAddress(address.getHostString(), address.getPort()));
+    } catch (IOException e) {
+      throw new CommandException(
+          ExitCode.NETWORK,
+          "can't listen on %s: %s"
+              .formatted(
+                  HostPort.text(address.getHostString(), address.getPort()), e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package cutline.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+
+/** Tests the SQL functions with which services in other languages send and receive messages. */
+class InboxTest extends ServiceFixture {
+
+  /** Adds messages whose keys are the first letters of their texts. */
+  private static DataSource inbox(String name, String... texts) throws Exception {
+    DataSource database = database(name);
+    try (Connection connection = database.getConnection()) {
+      for (String text : texts) {
+        Inbox.add(connection, "sender", message(text.substring(0, 1), text));
+      }
+    }
+    return database;
+  }
+
+  private static List<String> receive(Connection connection) throws SQLException {
+    connection.setAutoCommit(false);
+    return Database.query(
+        connection,
+        row -> row.getString(1),
+        "SELECT convert_from(payload, 'UTF8') FROM cutline.receive()");
+  }
+
+  @Test
+  void instancesShareTheInboxAndKeepTheOrderOfEachKey() throws Exception {
+    DataSource database = inbox("shared-inbox", "a1", "a2", "b1");
+    try (Connection first = database.getConnection();
+        Connection second = database.getConnection()) {
+      assertThat(receive(first)).containsExactly("a1");
+      assertThat(receive(second)).containsExactly("b1");
+      assertThat(receive(second)).isEmpty();
+      first.rollback();
+      assertThat(receive(second)).containsExactly("a1");
+      assertThat(receive(first)).isEmpty();
+      second.commit();
+      assertThat(receive(first)).containsExactly("a2");
+      assertThat(Inbox.of(database).waiting()).isOne();
+    }
+  }
+
+  @Test
+  void aPostponedMessageHoldsUpOnlyItsKey() throws Exception {
+    DataSource database = inbox("postponed", "a1", "a2", "b1");
+    execute(database, "UPDATE cutline.inbox SET retry_at = now() + '1 day' WHERE id = 1");
+    try (Connection connection = database.getConnection()) {
+      assertThat(receive(connection)).containsExactly("b1");
+      assertThat(receive(connection)).isEmpty();
+      execute(database, "UPDATE cutline.inbox SET retry_at = now() WHERE id = 1");
+      assertThat(receive(connection)).containsExactly("a1");
+    }
+  }
+
+  @Test
+  void sendsTextAsItIs() throws Exception {
+    DataSource database = database("sends-text");
+    read(database, "SELECT cutline.send('other', 'text', NULL, 'Größe \\\\ \\n')");
+    assertThat(read(database, "SELECT convert_from(payload, 'UTF8') FROM cutline.outbox"))
+        .containsExactly("Größe \\\\ \\n");
+  }
+
+  /** Any of these messages would hold up the messages behind it forever. */
+  @Test
+  void refusesMessagesThatTheRelayCouldNotSend() throws Exception {
+    DataSource database = database("refuses");
+    for (String arguments :
+        List.of(
+            "'a.b', 't', 'k', ''",
+            "E'a\\n', 't', 'k', ''",
+            "'', 't', 'k', ''",
+            "NULL, 't', 'k', ''",
+            "'a', 't', 'k', NULL",
+            "'a', 't', 'k', '', ARRAY['name']",
+            "'a', 't', 'k', '', ARRAY['name', NULL]",
+            "'a', 't', 'k', '', ARRAY[['a', 'b'], ['c', 'd']]",
+            "'a', 't', NULL, repeat('x', %d)".formatted(Service.MAX_BYTES))) {
+      assertThatThrownBy(
+              () -> read(database, "SELECT cutline.send(%s)".formatted(arguments)),
+              arguments.replace("%", "%%"))
+          .isInstanceOf(SQLException.class);
+    }
+    read(
+        database,
+        "SELECT cutline.send('a', 't', NULL, repeat('x', %d))".formatted(Service.MAX_BYTES - 1));
+  }
+}
