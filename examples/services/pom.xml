@@ -13,8 +13,8 @@
   <artifactId>shop</artifactId>
   <version>1</version>
 
-  <name>Example: a shop of two services</name>
-  <description>Orders and payments, with a database each and one consistent backup</description>
+  <name>Example: a shop of four services</name>
+  <description>Orders, payments, shipping and mail, with a database each and one consistent backup</description>
 
   <properties>
     <java.version>21</java.version>

@@ -70,11 +70,15 @@ class Orders implements MessageHandler {
   }
 
   /**
-   * Counts the payment in the same transaction that marks the message as handled, so that no
-   * payment is counted twice.
+   * Counts a payment or letter in the same transaction that marks the message as handled, so that
+   * nothing is counted twice.
    */
   @Override
   public void handle(Connection connection, String sender, Message message) {
-    database.update("UPDATE orders SET paid = paid + 1 WHERE id = ?", Long.valueOf(message.key()));
+    database.update(
+        message.type().equals("order-paid")
+            ? "UPDATE orders SET paid = paid + 1 WHERE id = ?"
+            : "UPDATE orders SET notified = notified + 1 WHERE id = ?",
+        Long.valueOf(message.key()));
   }
 }

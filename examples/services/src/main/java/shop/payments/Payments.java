@@ -25,14 +25,16 @@ class Payments implements MessageHandler {
   }
 
   /**
-   * Stores the payment and the reply to the orders service in one transaction, so that neither can
-   * exist without the other.
+   * Stores the payment and the messages about it in one transaction, so that none can exist without
+   * the others.
    */
   @Override
   public void handle(Connection connection, String sender, Message placed) {
     long cents = Long.parseLong(new String(placed.payload(), UTF_8));
     payments.save(new Payment(Long.parseLong(placed.key()), cents));
-    messages.send(sender, new Message("order-paid", placed.key(), new byte[0]));
+    Message paid = new Message("order-paid", placed.key(), new byte[0]);
+    messages.send(sender, paid);
+    messages.send("shipping", paid);
   }
 
   @DeleteMapping("/payments/{order}")

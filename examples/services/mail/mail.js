@@ -1,0 +1,40 @@
+// Tells each customer that their order has shipped. Connects as PGHOST, PGDATABASE, PGUSER and PGPASSWORD say.
+
+import { randomUUID } from "node:crypto";
+import pg from "pg";
+
+async function handle(db, message) {
+  const text = `Your order is coming ${message.payload.toString()}.`;
+  await db.query("INSERT INTO letter VALUES ($1, $2)", [message.key, text]);
+  // A trigger passes this row to cutline.send (see mail.sql).
+  await db.query("INSERT INTO outbox VALUES ($1, 'letter', $2, 'customer-notified', $3)", [
+    randomUUID(),
+    message.key,
+    { text },
+  ]);
+}
+
+const db = new pg.Client();
+await db.connect();
+await db.query("LISTEN cutline_inbox");
+let wake = () => {};
+db.on("notification", () => wake());
+
+while (true) {
+  const notified = new Promise((resolve) => (wake = resolve));
+  await db.query("BEGIN"); // One transaction takes the message and handles it.
+  const [message] = (await db.query("SELECT * FROM cutline.receive()")).rows;
+  try {
+    if (message) await handle(db, message);
+    await db.query("COMMIT");
+  } catch (error) {
+    console.error(error);
+    await db.query("ROLLBACK"); // The message is back in the inbox. Let others go first.
+    await db.query("UPDATE cutline.inbox SET retry_at = now() + '1 min' WHERE id = $1", [message.id]);
+  }
+  if (!message) {
+    const timer = setTimeout(wake, 1000); // Wait for a notification, but no longer than a second.
+    await notified;
+    clearTimeout(timer);
+  }
+}

@@ -1,0 +1,35 @@
+"""Ships each order that has been paid. Connects as PGHOST, PGDATABASE, PGUSER and PGPASSWORD say."""
+
+import select
+import traceback
+
+import psycopg2
+from psycopg2.extras import NamedTupleCursor
+
+
+def handle(sql, message):
+    sql.execute("INSERT INTO parcel VALUES (%s)", [message.key])
+    sql.execute("SELECT cutline.send('mail', 'order-shipped', %s, %s)", [message.key, "by bicycle"])
+
+
+db = psycopg2.connect("", cursor_factory=NamedTupleCursor)
+with db, db.cursor() as sql:
+    sql.execute("LISTEN cutline_inbox")
+
+while True:
+    message = None
+    try:
+        with db, db.cursor() as sql:  # One transaction takes the message and handles it.
+            sql.execute("SELECT * FROM cutline.receive()")
+            message = sql.fetchone()
+            if message:
+                handle(sql, message)
+    except Exception:
+        if not message:
+            raise
+        traceback.print_exc()
+        with db, db.cursor() as sql:  # The message is back in the inbox. Let others go first.
+            sql.execute("UPDATE cutline.inbox SET retry_at = now() + '1 min' WHERE id = %s", [message.id])
+    if not message and not db.notifies:
+        select.select([db], [], [], 1)  # Wait for a notification, but no longer than a second.
+    db.notifies.clear()

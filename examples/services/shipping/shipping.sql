@@ -1,0 +1,1 @@
+CREATE TABLE parcel (order_id bigint NOT NULL);
