@@ -8,7 +8,8 @@ from psycopg2.extras import NamedTupleCursor
 
 
 def handle(sql, message):
-    sql.execute("INSERT INTO parcel VALUES (%s)", [message.key])
+    cents = int(bytes(message.payload).decode())
+    sql.execute("INSERT INTO parcel VALUES (%s, %s)", [message.key, cents])
     sql.execute("SELECT cutline.send('mail', 'order-shipped', %s, %s)", [message.key, "by bicycle"])
 
 

@@ -1,1 +1,1 @@
-CREATE TABLE parcel (order_id bigint NOT NULL);
+CREATE TABLE parcel (order_id bigint NOT NULL, cents bigint NOT NULL);

@@ -32,7 +32,7 @@ class Payments implements MessageHandler {
   public void handle(Connection connection, String sender, Message placed) {
     long cents = Long.parseLong(new String(placed.payload(), UTF_8));
     payments.save(new Payment(Long.parseLong(placed.key()), cents));
-    Message paid = new Message("order-paid", placed.key(), new byte[0]);
+    Message paid = new Message("order-paid", placed.key(), placed.payload());
     messages.send(sender, paid);
     messages.send("shipping", paid);
   }
