@@ -58,7 +58,7 @@ launch() {
   # Long-running commands use the optimizing compiler. Their files hold a bank's state, so only this
   # user may read them. All other commands start faster with the quick compiler (docs/benchmarks.md).
   case ${1:-} in
-    branch | controller | client | demo | simulate | chaos | bench) umask 077 ;;
+    branch | controller | client | demo | simulate | chaos | bench | sidecar) umask 077 ;;
     *) launch_opts="-XX:TieredStopAtLevel=1 $launch_opts" ;;
   esac
   # Loaded and linked classes, for a faster start. The build may have failed to create this file.

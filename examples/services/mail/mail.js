@@ -1,4 +1,4 @@
-// Tells each customer that their order has shipped. Connects as PGHOST, PGDATABASE, PGUSER and PGPASSWORD say.
+// Tells each customer that their order has shipped. Reads its connection settings from PGHOST and so on.
 
 import { randomUUID } from "node:crypto";
 import pg from "pg";
@@ -17,6 +17,7 @@ async function handle(db, message) {
 const db = new pg.Client();
 await db.connect();
 await db.query("LISTEN cutline_inbox");
+await db.query("SET idle_in_transaction_session_timeout = '10s'"); // In case this process freezes.
 let wake = () => {};
 db.on("notification", () => wake());
 

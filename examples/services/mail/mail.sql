@@ -1,6 +1,6 @@
 CREATE TABLE letter (order_id bigint NOT NULL, text text NOT NULL);
 
--- This service had an outbox before it met Cutline, in the layout of Debezium's event router.
+-- This service already had an outbox, in the layout of Debezium's event router.
 CREATE TABLE outbox (
   id            uuid PRIMARY KEY,
   aggregatetype varchar(255) NOT NULL,

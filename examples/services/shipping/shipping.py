@@ -1,4 +1,4 @@
-"""Ships each order that has been paid. Connects as PGHOST, PGDATABASE, PGUSER and PGPASSWORD say."""
+"""Ships each order that has been paid. Reads its connection settings from PGHOST, PGDATABASE and so on."""
 
 import select
 import traceback
@@ -16,6 +16,7 @@ def handle(sql, message):
 db = psycopg2.connect("", cursor_factory=NamedTupleCursor)
 with db, db.cursor() as sql:
     sql.execute("LISTEN cutline_inbox")
+    sql.execute("SET idle_in_transaction_session_timeout = '10s'")  # In case this process freezes.
 
 while True:
     message = None

@@ -55,18 +55,18 @@ public record Backup(Path directory) {
   }
 
   /**
-   * Deletes all backups in a directory except the newest {@code count}. Backups that were renamed,
-   * or whose manifests are damaged or not signed with the user's key, are left alone and don't
-   * count.
+   * Deletes all but the newest {@code count} backups that have the same services and pins as {@code
+   * like}. Ignores backups that were renamed, or whose manifests are damaged or not signed with the
+   * user's key.
    *
    * @param count at least 1
    * @return the deleted backups
    */
-  public static List<Backup> keep(Path parent, int count) throws IOException {
+  public static List<Backup> keep(Path parent, Manifest like, int count) throws IOException {
     if (count < 1) {
       throw new IllegalArgumentException("at least one backup must be kept, not " + count);
     }
-    List<Backup> old = list(parent).stream().filter(Backup::isOwn).skip(count).toList();
+    List<Backup> old = list(parent).stream().filter(each -> each.isLike(like)).skip(count).toList();
     for (Backup backup : old) {
       UnfinishedBackup.discard(backup.directory);
     }
@@ -74,10 +74,11 @@ public record Backup(Path directory) {
   }
 
   /** Doesn't read the dumps, which would take too long. */
-  private boolean isOwn() {
+  private boolean isLike(Manifest other) {
     try {
       return !Files.isSymbolicLink(directory)
           && manifest().id().equals("" + directory.getFileName())
+          && manifest().pins().equals(other.pins())
           && isSigned();
     } catch (BackupException | IOException e) {
       return false;

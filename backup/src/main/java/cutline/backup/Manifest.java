@@ -2,8 +2,6 @@ package cutline.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
 import cutline.services.ServicePart;
 import java.time.Instant;
 import java.util.Arrays;
@@ -70,7 +68,7 @@ public record Manifest(
       Map<String, Long> deleted,
       Map<String, Long> received,
       long unsent,
-      @JsonSetter(nulls = Nulls.AS_EMPTY) long waiting,
+      long waiting,
       @Nullable Map<String, List<String>> roles) {
 
     public Service {
@@ -149,6 +147,13 @@ public record Manifest(
         part.unsent(),
         part.waiting(),
         roles);
+  }
+
+  /** Returns how each service was saved. */
+  Map<String, Pin> pins() {
+    Map<String, Pin> pins = new TreeMap<>();
+    services.forEach((name, service) -> pins.put(name, service.pin()));
+    return pins;
   }
 
   long epoch() {

@@ -61,6 +61,9 @@ final class UnfinishedBackup implements AutoCloseable {
     Path path = directory.resolveSibling(directory.getFileName() + Backup.UNFINISHED);
     Files.write(directory.resolve(LOCK), new byte[0]);
     delete(Files.move(directory, path, StandardCopyOption.ATOMIC_MOVE));
+    if (Files.exists(path)) {
+      throw new IOException(path + " still has files");
+    }
   }
 
   Backup backup() {
@@ -87,7 +90,10 @@ final class UnfinishedBackup implements AutoCloseable {
 
   private static void delete(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+      // Delete the lock last, because the next backup looks for it.
+      List<Path> last = List.of(directory.resolve(LOCK), directory);
+      Comparator<Path> order = Comparator.<Path>comparingInt(last::indexOf);
+      for (Path file : files.sorted(order.thenComparing(Comparator.reverseOrder())).toList()) {
         Files.deleteIfExists(file);
       }
     } catch (IOException | UncheckedIOException e) {

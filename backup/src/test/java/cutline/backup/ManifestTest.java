@@ -105,20 +105,21 @@ class ManifestTest {
     Files.move(directory.resolve("1.1"), directory.resolve("before-the-migration"));
     write("1.2", backup("1.2", part, part).json());
     write("3.1", "damaged");
-    Backup.keep(directory, 2);
+    try (UnfinishedBackup other = new UnfinishedBackup(directory, "1.3")) {
+      other.finish(Manifest.complete("1.3", "2026-01-01T00:00:00Z", 1, Map.of("mail", part)));
+    }
+    Backup.keep(directory, backup("2.3", part, part), 2);
     assertThat(directory.toFile().list())
-        .containsExactlyInAnyOrder("before-the-migration", "1.2", "1.17", "2.3", "3.1");
+        .containsExactlyInAnyOrder("before-the-migration", "1.2", "1.3", "1.17", "2.3", "3.1");
   }
 
   @Test
-  void hasRecoverySettingsAndReadsManifestsFromBeforeInboxes() throws Exception {
+  void containsTheSettingsForARecovery() throws Exception {
     Manifest.Service part = part(Map.of(), Map.of());
     Manifest manifest = backup("1.1", part, part);
     assertThat(manifest.json())
-        .contains(
-            "recovery_target_lsn = '0/1'", "--target=0/1 --target-timeline=1", "\"waiting\":0,");
-    assertThat(write("1.1", manifest.json().replace("\"waiting\":0,", "")).manifest())
-        .isEqualTo(manifest);
+        .contains("recovery_target_lsn = '0/1'", "--target=0/1 --target-timeline=1");
+    assertThat(write("1.1", manifest.json()).manifest()).isEqualTo(manifest);
   }
 
   /** Without the lock, the next backup would delete the directory. */

@@ -48,11 +48,10 @@ class CrashTest {
           new Step("shipping", PARCELS, "mail", LETTERS),
           new Step("mail", LETTERS, "orders", COUNTED.formatted("notified")));
 
-  private static final int BACKUPS = Integer.getInteger("backups", 2);
+  private static final int BACKUPS = Integer.getInteger("backups", 3);
   private static final List<String> VICTIMS =
       List.of(
-          "shipping", "mail-sidecar", "payments", "kafka", "mail", "shipping-sidecar", "orders",
-          "postgres", "shipping-sidecar");
+          "mail-sidecar postgres kafka shipping payments shipping-sidecar mail orders".split(" "));
 
   @TempDir private Path directory;
   private final Random random = new Random(7);
@@ -70,7 +69,9 @@ class CrashTest {
   @AfterEach
   void close() throws Exception {
     customer.shutdownNow();
-    shop.close();
+    if (shop != null) {
+      shop.close();
+    }
   }
 
   private void buy() {
@@ -105,7 +106,7 @@ class CrashTest {
       new Thread(taking).start();
       Thread.sleep(random.nextInt(5_000)); // Any moment of the backup will do.
       shop.kill(victim);
-      JsonNode manifest = taking.get();
+      JsonNode manifest = taking.get(10, TimeUnit.MINUTES);
       Path backup = directory.resolve("backups").resolve(manifest.get("id").asString());
       copy(backup);
       int inFlight = inFlight("copy_");
@@ -123,7 +124,9 @@ class CrashTest {
     assertThat(directory.resolve("backups").toFile().list()).hasSize(1);
     Process sidecar = shop.process("mail-sidecar");
     sidecar.destroy();
-    assertThat(sidecar.waitFor()).isEqualTo(143);
+    assertThat(sidecar.waitFor(2, TimeUnit.MINUTES)).isTrue();
+    String released = "SELECT relay_until = '-infinity' FROM cutline.service";
+    assertThat(database("mail").queryForObject(released, Boolean.class)).isTrue();
   }
 
   private JsonNode take() throws Exception {
@@ -202,7 +205,8 @@ class CrashTest {
       String sender = prefix + step.sender();
       String receiver = prefix + step.receiver();
       String from = " WHERE sender = '%s'".formatted(step.sender());
-      List<Long> inFlight = new ArrayList<>(orders(receiver, "SELECT key::bigint FROM cutline.inbox" + from));
+      List<Long> inFlight =
+          new ArrayList<>(orders(receiver, "SELECT key::bigint FROM cutline.inbox" + from));
       Map<Object, Long> received = new HashMap<>();
       database(receiver)
           .queryForList("SELECT partition, number FROM cutline.received" + from)
@@ -214,7 +218,8 @@ class CrashTest {
           inFlight.add(Long.valueOf((String) row.get("key")));
         }
       }
-      assertThat(Stream.concat(orders(receiver, step.handled()).stream(), inFlight.stream()).sorted().toList())
+      List<Long> handled = orders(receiver, step.handled());
+      assertThat(Stream.concat(handled.stream(), inFlight.stream()).sorted().toList())
           .as("%s", step)
           .isEqualTo(orders(sender, step.sent() + " ORDER BY 1"));
       count += inFlight.size();

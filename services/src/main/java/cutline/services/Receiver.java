@@ -118,9 +118,9 @@ final class Receiver implements Service.Loop {
           consumer.resume(consumer.paused());
         }
         consumer.poll(POLL_TIMEOUT).forEach(records::add);
-        refusals.resumed(each -> !consumer.assignment().contains(new TopicPartition(topic, each)));
         records.removeIf(confirmations::isRepeated);
         take(records, consumer, producer);
+        refusals.forgetOld(Duration.ofNanos(System.nanoTime()));
         confirmations.sendIfDue(producer);
         if (isOpen() && !positions.storeIfDue()) {
           return; // The next run starts at the positions in the new database.

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +20,8 @@ final class Retries {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final int MAX_PAUSE_FACTOR = 10;
   private static final Duration REPORT_DELAY = Duration.ofSeconds(5);
+  private static final Duration POSTPONED_REPORT_DELAY = Duration.ofSeconds(10);
+  private static final Duration MAX_POSTPONEMENT = Duration.ofSeconds(30);
   private static final int MAX_CAUSES = 20;
 
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
@@ -35,11 +36,14 @@ final class Retries {
    */
   private final Map<Integer, Failure> failures = new HashMap<>();
 
-  /** Since when each partition has been waiting for something other than its own message. */
-  private final Map<Integer, Duration> postponed = new HashMap<>();
+  /** Since when a partition has been waiting for something other than its own message. */
+  private record Postponed(Duration since, Duration last, String reason) {
+    boolean isLong() {
+      return last.minus(since).compareTo(POSTPONED_REPORT_DELAY) > 0;
+    }
+  }
 
-  /** Why the partitions are waiting that have been postponed for more than a few seconds. */
-  private final Map<Integer, String> stuck = new ConcurrentHashMap<>();
+  private final Map<Integer, Postponed> postponed = new ConcurrentHashMap<>();
 
   private int attempts;
   private Duration waited = Duration.ZERO;
@@ -69,18 +73,16 @@ final class Retries {
 
   /** Records that a partition has to wait. Returns the reason when it is time to log it. */
   Optional<String> postpones(int partition, @Nullable Throwable why, Duration now) {
-    Duration since = postponed.computeIfAbsent(partition, unknown -> now);
-    String reason = "messages have been waiting for several seconds: " + text(why);
-    return now.minus(since).compareTo(REPORT_DELAY.multipliedBy(2)) > 0
-            && stuck.put(partition, reason) == null
-        ? Optional.of(reason)
-        : Optional.empty();
+    Postponed before = postponed.getOrDefault(partition, new Postponed(now, now, ""));
+    Postponed after =
+        new Postponed(before.since(), now, "messages have been waiting for seconds: " + text(why));
+    postponed.put(partition, after);
+    return Optional.of(after.reason()).filter(reason -> after.isLong() && !before.isLong());
   }
 
-  /** Forgets that these partitions were postponed. */
-  void resumed(IntPredicate partitions) {
-    postponed.keySet().removeIf(partitions::test);
-    stuck.keySet().removeIf(partitions::test);
+  /** Forgets partitions that are no longer postponed, such as those that have been reassigned. */
+  void forgetOld(Duration now) {
+    postponed.values().removeIf(each -> now.minus(each.last()).compareTo(MAX_POSTPONEMENT) > 0);
   }
 
   /** Returns whether to give up the message whose failed attempt was recorded last. */
@@ -104,12 +106,12 @@ final class Retries {
   }
 
   @Nullable String blocked() {
-    return stuck.values().stream().findAny().orElse(blocked);
+    return postponed.values().stream().filter(Postponed::isLong).map(Postponed::reason).findAny().orElse(blocked);
   }
 
   /** Call this method when a message has been handled. If it had failed, that was temporary. */
   void handled(int partition, long offset) {
-    resumed(each -> each == partition);
+    postponed.remove(partition);
     Failure last = failures.get(partition);
     if (last != null && last.offset() == offset) {
       failures.remove(partition);
@@ -120,7 +122,7 @@ final class Retries {
 
   /** Call this method when the message that failed last in a partition has been set aside. */
   void end(int partition) {
-    resumed(each -> each == partition);
+    postponed.remove(partition);
     failures.remove(partition);
     blocked = null;
   }

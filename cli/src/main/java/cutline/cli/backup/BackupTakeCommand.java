@@ -48,7 +48,7 @@ final class BackupTakeCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "N",
-      description = "Afterwards, delete all backups in DIR except the newest N.")
+      description = "Afterwards, delete all but the newest N backups of this kind in DIR.")
   private @Nullable Integer keep;
 
   @Option(names = "--json", description = "One JSON object.")
@@ -67,7 +67,7 @@ final class BackupTakeCommand implements Callable<Integer> {
       Manifest manifest = Backup.take(Services.read(config), to, pin, progress);
       try {
         if (keep != null) {
-          deleteOld(keep, progress);
+          deleteOld(manifest, keep, progress);
         }
       } finally {
         out.println(json ? manifest.json() : BackupText.line(manifest));
@@ -81,9 +81,9 @@ final class BackupTakeCommand implements Callable<Integer> {
     }
   }
 
-  private void deleteOld(int count, Progress progress) throws CommandException {
+  private void deleteOld(Manifest taken, int count, Progress progress) throws CommandException {
     try {
-      Backup.keep(to, count).forEach(old -> progress.say("Deleted " + old.directory()));
+      Backup.keep(to, taken, count).forEach(old -> progress.say("Deleted " + old.directory()));
     } catch (IOException e) {
       throw new CommandException(
           ExitCode.CONFIGURATION, "an old backup can't be deleted: " + e.getMessage());

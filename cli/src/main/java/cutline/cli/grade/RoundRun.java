@@ -63,7 +63,7 @@ final class RoundRun implements AutoCloseable {
   private void reservePort(String branch) throws IOException {
     int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
     try {
-      // Reserve the port first. Another Cutline process would take the trial socket for its branch.
+      // Reserve the port first. Another Cutline process would mistake the test socket for its branch.
       reserved.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
       new ServerSocket(port).close();
       ports.put(branch, port);
@@ -150,7 +150,7 @@ final class RoundRun implements AutoCloseable {
     for (Snapshots snapshots = snapshots(); !snapshots.isEnough(); snapshots = snapshots()) {
       Thread.sleep(CHECK_INTERVAL);
       boolean hasFinished = programs.getLast().hasEnded();
-      if (hasFinished && isPartMissing()) {
+      if (hasFinished && debtor().isPresent()) {
         Thread.sleep(StudentProgram.CLOSING_TIME); // A branch may have crashed at the same time.
       }
       Optional<Fault> failure = failure();
@@ -209,15 +209,19 @@ final class RoundRun implements AutoCloseable {
     }
     return programs.stream()
         .filter(StudentProgram::hasEnded)
-        .filter(program -> !(program.hasFinished() && isPartMissing()))
         .min(Comparator.comparingLong(StudentProgram::endedAt))
         .filter(first -> !first.hasFinished())
+        .or(() -> debtor().filter(StudentProgram::hasCrashed))
         .map(StudentProgram::failure);
   }
 
-  private boolean isPartMissing() {
+  /** Returns a branch that hasn't returned the part that the controller asked for. */
+  private Optional<StudentProgram> debtor() {
     Snapshots snapshots = snapshots();
-    return snapshots.unfinished().flatMap(snapshots::debtor).isPresent();
+    return snapshots
+        .unfinished()
+        .flatMap(snapshots::debtor)
+        .flatMap(name -> programs.stream().filter(each -> each.name.equals(name)).findFirst());
   }
 
   @Override

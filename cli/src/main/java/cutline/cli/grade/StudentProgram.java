@@ -86,6 +86,10 @@ final class StudentProgram implements AutoCloseable {
         || (end.isDone() && System.nanoTime() - end.join() > CLOSING_TIME.toNanos());
   }
 
+  boolean hasCrashed() {
+    return hasEnded() && end.isDone() && process.exitValue() != 0;
+  }
+
   /** Whether this is the controller, and it has finished its work. */
   boolean hasFinished() {
     return isController() && end.isDone() && !isFlooding() && process.exitValue() == 0;

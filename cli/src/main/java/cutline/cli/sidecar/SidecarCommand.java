@@ -37,16 +37,16 @@ public final class SidecarCommand implements Callable<Integer> {
 
   private static final int CONNECTION_TIMEOUT_MILLIS = 5_000;
 
-  @Option(names = "--service", paramLabel = "NAME", required = true, description = "Its name.")
+  @Option(names = "--service", paramLabel = "NAME", required = true, description = "The service's name.")
   private String name = "";
 
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "Its database: jdbc:postgresql://HOST/NAME.")
+      description = "The service's database: jdbc:postgresql://HOST/NAME.")
   private @Nullable String url;
 
-  @Option(names = "--user", paramLabel = "ROLE", description = "Its role in the database.")
+  @Option(names = "--user", paramLabel = "ROLE", description = "The service's role in the database.")
   private @Nullable String user;
 
   @Option(names = "--kafka", paramLabel = "HOST:PORT,...", description = "Kafka's brokers.")
@@ -55,7 +55,7 @@ public final class SidecarCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "A file like services.json, for what the other options don't say.")
+      description = "A file like services.json, with any settings not given as options.")
   private @Nullable Path config;
 
   @Option(
@@ -113,10 +113,10 @@ public final class SidecarCommand implements Callable<Integer> {
     if (url == null || !url.startsWith("jdbc:postgresql:")) {
       throw new CommandException(
           ExitCode.USAGE,
-          "name the database of %s: --url jdbc:postgresql://HOST/NAME".formatted(name));
+          "the database of %s is required: --url jdbc:postgresql://HOST/NAME".formatted(name));
     }
     if (!kafka.containsKey("bootstrap.servers")) {
-      throw new CommandException(ExitCode.USAGE, "name Kafka's brokers: --kafka HOST:PORT");
+      throw new CommandException(ExitCode.USAGE, "Kafka's brokers are required: --kafka HOST:PORT");
     }
     return kafka;
   }

@@ -64,6 +64,16 @@ class StandstillTest {
     assertThat(new Standstill(bank.audit().snapshots()).isCertain()).isTrue();
   }
 
+  @Test
+  void aBankThatIsSilentForSomeSecondsMayJustBeSlow() {
+    start(1);
+    bank.ask("B", 1).sleep(Duration.ofSeconds(15));
+    assertThat(new Standstill(bank.audit().snapshots()).cause()).isEmpty();
+    bank.sleep(Duration.ofSeconds(20));
+    assertThat(new Standstill(bank.audit().snapshots()).cause().map(Fault::mistake))
+        .contains(Mistake.STOPPED);
+  }
+
   /** A controller may take the next snapshot if it gets no answer. */
   @Test
   void aSnapshotThatWasSkippedIsNotForgotten() {
