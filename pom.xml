@@ -45,7 +45,9 @@
   </modules>
 
   <properties>
+    <!-- The libraries lower this to 21, which many teams still use. Their tests don't have to. -->
     <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes builds reproducible, byte for byte. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

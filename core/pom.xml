@@ -14,6 +14,7 @@
   <description>The snapshot algorithm, without any I/O</description>
 
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
     <!-- The full JIT compiler pays off here: the tests try many schedules. -->
     <test.compiler />
     <mutation.classes>cutline.core.*</mutation.classes>

@@ -13,6 +13,10 @@
   <name>Cutline: node</name>
   <description>The API for your own processes, with consistent snapshots of all of them</description>
 
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>

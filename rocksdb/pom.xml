@@ -13,6 +13,10 @@
   <name>Cutline: RocksDB</name>
   <description>A process's durable state, based on RocksDB</description>
 
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>

@@ -13,6 +13,10 @@
   <name>Cutline: TCP</name>
   <description>Channels over TCP</description>
 
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>

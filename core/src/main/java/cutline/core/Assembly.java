@@ -54,7 +54,7 @@ public final class Assembly<S, M> {
     reports.put(process, report);
     return switch (report) {
       case FailedReport<S, M> failed -> abort(failed.reason());
-      case LocalSnapshot<S, M> _ ->
+      case LocalSnapshot<S, M> unused ->
           missing.isEmpty() ? decide(SnapshotStatus.COMPLETE, null) : null;
     };
   }

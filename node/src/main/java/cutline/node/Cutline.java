@@ -165,7 +165,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
               access.initiate(request, timeout) instanceof Initiation.Busy busy
                   ? Optional.of(busy.reason())
                   : Optional.empty()));
-      return taken.whenComplete((_, _) -> snapshots.remove(request));
+      return taken.whenComplete((result, failure) -> snapshots.remove(request));
     });
   }
 
@@ -192,7 +192,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
                   .findFirst()
                   .map(peer -> peer.name() + " is offline, but a restore needs all nodes")
                   .or(() -> access.restore(request, snapshot, RESTORE_TIMEOUT))));
-      return restored.whenComplete((_, _) -> restores.remove(request));
+      return restored.whenComplete((result, failure) -> restores.remove(request));
     });
   }
 
@@ -203,7 +203,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
 
   private static void failWith(
       CompletableFuture<?> future, CompletableFuture<Optional<String>> refusal) {
-    var _ =
+    var unused =
         refusal.whenComplete((reason, failure) -> {
           if (failure != null) {
             future.completeExceptionally(failure);
@@ -229,8 +229,8 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
     }
     CompletableFuture<T> promise = new CompletableFuture<>();
     promised.add(promise);
-    var _ = promise.whenComplete((_, _) -> promised.remove(promise));
-    var _ =
+    var unusedRemoval = promise.whenComplete((result, failure) -> promised.remove(promise));
+    var unused =
         made.get()
             .whenCompleteAsync((value, failure) -> {
               if (failure == null) {
@@ -257,7 +257,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
 
   private void end(String reason) {
     end = reason;
-    var _ = ended.completeAsync(() -> reason); // Callbacks must not run on the node's thread.
+    var unused = ended.completeAsync(() -> reason); // Callbacks must not run on the node's thread.
     connected.clear();
     promised.forEach(each -> fail(each, reason));
   }

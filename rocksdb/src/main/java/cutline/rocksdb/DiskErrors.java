@@ -48,8 +48,9 @@ final class DiskErrors {
   private static String reason(Exception cause) {
     String message = String.valueOf(cause.getMessage());
     return switch (cause) {
-      case AccessDeniedException _ -> message + ": Permission denied";
-      case FileAlreadyExistsException _, NotDirectoryException _ -> message + ": Not a directory";
+      case AccessDeniedException unused -> message + ": Permission denied";
+      case FileAlreadyExistsException unused -> message + ": Not a directory";
+      case NotDirectoryException unused -> message + ": Not a directory";
       default -> message;
     };
   }

@@ -83,7 +83,7 @@ final class Integrity {
     Manifest parsed = new Manifest();
     WriteAheadLog read;
     try {
-      read = WriteAheadLog.read(manifest, (_, record) -> parsed.apply(record));
+      read = WriteAheadLog.read(manifest, (offset, record) -> parsed.apply(record));
     } catch (InvalidProtocolBufferException e) {
       throw DiskErrors.damaged(manifest + " is not a manifest");
     }

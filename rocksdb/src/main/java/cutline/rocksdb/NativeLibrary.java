@@ -11,7 +11,6 @@ import java.io.OutputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,8 +99,8 @@ final class NativeLibrary {
     }
     // Always unpack to the same draft file, so that killed processes leave at most one draft
     // behind.
-    try (FileChannel channel = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
-        FileLock _ = channel.lock()) {
+    try (FileChannel channel = FileChannel.open(directory.resolve("lock"), CREATE, WRITE)) {
+channel.lock(); // Closing the channel releases the lock.
       if (!isWhole(library, entry)) {
         Files.createDirectories(parent);
         unpack(packed, directory.resolve("draft"), library);

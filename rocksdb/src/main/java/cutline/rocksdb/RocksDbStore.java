@@ -53,7 +53,7 @@ public final class RocksDbStore implements Store {
    * @throws StoreException if the store cannot be opened with all committed data
    */
   public static RocksDbStore open(Path directory, Consumer<String> report) throws StoreException {
-    return open(directory, report, _ -> {});
+    return open(directory, report, unused -> {});
   }
 
   static RocksDbStore open(Path directory, Consumer<String> report, Consumer<Options> changes)

@@ -72,7 +72,7 @@ final class StoreDirectory implements AutoCloseable {
       FileChannel lock = lock(path);
       try {
         boolean isNew = !Files.exists(path.resolve(FORMAT));
-        restrictToOwner(path, isNew ? _ -> {} : report);
+        restrictToOwner(path, isNew ? unused -> {} : report);
         if (isNew) {
           mark(path);
         }

@@ -109,8 +109,8 @@ public final class UserKey {
     } catch (IOException e) {
       String why =
           switch (e) {
-            case NoSuchFileException _ -> "its directory doesn't exist";
-            case AccessDeniedException _ -> "permission denied";
+            case NoSuchFileException unused -> "its directory doesn't exist";
+            case AccessDeniedException unused -> "permission denied";
             default -> e.getMessage();
           };
       throw new IOException(

@@ -75,7 +75,7 @@ public final class Admission {
             unproven.decrementAndGet();
           }
         };
-    channel.closeFuture().addListener(_ -> end.run());
+    channel.closeFuture().addListener(done -> end.run());
     return end;
   }
 }

@@ -84,7 +84,7 @@ public final class Credentials {
   public <T> Supplier<T> current(Callable<T> maker) {
     Current<T> current = new Current<>(maker);
     // Build the object now, not when a connection is waiting for it.
-    var _ = current.get();
+    var unused = current.get();
     return current;
   }
 
@@ -158,7 +158,7 @@ public final class Credentials {
     Supplier<SslContext> latest = current(this::client);
     return () -> {
       // Read renewed files even if no connection has needed them yet.
-      var _ = latest.get();
+      var unused = latest.get();
       warn();
     };
   }

@@ -60,7 +60,7 @@ public abstract class NettyNetwork implements Network {
         new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers);
     dialed = connections();
     if (warning != null) {
-      var _ = group.next().scheduleAtFixedRate(warning, 0, 1, TimeUnit.DAYS);
+      var unused = group.next().scheduleAtFixedRate(warning, 0, 1, TimeUnit.DAYS);
     }
   }
 
@@ -70,7 +70,8 @@ public abstract class NettyNetwork implements Network {
    */
   public final void requireSameUser(@Nullable UserKey shared) throws IOException {
     if (shared != null) {
-      var _ = shared.sign(new byte[0]); // Sign something now, so that an unusable key fails early.
+      var unused =
+          shared.sign(new byte[0]); // Sign something now, so that an unusable key fails early.
     }
     key = hasCredentials ? null : shared;
   }

@@ -64,7 +64,7 @@ final class TcpConnection extends NettyConnection {
     drainDue.set(false);
     for (ByteBuf buffer = queue.poll(); buffer != null; buffer = queue.poll()) {
       int size = buffer.readableBytes();
-      channel.write(buffer).addListener(_ -> unread.addAndGet(-size));
+      channel.write(buffer).addListener(done -> unread.addAndGet(-size));
     }
     channel.flush();
   }
@@ -99,10 +99,10 @@ final class TcpConnection extends NettyConnection {
       resumeReading();
       Future<?> deadline =
           channel.eventLoop().schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
-      channel.closeFuture().addListener(_ -> deadline.cancel(false));
+      channel.closeFuture().addListener(done -> deadline.cancel(false));
       channel
           .writeAndFlush(Unpooled.EMPTY_BUFFER)
-          .addListener(_ -> ((DuplexChannel) channel).shutdownOutput());
+          .addListener(done -> ((DuplexChannel) channel).shutdownOutput());
     }
   }
 

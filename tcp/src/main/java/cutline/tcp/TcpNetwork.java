@@ -125,7 +125,7 @@ public final class TcpNetwork extends NettyNetwork {
 
   private String whyNot(String peer, Throwable cause) {
     return switch (cause) {
-      case ConnectTimeoutException _ ->
+      case ConnectTimeoutException unused ->
           peer + " did not answer within " + limits.connect().toMillis() + " ms";
       case ConnectException e when String.valueOf(e.getMessage()).contains("refused") ->
           "nothing is listening at " + peer;

@@ -34,15 +34,15 @@ public final class LocalProcess {
   public static LocalProcess load(Context<?, ?> context) throws Store.StoreException {
     LocalProcess local = new LocalProcess(context);
     Journal journal = context.journal();
-    journal.read(PROCESS, SavedProcess.parser(), (_, saved) -> local.resume(saved));
+    journal.read(PROCESS, SavedProcess.parser(), (key, saved) -> local.resume(saved));
     if (local.isResumed()) {
       local.requireSameProcess();
     }
     List<SavedTopology> topology = new ArrayList<>();
-    journal.read(TOPOLOGY, SavedTopology.parser(), (_, saved) -> topology.add(saved));
+    journal.read(TOPOLOGY, SavedTopology.parser(), (key, saved) -> topology.add(saved));
     SavedTopology now = topology(context);
     if (topology.isEmpty()) {
-      journal.scan(Peer.PEER, (key, _) -> local.requirePeer(key.substring(Peer.PEER.length())));
+      journal.scan(Peer.PEER, (key, value) -> local.requirePeer(key.substring(Peer.PEER.length())));
       journal.put(TOPOLOGY, now);
     } else if (!topology.getFirst().equals(now)) {
       throw otherTopology(topology.getFirst(), context.topology());

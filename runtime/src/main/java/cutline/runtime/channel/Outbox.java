@@ -239,7 +239,7 @@ public final class Outbox {
     journal.scan(
         key,
         SavedEntries.parser(),
-        (_, saved) -> {
+        (key, saved) -> {
           long first = 0;
           for (ByteString bytes : saved.getFramesList()) {
             byte[] frame = bytes.toByteArray();

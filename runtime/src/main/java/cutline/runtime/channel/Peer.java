@@ -120,7 +120,7 @@ public final class Peer {
     journal.read(
         PEER + name,
         SavedPeer.parser(),
-        (_, saved) -> {
+        (key, saved) -> {
           received = Cursor.of(saved.getReceived(), saved.getReceivedAbove());
           if (comesInOrder && received.highest() != received.upTo()) {
             throw new MalformedException(

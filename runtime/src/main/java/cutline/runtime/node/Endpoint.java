@@ -49,7 +49,7 @@ public final class Endpoint implements Transport.Acceptor {
   /** Returns an endpoint that connects other processes to this node, but accepts no clients. */
   public static Endpoint of(Node<?, ?> node) {
     Endpoint endpoint =
-        new Endpoint((_, _) -> {
+        new Endpoint((client, message) -> {
           throw new MalformedException("this process accepts no clients");
         });
     endpoint.attach(node);

@@ -79,7 +79,7 @@ public record StoredProcess(
     journal.read(
         LocalProcess.TOPOLOGY,
         SavedTopology.parser(),
-        (_, saved) -> processes.addAll(saved.getProcessesList()));
+        (key, saved) -> processes.addAll(saved.getProcessesList()));
     Map<String, Long> incarnations = new TreeMap<>();
     incarnations.put(process.getName(), process.getIncarnation());
     journal.scan(
@@ -92,7 +92,7 @@ public record StoredProcess(
 
   private static SavedProcess process(Journal journal) throws Store.StoreException {
     List<SavedProcess> found = new ArrayList<>();
-    journal.read(LocalProcess.PROCESS, SavedProcess.parser(), (_, saved) -> found.add(saved));
+    journal.read(LocalProcess.PROCESS, SavedProcess.parser(), (key, saved) -> found.add(saved));
     if (found.isEmpty()) {
       throw new Store.StoreException("it doesn't contain the state of a process");
     }
@@ -103,7 +103,7 @@ public record StoredProcess(
   public static boolean canRestore(Store store, SnapshotId snapshot) throws Store.StoreException {
     Journal journal = new Journal(store);
     List<String> results = new ArrayList<>();
-    journal.scan(Recorder.key(snapshot, Recorder.RESULT), (key, _) -> results.add(key));
+    journal.scan(Recorder.key(snapshot, Recorder.RESULT), (key, value) -> results.add(key));
     return !results.isEmpty() && PagedState.isKept(journal, snapshot);
   }
 
@@ -137,7 +137,7 @@ public record StoredProcess(
     // Deletes the recordings of undecided snapshots, because these snapshots will never be decided.
     journal.scan(
         Snapshots.RECORDING,
-        (key, _) -> {
+        (key, value) -> {
           SnapshotId id = SnapshotId.parse(key.substring(Snapshots.RECORDING.length()));
           if (!id.equals(snapshot)) {
             journal.deletePrefix(Recorder.key(id, ""));

@@ -191,7 +191,7 @@ public final class Calls<S, M> {
   }
 
   public void load() throws Store.StoreException {
-    journal.scan(STATE, (_, value) -> application.restore(context.codec().decodeState(value)));
+    journal.scan(STATE, (key, value) -> application.restore(context.codec().decodeState(value)));
     pages.load();
     requireReadable();
   }

@@ -46,7 +46,7 @@ public final class EventReporter<S, M> {
     journal.read(
         EVENT_COUNT,
         SavedEventCount.parser(),
-        (_, saved) -> {
+        (key, saved) -> {
           reportedEpoch = saved.getEpoch();
           boolean isSeen = saved.getIncarnation() == local.incarnation() - 1;
           count = saved.getCount() + (isSeen ? 0 : 1);

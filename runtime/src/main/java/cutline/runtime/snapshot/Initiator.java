@@ -116,7 +116,7 @@ public final class Initiator<S, M> {
   /** Ends an undecided snapshot at the end of this step. */
   public void cancel(String request) {
     undecided.replaceAll(
-        (_, snapshot) -> snapshot.request().equals(request) ? snapshot.dueAtOnce() : snapshot);
+        (id, snapshot) -> snapshot.request().equals(request) ? snapshot.dueAtOnce() : snapshot);
   }
 
   private void save(long now) {
@@ -175,7 +175,7 @@ public final class Initiator<S, M> {
     byte[] whole =
         snapshot
             .parts()
-            .computeIfAbsent(member, _ -> new Parts())
+            .computeIfAbsent(member, unused -> new Parts())
             .add(part.getPart(), part.getParts(), part.getData().toByteArray());
     return whole == null ? null : Wire.report(context, id, member, whole);
   }
@@ -293,7 +293,7 @@ public final class Initiator<S, M> {
     journal.scan(
         INITIATION,
         SavedInitiation.parser(),
-        (_, saved) -> {
+        (key, saved) -> {
           if (saved.hasDecision()) {
             Wire.status(saved.getDecision().getStatus());
           }
@@ -307,7 +307,7 @@ public final class Initiator<S, M> {
     journal.scan(
         REPORT,
         SavedReport.parser(),
-        (_, saved) -> {
+        (key, saved) -> {
           SnapshotId id = Wire.id(saved.getPart().getSnapshot());
           Undecided<S, M> snapshot = undecided.get(id);
           Report<S, M> report =

@@ -219,13 +219,13 @@ public final class PagedState {
   private static void readOld(Journal journal, long cut, Consumer<SavedPage> reader)
       throws Store.StoreException {
     journal.scan(
-        key(OLD, cut), SavedPages.parser(), (_, saved) -> saved.getPagesList().forEach(reader));
+        key(OLD, cut), SavedPages.parser(), (key, saved) -> saved.getPagesList().forEach(reader));
   }
 
   /** Returns whether a snapshot's pages can still be restored. True if there are no pages. */
   public static boolean isKept(Journal journal, SnapshotId id) throws Store.StoreException {
     boolean[] hasPages = {false};
-    journal.scan(PAGE, (_, _) -> hasPages[0] = true);
+    journal.scan(PAGE, (key, value) -> hasPages[0] = true);
     return !hasPages[0] || cuts(journal).containsKey(id);
   }
 
@@ -264,7 +264,7 @@ public final class PagedState {
       if (!kept.contains(page.getKey())) {
         journal.scan(
             key,
-            (_, content) ->
+            (stored, content) ->
                 now.addPages(
                     SavedPage.newBuilder()
                         .setPage(page.getKey())

@@ -74,14 +74,14 @@ public final class Recorder<S, M> {
     }
 
     private ChannelState.Builder channel(String from) {
-      return encoded.computeIfAbsent(from, _ -> ChannelState.newBuilder());
+      return encoded.computeIfAbsent(from, unused -> ChannelState.newBuilder());
     }
 
     void add(String from, @Nullable M message, ByteString bytes) {
       if (message == null) {
         hasUnreadable = true;
       } else {
-        local.channels().computeIfAbsent(from, _ -> new ArrayList<>()).add(message);
+        local.channels().computeIfAbsent(from, unused -> new ArrayList<>()).add(message);
       }
       channel(from).setFrom(from).addMessages(bytes);
     }
@@ -121,7 +121,7 @@ public final class Recorder<S, M> {
 
   public void record(SnapshotId id, @Nullable M message, SavedMessage saved) {
     recording(id).add(saved.getFrom(), message, saved.getMessage());
-    unsaved.computeIfAbsent(id, _ -> SavedInFlight.newBuilder()).addMessages(saved);
+    unsaved.computeIfAbsent(id, unused -> SavedInFlight.newBuilder()).addMessages(saved);
   }
 
   private Part<S, M> recording(SnapshotId id) {

@@ -127,7 +127,8 @@ public final class Restores {
 
   private static @Nullable Attempt attempt(State state) {
     return switch (state) {
-      case State.Idle _, State.Wanted _ -> null;
+      case State.Idle unused -> null;
+      case State.Wanted unused -> null;
       case State.Coordinating coordinating -> coordinating.attempt();
       case State.Prepared prepared -> prepared.attempt();
       case State.Decided decided -> decided.attempt();
@@ -138,7 +139,7 @@ public final class Restores {
     journal.read(
         RESTORE,
         SavedRestore.parser(),
-        (_, saved) -> {
+        (key, saved) -> {
           SnapshotId snapshot = Wire.id(saved.getSnapshot());
           Attempt found =
               new Attempt(saved.getAttempt(), saved.getEpoch(), snapshot, saved.getCoordinator());
@@ -269,7 +270,9 @@ public final class Restores {
         switch (state) {
           case State.Wanted wanted -> wanted.deadline();
           case State.Coordinating mine -> mine.deadline();
-          case State.Idle _, State.Prepared _, State.Decided _ -> Long.MAX_VALUE;
+          case State.Idle unused -> Long.MAX_VALUE;
+          case State.Prepared unused -> Long.MAX_VALUE;
+          case State.Decided unused -> Long.MAX_VALUE;
         };
     return successes.isEmpty() ? next : Math.min(next, Collections.min(successes.values()));
   }

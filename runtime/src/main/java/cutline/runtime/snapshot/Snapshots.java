@@ -386,7 +386,7 @@ public final class Snapshots<S, M> implements Effects<M> {
       journal.read(
           DECISIONS + context.topology().name(index),
           SavedDecisions.parser(),
-          (_, decisions) ->
+          (key, decisions) ->
               machine.restoreDecided(index, decisions.getUpTo(), decisions.getAboveList()));
     }
     journal.scan(

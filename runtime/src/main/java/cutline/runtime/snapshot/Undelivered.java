@@ -112,7 +112,7 @@ public final class Undelivered<M> {
     journal.scan(
         REPLAY,
         SavedInFlight.parser(),
-        (_, all) -> {
+        (key, all) -> {
           for (SavedMessage saved : all.getMessagesList()) {
             List<SnapshotId> inFlight = new ArrayList<>();
             for (cutline.runtime.wire.SnapshotId id : saved.getInFlightList()) {
