@@ -5,6 +5,7 @@ module cutline.runtime {
   requires static org.jspecify;
 
   exports cutline.runtime;
+  exports cutline.runtime.files;
   exports cutline.runtime.memory;
   exports cutline.runtime.node;
   exports cutline.runtime.wire;

@@ -1,6 +1,7 @@
 package cutline.backup;
 
 import cutline.runtime.UserKey;
+import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,7 +33,7 @@ final class UnfinishedBackup implements AutoCloseable {
     // Delete abandoned backups before locking the new directory. Otherwise, this process would also
     // open and close the new lock file, which would release the lock.
     deleteAbandoned(parent);
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+    PrivateFiles.restrict(path);
     lock =
         FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     lock.lock();

@@ -1,27 +1,22 @@
 package cutline.rocksdb;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import cutline.runtime.Store.StoreException;
+import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
@@ -41,9 +36,6 @@ final class NativeLibrary {
   /** The file name that RocksDB expects, which differs from the name in the jar. */
   private static final String UNPACKED = Environment.getJniLibraryFileName("rocksdbjni");
 
-  private static final Set<PosixFilePermission> PRIVATE =
-      PosixFilePermissions.fromString("rwx------");
-
   private static boolean loaded;
 
   private NativeLibrary() {}
@@ -52,9 +44,9 @@ final class NativeLibrary {
     if (loaded) {
       return;
     }
+    URL resource = RocksDB.class.getResource("/" + PACKED);
     try {
       Optional<Path> kept = privateDirectory();
-      URL resource = RocksDB.class.getResource("/" + PACKED);
       if (kept.isPresent()
           && resource != null
           && resource.openConnection() instanceof JarURLConnection packed) {
@@ -64,6 +56,13 @@ final class NativeLibrary {
       }
       loaded = true;
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
+      if (resource == null) {
+        throw new StoreException(
+            "%s isn't supported, because %s is missing; use a system such as Debian or Ubuntu, on x86-64 or arm64"
+                .formatted(
+                    PACKED.contains("musl") ? "Alpine Linux (musl)" : "this platform", PACKED),
+            e);
+      }
       throw new StoreException(
           "cannot load RocksDB's native library from %s: %s; choose another directory with %s"
               .formatted(TEMPORARY, e.getMessage(), "-Djava.io.tmpdir"),
@@ -71,23 +70,14 @@ final class NativeLibrary {
     }
   }
 
-  private static Optional<Path> privateDirectory() throws IOException {
-    Optional<String> user = ProcessHandle.current().info().user();
-    if (user.isEmpty() || !Environment.isUnix()) {
-      return Optional.empty();
-    }
-    Path directory = Path.of(TEMPORARY, "cutline-rocksdb-" + user.get());
+  private static Optional<Path> privateDirectory() {
     try {
-      Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(PRIVATE));
-    } catch (FileAlreadyExistsException e) {
-      // Another user may have created the directory, so check its owner and permissions.
+      Path directory = PrivateFiles.temporary("cutline-rocksdb-");
+      PrivateFiles.claim(directory);
+      return PrivateFiles.isExposed(directory) ? Optional.empty() : Optional.of(directory);
+    } catch (IOException e) {
+      return Optional.empty(); // Another user may have created the directory.
     }
-    PosixFileAttributes found =
-        Files.readAttributes(directory, PosixFileAttributes.class, NOFOLLOW_LINKS);
-    boolean isOurs = found.isDirectory() && found.owner().getName().equals(user.get());
-    return isOurs && found.permissions().equals(PRIVATE)
-        ? Optional.of(directory)
-        : Optional.empty();
   }
 
   private static Path unpacked(JarURLConnection packed, Path directory) throws IOException {
@@ -100,7 +90,7 @@ final class NativeLibrary {
     // Always unpack to the same draft file, so that killed processes leave at most one draft
     // behind.
     try (FileChannel channel = FileChannel.open(directory.resolve("lock"), CREATE, WRITE)) {
-channel.lock(); // Closing the channel releases the lock.
+      channel.lock(); // Closing the channel releases the lock.
       if (!isWhole(library, entry)) {
         Files.createDirectories(parent);
         unpack(packed, directory.resolve("draft"), library);
@@ -140,10 +130,10 @@ channel.lock(); // Closing the channel releases the lock.
     } finally {
       try (var files = Files.list(directory)) {
         for (Path file : files.toList()) {
-          Files.delete(file);
+          var unused = file.toFile().delete(); // Windows can't delete a library that is in use.
         }
       }
-      Files.deleteIfExists(directory);
+      var unused = directory.toFile().delete();
     }
   }
 }

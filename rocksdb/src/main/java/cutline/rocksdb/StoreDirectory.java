@@ -2,22 +2,20 @@ package cutline.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import cutline.runtime.Store.StoreException;
+import cutline.runtime.files.Directories;
+import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -34,15 +32,6 @@ final class StoreDirectory implements AutoCloseable {
   private static final String LOCK = "CUTLINE.lock";
   private static final int VERSION = 2;
   private static final Pattern FORMAT_LINE = Pattern.compile("cutline\\.store/([1-9]\\d{0,8})\n");
-
-  /**
-   * Other users get no access, because anyone with a copy of a store can impersonate its process.
-   */
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rwx------");
-
-  private static final Set<PosixFilePermission> OWNER_ONLY_FILE =
-      PosixFilePermissions.fromString("rw-------");
 
   /**
    * The directories in use by this JVM. A file lock excludes only other JVMs, and is released as
@@ -72,7 +61,7 @@ final class StoreDirectory implements AutoCloseable {
       FileChannel lock = lock(path);
       try {
         boolean isNew = !Files.exists(path.resolve(FORMAT));
-        restrictToOwner(path, isNew ? unused -> {} : report);
+        restrictToOwner(path, isNew, report);
         if (isNew) {
           mark(path);
         }
@@ -101,29 +90,32 @@ final class StoreDirectory implements AutoCloseable {
         break;
       }
     }
-    Files.createDirectories(path, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+    PrivateFiles.createDirectories(path);
     for (Path parent : parents) {
-      sync(parent);
+      Directories.sync(parent);
     }
   }
 
-  private static void restrictToOwner(Path path, Consumer<String> report) throws IOException {
-    if (OWNER_ONLY.containsAll(Files.getPosixFilePermissions(path))) {
+  /** Anyone with a copy of a store can impersonate its process. */
+  private static void restrictToOwner(Path path, boolean isNew, Consumer<String> report)
+      throws IOException {
+    if (!PrivateFiles.isExposed(path)) {
+      return;
+    }
+    if (!PrivateFiles.tryRestrict(path)) {
+      report.accept(PrivateFiles.cannotRestrict(path));
       return;
     }
     try (Stream<Path> files = Files.list(path)) {
-      Files.setPosixFilePermissions(path, OWNER_ONLY);
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Files.setPosixFilePermissions(file, OWNER_ONLY_FILE);
+        PrivateFiles.tryRestrict(file);
       }
+    }
+    if (!isNew) {
       report.accept(
           ("other users had access to %s (fixed now);"
                   + " anyone who copied it can impersonate this process")
               .formatted(path));
-    } catch (FileSystemException e) {
-      report.accept(
-          "other users have access to %s, and this access can't be removed: %s"
-              .formatted(path, e.getReason()));
     }
   }
 
@@ -195,13 +187,7 @@ final class StoreDirectory implements AutoCloseable {
       out.force(true);
     }
     Files.move(draft, path.resolve(FORMAT), StandardCopyOption.ATOMIC_MOVE);
-    sync(path);
-  }
-
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, READ)) {
-      channel.force(true);
-    }
+    Directories.sync(path);
   }
 
   Path path() {

@@ -1,19 +1,18 @@
 package cutline.runtime;
 
+import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -34,24 +33,33 @@ public final class UserKey {
   private static final Pattern SIGNED =
       Pattern.compile("(.*),\"hmac\":\"([0-9a-f]{64})\"}", Pattern.DOTALL);
 
-  private static final List<PosixFilePermission> READABLE_BY_OTHERS =
-      List.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ);
-
-  private final Path file;
+  /** The key file, or {@code null} if the key is kept in the temporary directory. */
+  private final @Nullable Path chosen;
 
   public UserKey(Path file) {
-    this.file = file;
+    this.chosen = file;
+  }
+
+  private UserKey() {
+    this.chosen = null;
   }
 
   /**
    * Returns the key of the current user. The environment variable {@code CUTLINE_KEY} names the key
    * file, which is {@code ~/.cutline/key} by default. Returns {@code null} if the variable is set
    * to {@code none}, which means that all users of this machine count as one user.
+   *
+   * <p>In a container, a user may have neither a name nor a writable home directory. Such a user's
+   * key is {@code cutline-UID/key} in the temporary directory.
    */
   public static @Nullable UserKey ofThisUser() {
     String chosen = System.getenv("CUTLINE_KEY");
     if (chosen == null || chosen.isEmpty()) {
-      return new UserKey(Path.of(System.getProperty("user.home"), ".cutline", "key"));
+      Path home = Path.of(System.getProperty("user.home"));
+      Path file = home.resolve(".cutline").resolve("key");
+      return PrivateFiles.isNameless() && !Files.isWritable(home) && !Files.exists(file)
+          ? new UserKey()
+          : new UserKey(file);
     }
     return chosen.equals("none") ? null : new UserKey(Path.of(chosen));
   }
@@ -93,13 +101,16 @@ public final class UserKey {
 
   /** Reads the key file for every signature, because the file may have been replaced. */
   private byte[] read() throws IOException {
+    Path file = chosen == null ? PrivateFiles.temporary("cutline-").resolve("key") : chosen;
+    Path directory = file.toAbsolutePath().resolveSibling("");
     try {
+      if (chosen == null) {
+        PrivateFiles.claim(directory);
+      }
       if (!Files.exists(file)) {
-        make();
+        make(directory, file);
       }
-      if (Files.getPosixFilePermissions(file).stream().anyMatch(READABLE_BY_OTHERS::contains)) {
-        throw new IOException("other users can read it; run `chmod 600` on it");
-      }
+      PrivateFiles.requirePrivate(file);
       byte[] key = Files.readAllBytes(file);
       if (key.length < SIGNATURE) {
         throw new IOException(
@@ -124,21 +135,25 @@ public final class UserKey {
    * Writes the new key to a temporary file before linking it to its final name, so that other
    * programs never read an incomplete key.
    */
-  private void make() throws IOException {
-    Path directory = file.toAbsolutePath().getParent();
-    Files.createDirectories(
-        directory,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+  private static void make(Path directory, Path file) throws IOException {
+    PrivateFiles.createDirectories(directory);
     Path made = Files.createTempFile(directory, "key", "");
     try {
       byte[] key = new byte[SIGNATURE];
       new SecureRandom().nextBytes(key);
+      PrivateFiles.tryRestrict(made);
       Files.write(made, key, StandardOpenOption.SYNC);
-      Files.createLink(file, made);
+      try {
+        Files.createLink(file, made);
+      } catch (FileSystemException e) {
+        // Some file systems have no links. A move also fails if the file exists, but not
+        // atomically.
+        Files.move(made, file);
+      }
     } catch (FileAlreadyExistsException e) {
       // Another program has just created the key file, so use the key in that file.
     } finally {
-      Files.delete(made);
+      Files.deleteIfExists(made);
     }
   }
 }

@@ -2,12 +2,12 @@ package cutline.netty;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.ArrayList;
@@ -34,10 +34,10 @@ public final class CertificateAuthority {
     Path store = directory.resolve(STORE);
     if (!Files.exists(store)) {
       Files.createDirectories(directory);
-      Path made = Files.createTempDirectory(directory, CA).resolve(STORE);
+      Path made = scratch(CA).resolve(STORE);
       generate(made, CA, "CN=authority of a bank", CA_DAYS, "-ext", "bc:c=ca:true,pathlen:0");
-      Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rw-------"));
-      Files.move(made, store);
+      PrivateFiles.tryRestrict(made);
+      PrivateFiles.restrict(Files.move(made, store));
       Files.delete(made.getParent());
     }
   }
@@ -55,7 +55,7 @@ public final class CertificateAuthority {
     Files.createDirectories(to);
     // If this process is killed, a copy of the authority's key remains in the scratch directory.
     // Don't create that directory inside `to`, which might be copied to another machine.
-    Path scratch = Files.createTempDirectory(directory, "new");
+    Path scratch = scratch("new");
     Path store = Files.copy(directory.resolve(STORE), scratch.resolve(STORE));
     List<String> options =
         new ArrayList<>(List.of("-signer", CA, "-ext", "eku=serverAuth,clientAuth"));
@@ -80,6 +80,12 @@ public final class CertificateAuthority {
       Files.delete(store);
       Files.delete(scratch);
     }
+  }
+
+  private Path scratch(String prefix) throws IOException {
+    Path scratch = Files.createTempDirectory(directory, prefix);
+    PrivateFiles.tryRestrict(scratch); // On Windows, a temporary directory isn't private yet.
+    return scratch;
   }
 
   private static void write(Path scratch, Path to, String name, String what, byte[] der)

@@ -1,6 +1,7 @@
 package cutline.netty;
 
 import cutline.runtime.Identity;
+import cutline.runtime.files.PrivateFiles;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -12,10 +13,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -51,8 +52,6 @@ public final class Credentials {
   private static final int SESSION_SECONDS = 1;
 
   private static final Duration EXPIRY_WARNING = Duration.ofDays(7);
-  private static final Set<PosixFilePermission> READABLE_BY_OTHERS =
-      Set.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ);
 
   private final Path directory;
 
@@ -165,11 +164,13 @@ public final class Credentials {
 
   private void warn() {
     try {
-      if (Files.getPosixFilePermissions(directory.resolve(KEY)).stream()
-          .anyMatch(READABLE_BY_OTHERS::contains)) {
-        OwnFault.LOG.log(
-            Level.WARNING, "other users can read " + file(KEY) + ": run chmod 600 on it");
-      }
+      PrivateFiles.requirePrivate(directory.resolve(KEY));
+    } catch (FileSystemException e) {
+      // Ignore the error: the next connection that needs the key will report it.
+    } catch (IOException e) {
+      OwnFault.LOG.log(Level.WARNING, file(KEY) + ": " + e.getMessage());
+    }
+    try {
       X509Certificate shown = used;
       Instant now = Instant.now();
       Instant end = (shown == null ? certificate() : shown).getNotAfter().toInstant();
@@ -180,7 +181,7 @@ public final class Credentials {
                 .formatted(
                     file(CERTIFICATE), end.isBefore(now) ? "expired at" : "expires at", end));
       }
-    } catch (IOException | CertificateException | UnsupportedOperationException e) {
+    } catch (IOException | CertificateException e) {
       // Ignore the error: the next connection that needs the files will report it.
     }
   }

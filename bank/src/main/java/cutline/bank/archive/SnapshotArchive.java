@@ -2,11 +2,12 @@ package cutline.bank.archive;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.runtime.UserKey;
+import cutline.runtime.files.Directories;
+import cutline.runtime.files.PrivateFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -18,9 +19,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,9 +62,7 @@ public final class SnapshotArchive {
    * snapshots, the oldest are deleted.
    */
   public ArchiveName add(ArchivedSnapshot snapshot) throws IOException {
-    Files.createDirectories(
-        directory,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    PrivateFiles.createDirectories(directory);
     ArchiveName name = ArchiveName.of(snapshot);
     // Snapshots are sorted by date, so the new file needs the latest date even if the clock was set
     // back.
@@ -93,8 +90,8 @@ public final class SnapshotArchive {
     } finally {
       Files.deleteIfExists(partial);
     }
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
+    try {
+      Directories.sync(directory);
     } catch (ClosedByInterruptException e) {
       // Ignore the error, because the operating system will soon flush the directory anyway.
     }

@@ -3,6 +3,7 @@ package cutline.cli.running;
 import cutline.bank.BankAddress;
 import cutline.bank.config.Member;
 import cutline.cli.command.Protocol;
+import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -14,10 +15,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -69,8 +66,12 @@ public final class RunningBanks {
     if (chosen != null && !chosen.isEmpty()) {
       return Path.of(chosen);
     }
-    String user = System.getProperty("user.name", "user").replaceAll("[^A-Za-z0-9._-]", "_");
-    return Path.of(System.getProperty("java.io.tmpdir", "/tmp"), "cutline-" + user);
+    try {
+      return PrivateFiles.temporary("cutline-");
+    } catch (IOException e) {
+      // The temporary directory isn't writable. Using this path will report that.
+      return Path.of(System.getProperty("java.io.tmpdir", ""), "cutline");
+    }
   }
 
   /**
@@ -153,9 +154,10 @@ public final class RunningBanks {
   public List<Running> list() {
     List<Running> all = new ArrayList<>();
     try {
-      if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS) || distrustReason() != null) {
+      if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
         return List.of();
       }
+      PrivateFiles.claim(directory);
       try (DirectoryStream<Path> processes =
           Files.newDirectoryStream(directory, RunningBanks::isOfProcess)) {
         for (Path process : processes) {
@@ -245,15 +247,9 @@ public final class RunningBanks {
   }
 
   private void prepare() throws IOException {
-    if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-      Files.createDirectories(
-          directory,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    }
-    String reason = distrustReason();
-    if (reason != null) {
-      throw new IOException(directory + " " + reason);
-    }
+    // Another user who controlled the directory could make this user's commands connect to a fake
+    // bank.
+    PrivateFiles.claim(directory);
     synchronized (LOCKED) {
       if (!LOCKED.containsKey(own)) {
         delete(own);
@@ -265,38 +261,6 @@ public final class RunningBanks {
         Files.move(lock, own.resolve(LOCK));
         LOCKED.put(own, file);
       }
-    }
-  }
-
-  /**
-   * Returns the reason why the directory can't be trusted, or {@code null} if it can. If another
-   * user controlled the directory, that user could make this user's commands connect to a fake
-   * bank.
-   */
-  private @Nullable String distrustReason() throws IOException {
-    PosixFileAttributes attributes =
-        Files.readAttributes(directory, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    if (!attributes.isDirectory()) {
-      return "is not a directory";
-    }
-    if (!attributes.owner().equals(user())) {
-      return "belongs to " + attributes.owner().getName();
-    }
-    return attributes.permissions().contains(PosixFilePermission.GROUP_WRITE)
-            || attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE)
-        ? "is writable by other users"
-        : null;
-  }
-
-  /**
-   * Returns the owner of a new file, because the JDK has no method that returns the current user.
-   */
-  private static UserPrincipal user() throws IOException {
-    Path mine = Files.createTempFile("cutline", ".user");
-    try {
-      return Files.getOwner(mine);
-    } finally {
-      Files.delete(mine);
     }
   }
 }
