@@ -17,6 +17,7 @@ open module cutline.cli {
   requires info.picocli;
   requires io.netty.common;
   requires java.logging;
+  requires java.management;
   requires java.sql;
   requires org.jline;
   requires static org.jspecify;

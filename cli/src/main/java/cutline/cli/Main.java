@@ -9,6 +9,7 @@ import cutline.bank.domain.DurationRange;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.LibraryLog;
+import cutline.cli.command.Platform;
 import cutline.cli.terminal.Colors;
 import cutline.cli.web.WebAddress;
 import cutline.core.SnapshotId;
@@ -62,6 +63,9 @@ public final class Main implements Runnable {
   private Main() {}
 
   public static void main(String[] args) {
+    if (Platform.IS_WINDOWS) {
+      WindowsConsole.prepare();
+    }
     StandardOutput out = new StandardOutput();
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
     int exitCode = run(utf8(out), err, args);

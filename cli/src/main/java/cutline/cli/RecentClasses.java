@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The build runs this program to convert picocli's classes to the current class file format. The
- * JVM's AOT cache, which makes commands start faster, can't contain classes that were compiled for
- * Java 5.
+ * The build runs this program to convert picocli's classes to a recent class file format. The JVM's
+ * AOT cache, which makes commands start faster, can't contain classes that were compiled for Java
+ * 5.
  */
 public final class RecentClasses {
 
@@ -24,7 +24,7 @@ public final class RecentClasses {
 
   public static void main(String[] jar) throws IOException {
     ClassFile format = ClassFile.of(StackMapsOption.GENERATE_STACK_MAPS);
-    ClassFileVersion recent = ClassFileVersion.of(ClassFile.JAVA_25_VERSION, 0);
+    ClassFileVersion recent = ClassFileVersion.of(ClassFile.JAVA_21_VERSION, 0);
     ClassTransform renewal =
         // Rebuild all method bodies, although nothing in them changes. Otherwise, they would be
         // copied without the stack maps that the new class file format requires.

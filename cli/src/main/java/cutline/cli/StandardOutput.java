@@ -4,15 +4,17 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 final class StandardOutput extends OutputStream {
 
   /**
-   * The error message if the program that reads the output has ended, as in {@code cutline replay
-   * LOG | head}. This error is normal, so it isn't reported.
+   * The error messages of Unix and Windows if the program that reads the output has ended, as in
+   * {@code cutline replay LOG | head}. This error is normal, so it isn't reported.
    */
-  private static final String READER_GONE = "Broken pipe";
+  private static final List<String> READER_GONE =
+      List.of("Broken pipe", "The pipe is being closed", "The pipe has been ended");
 
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private volatile @Nullable String failure;
@@ -33,6 +35,6 @@ final class StandardOutput extends OutputStream {
   }
 
   @Nullable String failure() {
-    return READER_GONE.equals(failure) ? null : failure;
+    return failure == null || READER_GONE.contains(failure) ? null : failure;
   }
 }

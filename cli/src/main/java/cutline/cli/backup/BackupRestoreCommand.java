@@ -4,6 +4,7 @@ import cutline.backup.Backup;
 import cutline.backup.Manifest;
 import cutline.backup.Services;
 import cutline.cli.command.ExitCode;
+import cutline.cli.command.Platform;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -44,6 +45,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    Platform.requireUnix();
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter progress = json ? spec.commandLine().getErr() : out;
     Backup backup = new Backup(directory);

@@ -7,6 +7,7 @@ import cutline.backup.Pin;
 import cutline.backup.Progress;
 import cutline.backup.Services;
 import cutline.cli.command.ExitCode;
+import cutline.cli.command.Platform;
 import cutline.cli.terminal.Terminals;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -48,6 +49,7 @@ final class BackupTakeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    Platform.requireUnix();
     PrintWriter out = spec.commandLine().getOut();
     Progress progress = new BackupProgress(spec.commandLine().getErr(), Terminals.isError());
     try {

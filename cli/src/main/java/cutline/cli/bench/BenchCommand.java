@@ -1,6 +1,7 @@
 package cutline.cli.bench;
 
 import cutline.cli.command.Interrupts;
+import cutline.cli.command.Platform;
 import cutline.cli.command.TlsChoice;
 import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
@@ -115,6 +116,7 @@ public final class BenchCommand implements Callable<Integer> {
           .forEach(System.out::println);
       return 0;
     }
+    Platform.requireUnix();
     Usage.require(spec, seconds >= 1 && seconds <= 3_600, "--seconds must be between 1 and 3,600");
     Usage.require(
         spec,

@@ -39,6 +39,9 @@ public final class BranchProcess implements AutoCloseable {
   private final CompletableFuture<Integer> port = new CompletableFuture<>();
   private final CompletableFuture<String> lastLine = new CompletableFuture<>();
 
+  /** Whether {@link #kill} was called. On Windows, the exit code doesn't show that. */
+  private volatile boolean killed;
+
   private BranchProcess(String name, Process process) {
     this.name = name;
     this.process = process;
@@ -100,9 +103,9 @@ public final class BranchProcess implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Waits until the process has ended, and returns whether a signal ended it. */
+  /** Waits until the process has ended, and returns whether it was killed. */
   public boolean awaitKill() throws InterruptedException {
-    return process.waitFor() > SIGNAL_BASE;
+    return process.waitFor() > SIGNAL_BASE || killed;
   }
 
   /**
@@ -137,6 +140,7 @@ public final class BranchProcess implements AutoCloseable {
 
   public void kill() throws InterruptedException {
     // Don't use Process.destroyForcibly, which would also close the output and lose its last lines.
+    killed = process.isAlive();
     process.toHandle().destroyForcibly();
     process.waitFor();
   }

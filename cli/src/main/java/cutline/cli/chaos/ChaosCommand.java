@@ -3,6 +3,7 @@ package cutline.cli.chaos;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
 import cutline.cli.command.Interrupts;
+import cutline.cli.command.Platform;
 import cutline.cli.command.Protocol;
 import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
@@ -76,6 +77,7 @@ public final class ChaosCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    Platform.requireUnix();
     Protocol protocol = transportChoice.protocol();
     Usage.require(spec, branches >= 2 && branches <= 26, "--branches must be between 2 and 26");
     Usage.require(spec, kills >= 1, "--kills must be at least 1");

@@ -1,5 +1,7 @@
 package cutline.cli.command;
 
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,17 +17,23 @@ public final class ThisProgram {
 
   /**
    * Returns the command line that runs this program in a new process. The new process gets this
-   * JVM's flags only if this process was started with {@code -jar}.
+   * JVM's flags; on Unix, only if this process was started with {@code -jar}.
    */
   public static List<String> command(List<String> arguments) {
-    ProcessHandle.Info self = ProcessHandle.current().info();
-    String java = self.command().orElse("java");
-    List<String> own = List.of(self.arguments().orElse(new String[0]));
-    List<String> command = new ArrayList<>(List.of(java));
-    command.addAll(own.subList(0, Math.max(0, own.indexOf("-jar"))));
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(flags());
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.addAll(List.of("-cp", System.getProperty("java.class.path", ""), MAIN));
     command.addAll(arguments);
     return command;
+  }
+
+  private static List<String> flags() {
+    if (Platform.IS_WINDOWS) { // Windows doesn't tell Java the arguments of a process.
+      return ManagementFactory.getRuntimeMXBean().getInputArguments();
+    }
+    List<String> own = List.of(ProcessHandle.current().info().arguments().orElse(new String[0]));
+    return own.subList(0, Math.max(0, own.indexOf("-jar")));
   }
 }

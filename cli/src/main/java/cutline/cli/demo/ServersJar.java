@@ -2,6 +2,7 @@ package cutline.cli.demo;
 
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
+import cutline.cli.command.Platform;
 import cutline.cli.terminal.ProgressBar;
 import cutline.servers.PostgresCluster;
 import java.io.IOException;
@@ -44,6 +45,7 @@ public final class ServersJar {
   private ServersJar() {}
 
   public static Path get() throws IOException, InterruptedException, CommandException {
+    Platform.requireUnix();
     Path root = root();
     boolean isWhole = !PostgresCluster.isInstalled();
     Path jar = root.resolve("servers/target").resolve(isWhole ? "servers.jar" : "kafka.jar");
@@ -62,7 +64,7 @@ public final class ServersJar {
       Path own =
           Path.of(ServersJar.class.getProtectionDomain().getCodeSource().getLocation().toURI());
       Path root = own.resolveSibling("../..").normalize();
-      if (Files.isExecutable(root.resolve("mvnw"))) {
+      if (Files.isRegularFile(root.resolve("servers/jar/pom.xml"))) {
         return root;
       }
     } catch (URISyntaxException e) {
@@ -70,7 +72,7 @@ public final class ServersJar {
     }
     throw new CommandException(
         ExitCode.CONFIGURATION,
-        "Maven must download PostgreSQL and Kafka: run ./cutline in Cutline's source directory");
+        "Maven must download PostgreSQL and Kafka: run ./cutline in a clone of Cutline's repository");
   }
 
   private static String platform() throws CommandException {

@@ -84,7 +84,7 @@ final class RoundRun implements AutoCloseable {
     if (obstacle.isEmpty()) {
       start(
           Recording.CONTROLLER,
-          controller.replace("{total}", "" + round.total()).replace("{file}", file.toString()));
+          StudentProgram.withFile(controller.replace("{total}", "" + round.total()), file));
       obstacle = awaitSnapshots();
     }
     return RoundResult.of(

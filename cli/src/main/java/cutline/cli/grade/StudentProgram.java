@@ -1,7 +1,9 @@
 package cutline.cli.grade;
 
+import cutline.cli.command.Platform;
 import cutline.runtime.Untrusted;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -61,10 +63,21 @@ final class StudentProgram implements AutoCloseable {
 
   StudentProgram(String name, String command) throws IOException {
     this.name = name;
-    this.process =
-        new ProcessBuilder("sh", "-c", SCRIPT, "sh", command).redirectErrorStream(true).start();
+    ProcessBuilder shell =
+        Platform.IS_WINDOWS
+            ? new ProcessBuilder("cmd", "/d", "/s", "/c", '"' + command + '"')
+                .redirectInput(new File("NUL"))
+            : new ProcessBuilder("sh", "-c", SCRIPT, "sh", command);
+    this.process = shell.redirectErrorStream(true).start();
     this.reader = Thread.ofPlatform().daemon().start(this::read);
     this.end = process.onExit().thenApply(_ -> System.nanoTime());
+  }
+
+  /** Replaces {@code {file}} in a command. On Windows, a temporary file's path often has blanks. */
+  static String withFile(String command, Path file) {
+    return Platform.IS_WINDOWS
+        ? command.replace("\"{file}\"", "{file}").replace("{file}", "\"" + file + "\"")
+        : command.replace("{file}", file.toString());
   }
 
   private void read() {
@@ -176,6 +189,11 @@ final class StudentProgram implements AutoCloseable {
 
   @Override
   public void close() {
+    if (Platform.IS_WINDOWS) {
+      List<ProcessHandle> descendants = process.descendants().toList();
+      process.toHandle().destroyForcibly();
+      descendants.forEach(ProcessHandle::destroyForcibly);
+    }
     try {
       process.getOutputStream().close();
     } catch (IOException e) {

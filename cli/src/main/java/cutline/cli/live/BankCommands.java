@@ -105,7 +105,13 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
     BankAddress address = bank.definition().address();
     BankCommands commands = new BankCommands(address, bank, bank, timeout, listener);
     try {
-      commands.otherTerminals = new SupervisorSocket(commands.banks.socket(), commands::answer);
+      try {
+        commands.otherTerminals = new SupervisorSocket(commands.banks.socket(), commands::answer);
+      } catch (UnsupportedOperationException e) {
+        listener.notice(
+            Notice.of(
+                "Other terminals can't kill or restart branches, because this system has no Unix sockets."));
+      }
       commands.banks.add(address);
     } catch (IOException e) {
       listener.notice(Notice.of("Other terminals can't find this bank: " + e.getMessage()));

@@ -1,13 +1,13 @@
 package cutline.cli.web;
 
 import cutline.bank.config.ConfigurationException;
+import cutline.cli.command.Platform;
 import cutline.console.Console;
 import cutline.console.ConsoleAddress;
 import cutline.console.web.AccessKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 public final class WebPage implements AutoCloseable {
 
@@ -41,12 +41,13 @@ public final class WebPage implements AutoCloseable {
   }
 
   public void open() {
-    String opener =
-        System.getProperty("os.name", "").toLowerCase(Locale.ROOT).contains("mac")
-            ? "open"
-            : "xdg-open";
+    String link = console.launchLink();
+    List<String> opener =
+        Platform.IS_WINDOWS
+            ? List.of("rundll32", "url.dll,FileProtocolHandler", link)
+            : List.of(Platform.IS_MAC ? "open" : "xdg-open", link);
     try {
-      new ProcessBuilder(opener, console.launchLink())
+      new ProcessBuilder(opener)
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
           .redirectError(ProcessBuilder.Redirect.DISCARD)
           .start();

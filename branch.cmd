@@ -1,0 +1,2 @@
+@rem Short for `cutline branch`.
+@"%~dp0cutline.cmd" branch %*

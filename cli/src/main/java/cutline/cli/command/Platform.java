@@ -1,0 +1,18 @@
+package cutline.cli.command;
+
+/** The operating system that Cutline is running on. */
+public final class Platform {
+
+  public static final boolean IS_WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
+  public static final boolean IS_MAC = System.getProperty("os.name", "").startsWith("Mac");
+
+  private Platform() {}
+
+  /** Fails on Windows. Call this first in commands that need signals or a Unix shell. */
+  public static void requireUnix() throws CommandException {
+    if (IS_WINDOWS) {
+      throw new CommandException(
+          ExitCode.CONFIGURATION, "this needs Linux or macOS; on Windows, run it in WSL");
+    }
+  }
+}

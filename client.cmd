@@ -1,0 +1,2 @@
+@rem Short for `cutline client`.
+@"%~dp0cutline.cmd" client %*

@@ -1,0 +1,2 @@
+@rem Short for `cutline controller`.
+@"%~dp0cutline.cmd" controller %*
