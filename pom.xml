@@ -93,11 +93,6 @@
     <error-prone.version>2.50.0</error-prone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <!-- The launchers skip these checks, which take most of the build's time (see .mvn/launch.sh). -->
-    <compiler.checks>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</compiler.checks>
-
-    <!-- The launchers turn this off: new warnings in a user's JDK must not break their build. -->
-    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <!-- Only the benchmarks set this to `full`, for JMH's annotation processor. -->
     <maven.compiler.proc>none</maven.compiler.proc>
   </properties>
@@ -349,27 +344,12 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- For every module: nullness annotations and test libraries. -->
+  <!-- For every module: nullness annotations. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -408,7 +388,6 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
-            <!-- Runs in Maven's own JVM, which gets faster with each module. .mvn/jvm.config lets Error Prone access javac. -->
             <compilerArgs>
               <!--
                 All of javac's lints, except these:
@@ -418,22 +397,7 @@
                 Generated code causes no javac warnings and is excluded from Error Prone's checks.
               -->
               <arg>-Xlint:all,-exports,-serial,-requires-automatic,-requires-transitive-automatic</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>${compiler.checks}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
             <execution>
@@ -504,7 +468,14 @@
                   <exclude>librocksdbjni-*s390x*</exclude>
                   <exclude>librocksdbjni-*riscv64*</exclude>
                   <exclude>librocksdbjni-linux32*</exclude>
-                  <exclude>librocksdbjni-win64*</exclude>
+                </excludes>
+              </filter>
+              <filter>
+                <!-- Kafka's compression libraries: keep only Linux, macOS and Windows, on x86-64 and arm64. -->
+                <artifact>*:*</artifact>
+                <excludes>
+                  <exclude>%regex[(aix|freebsd|win/x86|linux/(?!amd64|aarch64)[^/]+)/.*zstd-jni.*]</exclude>
+                  <exclude>%regex[org/xerial/snappy/native/(?!(Linux|Mac|Windows)/(x86_64|aarch64)/).+/.+]</exclude>
                 </excludes>
               </filter>
               <filter>
@@ -612,6 +583,63 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- Test libraries and static checks, which users who only run Cutline need not download. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <failOnWarning>true</failOnWarning>
+                <!-- Runs in Maven's own JVM, which gets faster with each module. .mvn/jvm.config lets Error Prone access javac. -->
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${error-prone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <!-- Tests that take too long for an ordinary build; .ci/run runs them. -->
       <id>long</id>

@@ -8,10 +8,13 @@
 # find_jdk_root  a prefix for the system's directories, for tests
 
 find_jdk_minimum=25
+find_jdk_newest=0
+find_jdk_found=none
 
-# Succeeds if $1 is the home of a Java that is new enough and has the program.
+# Succeeds if $1 is the home of a Java that is new enough and has the program. Otherwise, describes
+# the newest unsuitable Java so far in find_jdk_found.
 find_jdk_accepts() {
-  [ -n "$1" ] && [ -x "$1/bin/${find_jdk_tool:-javac}" ] && [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 1
+  [ -n "$1" ] && [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 1
   find_jdk_version=
   while IFS='=' read -r find_jdk_key find_jdk_value || [ -n "$find_jdk_key" ]; do
     if [ "$find_jdk_key" = JAVA_VERSION ]; then
@@ -19,8 +22,19 @@ find_jdk_accepts() {
       break
     fi
   done <"$1/release"
+  find_jdk_version=${find_jdk_version#1.} # Java 8 calls itself 1.8.
   find_jdk_version=${find_jdk_version%%[!0-9]*}
-  [ -n "$find_jdk_version" ] && [ "$find_jdk_version" -ge "$find_jdk_minimum" ]
+  [ -n "$find_jdk_version" ] || return 1
+  find_jdk_lack=
+  if [ "$find_jdk_version" -ge "$find_jdk_minimum" ]; then
+    [ ! -x "$1/bin/${find_jdk_tool:-javac}" ] || return 0
+    find_jdk_lack=" without javac"
+  fi
+  if [ "$find_jdk_version" -gt "$find_jdk_newest" ]; then
+    find_jdk_newest=$find_jdk_version
+    find_jdk_found="Java $find_jdk_version$find_jdk_lack at $1"
+  fi
+  return 1
 }
 
 # The home of the Java whose program is on the PATH, with all symbolic links resolved.
@@ -72,6 +86,6 @@ else
     javac) find_jdk_what="a JDK" ;;
     *) find_jdk_what="Java" ;;
   esac
-  echo "${0##*/}: needs $find_jdk_what $find_jdk_minimum or later, but found none: install one, such as Temurin $find_jdk_minimum from https://adoptium.net, or set JAVA_HOME" >&2
+  echo "${0##*/}: needs $find_jdk_what $find_jdk_minimum or later, but found $find_jdk_found: run \`sudo apt install openjdk-$find_jdk_minimum-jdk\` (Debian 13, Ubuntu), get one from https://adoptium.net, or set JAVA_HOME" >&2
   exit 1
 fi

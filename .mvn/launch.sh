@@ -15,30 +15,42 @@ launch_build() (
     "$root/.mvn/LockStandardInput.java" <&9
   [ ! -f "$launch_jar" ] || exit 0
 
-  echo "Building Cutline (first use; takes about a minute, or longer if libraries must be downloaded) ..." >&2
+  echo "Building Cutline (first use; downloads about 195 MB, then takes about a minute) ..." >&2
   cd "$root"
   # Only people who change Cutline need tests and warnings.
   {
-    ./mvnw -B -Dmaven.test.skip -Dspotless.check.skip -Dmaven.compiler.failOnWarning=false \
-      -Dcompiler.checks=-Xlint:none package -pl cli -am 2>&1 </dev/null
+    ./mvnw -B -Dmaven.test.skip package -pl cli -am 2>&1 </dev/null
     echo "exit $?"
   } | {
     files=0
+    output=
+    unreachable=
     while IFS= read -r line; do
       case $line in
         *" Downloaded from "*)
           files=$((files + 1))
           [ $((files % 25)) -ne 0 ] || echo "  $files files downloaded"
           ;;
-        "exit "*) exit "${line#exit }" ;;
+        "exit 0") exit 0 ;;
+        "exit "*) break ;;
         "[INFO]"* | "[WARNING]"* | "") ;;
-        *) printf '%s\n' "$line" ;;
+        # The first message is Maven's, and the others come from mvnw, which downloads Maven.
+        *"Could not transfer "* | *"Failed to fetch "* | *" java.net."*Exception*)
+          unreachable=${unreachable:-${line##*Could not transfer }}
+          ;;
+        *) output="$output$line
+" ;;
       esac
     done
-  } >&2 || {
-    echo "${0##*/}: Cutline could not be built; see the output above" >&2
+    if [ -n "$unreachable" ]; then
+      echo "${0##*/}: a download failed: $unreachable"
+      echo "Check your network. Behind a proxy, Maven needs its own settings: see docs/platforms.md#behind-a-proxy"
+      exit 4
+    fi
+    printf '%s' "$output"
+    echo "${0##*/}: Cutline could not be built; see the output above"
     exit 70
-  }
+  } >&2
 )
 
 # launch ARGUMENT...: replaces this process with `java -jar cutline.jar ARGUMENT...`.
@@ -46,7 +58,8 @@ launch() {
   find_jdk_tool=java
   . "$root/.mvn/find-jdk.sh"
 
-  launch_jar=$root/cli/target/cutline.jar
+  launch_jar=$root/cutline.jar # in the release archive
+  [ -f "$launch_jar" ] || launch_jar=$root/cli/target/cutline.jar
   [ -f "$launch_jar" ] || launch_build
 
   set -f # CUTLINE_JAVA_OPTS is split at blanks, but not expanded as patterns.

@@ -1,8 +1,9 @@
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
-  <!-- The command for distribution: what a built checkout has, without the sources. -->
+  <!-- The command for distribution: the jar, its launchers and the documentation. -->
   <id>archive</id>
   <formats>
     <format>tar.gz</format>
+    <format>zip</format>
   </formats>
   <baseDirectory>cutline-${project.version}</baseDirectory>
   <fileSets>
@@ -23,19 +24,21 @@
       <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory />
       <includes>
+        <include>*.cmd</include>
         <include>*.md</include>
+        <include>examples/assignment/**</include>
         <include>LICENSE</include>
         <include>branches.txt</include>
         <include>config.json</include>
         <include>docs/**</include>
         <include>scenarios/**</include>
-        <include>cli/target/cutline.jar</include>
       </includes>
     </fileSet>
     <fileSet>
       <directory>${project.build.directory}</directory>
       <outputDirectory />
       <includes>
+        <include>cutline.jar</include>
         <include>sbom.json</include>
         <include>site/**</include>
       </includes>

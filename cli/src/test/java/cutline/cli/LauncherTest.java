@@ -153,11 +153,24 @@ class LauncherTest {
 
     @Test
     void saysInOneLineWhatIsMissing() throws Exception {
-      fakeJdk(system.resolve("a"), "17.0.15");
+      fakeJdk(system.resolve("a"), "1.8.0_402");
+      Path newest = fakeJdk(system.resolve("b"), "17.0.15");
+      fakeJdk(system.resolve("c"), "11");
       Result result = find("javac");
       assertThat(result.exitCode()).isEqualTo(1);
       assertThat(result.stdout()).isEmpty();
-      assertThat(result.stderr()).hasLineCount(1).contains("needs a JDK 25 or later");
+      assertThat(result.stderr())
+          .hasLineCount(1)
+          .contains(
+              "needs a JDK 25 or later, but found Java 17 at " + newest + ":",
+              "apt install openjdk-25-jdk");
+    }
+
+    @Test
+    void saysThatANewJavaHasNoCompiler() throws Exception {
+      Path jre = fakeJdk(system.resolve("a"), "25");
+      Files.delete(jre.resolve("bin/javac"));
+      assertThat(find("javac").stderr()).contains("found Java 25 without javac at " + jre);
     }
 
     private Result find(String tool) throws Exception {
@@ -356,6 +369,24 @@ class LauncherTest {
       assertThat(result.exitCode()).isEqualTo(70);
       assertThat(result.stdout()).isEmpty();
       assertThat(result.stderr()).contains("no network").contains("could not be built");
+    }
+
+    @Test
+    void mentionsTheProxyIfADownloadFails() throws Exception {
+      script(
+          root.resolve("mvnw"),
+          "echo '[ERROR] noise'; echo '[ERROR] Could not transfer artifact a:b: refused'; exit 1");
+      Result result = run("cutline", "--help");
+      assertThat(result.exitCode()).isEqualTo(4);
+      assertThat(result.stderr())
+          .hasLineCount(3)
+          .contains(" MB", "a download failed: artifact a:b: refused", "proxy");
+    }
+
+    @Test
+    void runsTheJarOfTheReleaseArchive() throws Exception {
+      Path jar = Files.createFile(root.resolve("cutline.jar"));
+      assertThat(run("cutline").arguments()).endsWith("-jar", "" + jar);
     }
 
     private Result run(String launcher, String... arguments) throws Exception {
