@@ -18,6 +18,7 @@ open module cutline.cli {
   requires info.picocli;
   requires io.netty.common;
   requires java.logging;
+  requires java.management;
   requires java.sql;
   requires jdk.httpserver;
   requires kafka.clients;

@@ -8,6 +8,7 @@ import cutline.backup.Progress;
 import cutline.backup.Services;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
+import cutline.cli.command.Platform;
 import cutline.cli.terminal.Terminals;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,6 +59,7 @@ final class BackupTakeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    Platform.requireUnix();
     if (keep != null && keep < 1) {
       throw new ParameterException(spec.commandLine(), "--keep must be at least 1");
     }
