@@ -106,7 +106,11 @@ final class Retries {
   }
 
   @Nullable String blocked() {
-    return postponed.values().stream().filter(Postponed::isLong).map(Postponed::reason).findAny().orElse(blocked);
+    return postponed.values().stream()
+        .filter(Postponed::isLong)
+        .map(Postponed::reason)
+        .findAny()
+        .orElse(blocked);
   }
 
   /** Call this method when a message has been handled. If it had failed, that was temporary. */

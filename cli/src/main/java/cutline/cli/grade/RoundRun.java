@@ -63,7 +63,8 @@ final class RoundRun implements AutoCloseable {
   private void reservePort(String branch) throws IOException {
     int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
     try {
-      // Reserve the port first. Another Cutline process would mistake the test socket for its branch.
+      // Reserve the port first. Another Cutline process would mistake the test socket for its
+      // branch.
       reserved.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
       new ServerSocket(port).close();
       ports.put(branch, port);

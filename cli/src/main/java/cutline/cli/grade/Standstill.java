@@ -117,11 +117,13 @@ final class Standstill {
     }
     if (isDeadlocked()) {
       // On a very busy machine, a program that has just started can be silent for many seconds.
-      return !isPast(TIMEOUT, _ -> true) ? Optional.empty() : branches(
-          Mistake.STOPPED,
-          "stopped sending while snapshot %d was running: does each hold a lock while it waits for"
-                  .formatted(snapshot.orElseThrow())
-              + " another one?");
+      return !isPast(TIMEOUT, _ -> true)
+          ? Optional.empty()
+          : branches(
+              Mistake.STOPPED,
+              "stopped sending while snapshot %d was running: does each hold a lock while it waits for"
+                      .formatted(snapshot.orElseThrow())
+                  + " another one?");
     }
     if (isWithoutMoney()) {
       return events.stream().anyMatch(event -> event.message().isMoney())

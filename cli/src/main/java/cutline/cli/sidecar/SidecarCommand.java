@@ -37,7 +37,11 @@ public final class SidecarCommand implements Callable<Integer> {
 
   private static final int CONNECTION_TIMEOUT_MILLIS = 5_000;
 
-  @Option(names = "--service", paramLabel = "NAME", required = true, description = "The service's name.")
+  @Option(
+      names = "--service",
+      paramLabel = "NAME",
+      required = true,
+      description = "The service's name.")
   private String name = "";
 
   @Option(
@@ -46,7 +50,10 @@ public final class SidecarCommand implements Callable<Integer> {
       description = "The service's database: jdbc:postgresql://HOST/NAME.")
   private @Nullable String url;
 
-  @Option(names = "--user", paramLabel = "ROLE", description = "The service's role in the database.")
+  @Option(
+      names = "--user",
+      paramLabel = "ROLE",
+      description = "The service's role in the database.")
   private @Nullable String user;
 
   @Option(names = "--kafka", paramLabel = "HOST:PORT,...", description = "Kafka's brokers.")
