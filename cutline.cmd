@@ -1,10 +1,10 @@
 @echo off
 rem Runs Cutline's jar on Windows. On other systems, .mvn/find-jdk.sh and .mvn/launch.sh do this.
-setlocal
+setlocal DisableDelayedExpansion
 set "cutline_minimum=25"
 
-set "cutline_jar=%~dp0cutline.jar"
-if not exist "%cutline_jar%" set "cutline_jar=%~dp0cli\target\cutline.jar"
+set "cutline_jar=%~dp0cli\target\cutline.jar"
+if not exist "%cutline_jar%" set "cutline_jar=%~dp0cutline.jar"
 if not exist "%cutline_jar%" (
   echo cutline: Cutline isn't built yet: use the release archive, or run ./cutline once in WSL 1>&2
   exit /b 70
@@ -29,8 +29,8 @@ if defined cutline_java goto run
 for %%f in ("%cutline_found%") do echo cutline: needs Java %cutline_minimum% or later, but found %%~f: get one from https://adoptium.net, or set JAVA_HOME 1>&2
 exit /b 1
 
-rem Takes the Java in cutline_home if it is the first that is new enough. Otherwise, describes the
-rem newest Java so far in cutline_found.
+rem Selects the Java in cutline_home if it is new enough and none is selected yet. Otherwise,
+rem describes the newest Java so far in cutline_found.
 :consider
 if defined cutline_java exit /b
 if not defined cutline_home exit /b

@@ -58,8 +58,8 @@ launch() {
   find_jdk_tool=java
   . "$root/.mvn/find-jdk.sh"
 
-  launch_jar=$root/cutline.jar # in the release archive
-  [ -f "$launch_jar" ] || launch_jar=$root/cli/target/cutline.jar
+  launch_jar=$root/cli/target/cutline.jar
+  [ -d "$root/cli" ] || ! [ -f "$root/cutline.jar" ] || launch_jar=$root/cutline.jar # the release archive
   [ -f "$launch_jar" ] || launch_build
 
   set -f # CUTLINE_JAVA_OPTS is split at blanks, but not expanded as patterns.

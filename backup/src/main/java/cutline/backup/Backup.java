@@ -56,8 +56,7 @@ public record Backup(Path directory) {
 
   /**
    * Deletes all but the newest {@code count} backups that have the same services and pins as {@code
-   * like}. Ignores backups that were renamed, or whose manifests are damaged or not signed with the
-   * user's key.
+   * like}. Ignores backups that were renamed, lack files, or aren't signed with the user's key.
    *
    * @param count at least 1
    * @return the deleted backups
@@ -79,6 +78,8 @@ public record Backup(Path directory) {
       return !Files.isSymbolicLink(directory)
           && manifest().id().equals("" + directory.getFileName())
           && manifest().pins().equals(other.pins())
+          && manifest().services().values().stream()
+              .allMatch(service -> service.file() == null || Files.exists(file(service.file())))
           && isSigned();
     } catch (BackupException | IOException e) {
       return false;

@@ -130,7 +130,8 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
     } catch (JacksonException e) {
       throw wrong(file, Files.exists(file) ? e.getOriginalMessage() : "no such file");
     }
-    if (read.kafka == null
+    if (read == null
+        || read.kafka == null
         || read.kafka.containsValue(null)
         || read.services == null
         || read.services.isEmpty()) {

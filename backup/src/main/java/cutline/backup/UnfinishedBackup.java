@@ -59,7 +59,8 @@ final class UnfinishedBackup implements AutoCloseable {
   /** Deletes a finished backup. If this is cut short, the next backup deletes the rest. */
   static void discard(Path directory) throws IOException {
     Path path = directory.resolveSibling(directory.getFileName() + Backup.UNFINISHED);
-    Files.write(directory.resolve(LOCK), new byte[0]);
+    Files.deleteIfExists(directory.resolve(LOCK));
+    Files.createFile(directory.resolve(LOCK));
     delete(Files.move(directory, path, StandardCopyOption.ATOMIC_MOVE));
     if (Files.exists(path)) {
       throw new IOException(path + " still has files");

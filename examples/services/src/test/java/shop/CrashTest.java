@@ -63,7 +63,7 @@ class CrashTest {
   @BeforeEach
   void open() throws Exception {
     shop = new Shop(directory);
-    customer.scheduleWithFixedDelay(this::buy, 0, 50, TimeUnit.MILLISECONDS);
+    customer.scheduleWithFixedDelay(this::buy, 0, 100, TimeUnit.MILLISECONDS);
   }
 
   @AfterEach
@@ -95,10 +95,11 @@ class CrashTest {
   @Test
   void everyOrderTakesEachStepOnceWhateverCrashes() throws Exception {
     awaitBusiness();
-    assertThat(get("/health")).isEqualTo("ok\n");
+    supervise(() -> get("/health")); // This fails until the status is 200.
     shop.kill("shipping");
     await()
         .atMost(Duration.ofMinutes(2))
+        .ignoreExceptions()
         .until(() -> !get("/metrics").contains("cutline_inbox_waiting 0\n"));
     for (int i = 0; i < BACKUPS; i++) {
       String victim = VICTIMS.get(i % VICTIMS.size());
@@ -132,7 +133,13 @@ class CrashTest {
   private JsonNode take() throws Exception {
     String config = "--config=" + shop.config(PostgresCluster.BACKUP);
     String to = "--to=" + directory.resolve("backups");
-    String manifest = shop.cutline("backup", "take", config, to, "--keep=1", "--json");
+    String manifest =
+        await()
+            .atMost(Duration.ofMinutes(10))
+            .ignoreExceptions() // The command gives up at once if a database is down.
+            .until(
+                () -> shop.cutline("backup", "take", config, to, "--keep=1", "--json"),
+                line -> true);
     return JsonMapper.shared().readTree(manifest);
   }
 

@@ -57,9 +57,8 @@ public final class UserKey {
     if (chosen == null || chosen.isEmpty()) {
       Path home = Path.of(System.getProperty("user.home"));
       Path file = home.resolve(".cutline").resolve("key");
-      return PrivateFiles.isNameless() && !Files.isWritable(home) && !Files.exists(file)
-          ? new UserKey()
-          : new UserKey(file);
+      boolean hasHome = home.isAbsolute() && (Files.isWritable(home) || Files.exists(file));
+      return PrivateFiles.isNameless() && !hasHome ? new UserKey() : new UserKey(file);
     }
     return chosen.equals("none") ? null : new UserKey(Path.of(chosen));
   }

@@ -1,6 +1,8 @@
 package cutline.services;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,8 @@ public record Message(
   private static final int HEADER_OVERHEAD = 10;
 
   public Message {
-    headers = Map.copyOf(headers);
+    // Map.copyOf would lose the order, and takes seconds for many similar names.
+    headers = Collections.unmodifiableMap(new LinkedHashMap<>(headers));
   }
 
   public Message(String type, @Nullable String key, byte[] payload) {

@@ -24,7 +24,7 @@ final class Outbox {
           + SENT_AT
           + " AS sent_at, previous, "
           + StoredMessage.COLUMNS
-          + ", octet_length(payload) + octet_length(headers::text) AS size";
+          + ", octet_length(payload) + octet_length(concat(type, key, headers)) AS size";
 
   /** Identifies the table and its server. If either of them changes, old ids may be reused. */
   private static final String PLACE =

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     is none
  * @param stopped why this service no longer sends or receives messages; {@code null} if it still
  *     does
- * @param blocked the error that keeps this instance from handling a message while other messages
- *     are waiting; {@code null} if there is none
+ * @param blocked why this instance can't handle a message while other messages are waiting, or why
+ *     no instance is sending messages; {@code null} if nothing is blocked
  */
 public record Status(
     long unconfirmed,
@@ -31,6 +31,9 @@ public record Status(
   /** Counting more messages would take too long. */
   private static final int MAX_UNNUMBERED = 10_000;
 
+  private static final String NO_RELAY =
+      "no instance is sending this service's messages: it may be starting, or unable to reach Kafka";
+
   static Status of(Connection connection, @Nullable String blocked) throws SQLException {
     long unconfirmed =
         Sent.all(connection).values().stream()
@@ -42,6 +45,6 @@ public record Status(
         SetAside.count(connection),
         ServiceRow.backedUp(connection).orElse(null),
         ServiceRow.stopped(connection).orElse(null),
-        blocked);
+        blocked == null && !ServiceRow.state(connection).isRelayed() ? NO_RELAY : blocked);
   }
 }

@@ -53,8 +53,8 @@ CREATE UNIQUE INDEX outbox_channel ON cutline.outbox (receiver, partition, numbe
 CREATE FUNCTION cutline.send(receiver text, type text, key text, payload bytea, headers text[] DEFAULT '{}')
 RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
-  bytes bigint := octet_length(payload) + 5 * cardinality(headers)
-    + octet_length(convert_to(concat(type, key, array_to_string(headers, '')), 'UTF8'));
+  bytes bigint := octet_length(payload) + 4 * cardinality(headers) + octet_length(convert_to(type, 'UTF8'))
+    + octet_length(convert_to(coalesce(key, ''), 'UTF8')) + octet_length(convert_to(array_to_string(headers, ' '), 'UTF8'));
 BEGIN
   IF receiver = '' OR length(receiver) > 64 OR receiver COLLATE "C" ~ '[^A-Za-z0-9_-]' THEN
     RAISE 'a service''s name must consist of 1 to 64 letters, digits, _ or -: %', receiver;
@@ -133,7 +133,7 @@ CREATE TABLE cutline.inbox (
   payload   bytea       NOT NULL,
   retry_at  timestamptz                        -- set by the service if it couldn't handle the message
 );
-CREATE INDEX inbox_key ON cutline.inbox (sender, left(key, 100), id);
+CREATE INDEX inbox_key ON cutline.inbox (sender, hashtext(key), id); -- Keys may be too long for a B-tree.
 
 -- Deletes and returns the oldest message that no other transaction has taken, if there is one. A message
 -- waits until the deletion of all earlier messages with its sender and key has been committed.
@@ -143,7 +143,7 @@ SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
     SELECT id FROM cutline.inbox m
     WHERE coalesce(retry_at <= clock_timestamp(), true) AND (
       SELECT true FROM cutline.inbox
-      WHERE sender = m.sender AND left(key, 100) = left(m.key, 100) AND key = m.key AND id < m.id LIMIT 1) IS NULL
+      WHERE sender = m.sender AND hashtext(key) = hashtext(m.key) AND key = m.key AND id < m.id LIMIT 1) IS NULL
     ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED)
   RETURNING *
 $$;

@@ -68,6 +68,27 @@ class InboxTest extends ServiceFixture {
         .containsExactly("Größe \\\\ \\n");
   }
 
+  @Test
+  void longKeysCountTowardTheSizeOfABatch() throws Exception {
+    DataSource database = database("long-keys");
+    read(
+        database,
+        "SELECT cutline.send('a', 't', repeat('k', 890000), '') FROM generate_series(1, 12)");
+    List<Outbox.Row> batch =
+        new Database(database)
+            .transaction(connection -> Outbox.unnumbered(connection, new Horizon(), 0));
+    assertThat(batch).hasSize(Outbox.MAX_BYTES / 890_000 + 1);
+  }
+
+  @Test
+  void aServiceWithoutARelayIsBlocked() throws Exception {
+    DataSource database = database("no-relay");
+    Service service = idle("no-relay", database);
+    assertThat(service.status().blocked()).isNull();
+    execute(database, "UPDATE cutline.service SET relay_ready = false");
+    assertThat(service.status().blocked()).contains("Kafka");
+  }
+
   /** Any of these messages would hold up the messages behind it forever. */
   @Test
   void refusesMessagesThatTheRelayCouldNotSend() throws Exception {

@@ -2,6 +2,7 @@ package cutline.cli.bench;
 
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
+import cutline.cli.command.ThisProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,14 +23,14 @@ final class FlinkComparison {
   private FlinkComparison() {}
 
   static void measure(Setting setting) throws Exception {
-    Path own =
-        Path.of(FlinkComparison.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    Path jar = own.resolveSibling("../../peers/flink/target/flink.jar").normalize();
-    if (!Files.isRegularFile(jar)) {
-      System.err.printf(
-          "peers.flink is skipped: %s is missing; to build it, run `./mvnw -Ppeers -pl"
-              + " peers/flink package` in Cutline's directory%n",
-          jar);
+    Path jar =
+        ThisProgram.repository()
+            .map(root -> root.resolve("peers/flink/target/flink.jar"))
+            .orElse(null);
+    if (jar == null || !Files.isRegularFile(jar)) {
+      System.err.println(
+          "peers.flink is skipped: to build it, run `./mvnw -Ppeers -pl peers/flink package` in a"
+              + " clone of Cutline's repository");
       return;
     }
     Process flink = start(jar, Files.createTempDirectory(setting.directory(), "flink"));

@@ -12,7 +12,7 @@ public final class Platform {
   public static void requireUnix() throws CommandException {
     if (IS_WINDOWS) {
       throw new CommandException(
-          ExitCode.CONFIGURATION, "this needs Linux or macOS; on Windows, run it in WSL");
+          ExitCode.CONFIGURATION, "this command needs Linux or macOS; on Windows, run it in WSL");
     }
   }
 }

@@ -1,9 +1,12 @@
 package cutline.cli.command;
 
 import java.lang.management.ManagementFactory;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 public final class ThisProgram {
 
@@ -27,6 +30,14 @@ public final class ThisProgram {
     command.addAll(List.of("-cp", System.getProperty("java.class.path", ""), MAIN));
     command.addAll(arguments);
     return command;
+  }
+
+  /** Returns the clone of Cutline's repository in which this program was built, if there is one. */
+  public static Optional<Path> repository() {
+    URL location = ThisProgram.class.getProtectionDomain().getCodeSource().getLocation();
+    Path directory = Path.of(URI.create(location.toString())).resolveSibling("");
+    return Optional.of(directory.resolve("../..").normalize())
+        .filter(_ -> directory.endsWith("cli/target"));
   }
 
   private static List<String> flags() {

@@ -3,10 +3,10 @@ package cutline.cli.demo;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Platform;
+import cutline.cli.command.ThisProgram;
 import cutline.cli.terminal.ProgressBar;
 import cutline.servers.PostgresCluster;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,19 +60,11 @@ public final class ServersJar {
   }
 
   private static Path root() throws CommandException {
-    try {
-      Path own =
-          Path.of(ServersJar.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      Path root = own.resolveSibling("../..").normalize();
-      if (Files.isRegularFile(root.resolve("servers/jar/pom.xml"))) {
-        return root;
-      }
-    } catch (URISyntaxException e) {
-      throw new AssertionError(e);
-    }
-    throw new CommandException(
-        ExitCode.CONFIGURATION,
-        "Maven must download PostgreSQL and Kafka: run ./cutline in a clone of Cutline's repository");
+    return ThisProgram.repository()
+        .orElseThrow(() ->
+            new CommandException(
+                ExitCode.CONFIGURATION,
+                "Maven must download PostgreSQL and Kafka: run ./cutline in a clone of Cutline's repository"));
   }
 
   private static String platform() throws CommandException {

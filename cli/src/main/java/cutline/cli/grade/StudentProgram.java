@@ -73,7 +73,7 @@ final class StudentProgram implements AutoCloseable {
     this.end = process.onExit().thenApply(_ -> System.nanoTime());
   }
 
-  /** Replaces {@code {file}} in a command. On Windows, a temporary file's path often has blanks. */
+  /** Replaces {@code {file}} in a command. On Windows, a temporary file's path often has spaces. */
   static String withFile(String command, Path file) {
     return Platform.IS_WINDOWS
         ? command.replace("\"{file}\"", "{file}").replace("{file}", "\"" + file + "\"")

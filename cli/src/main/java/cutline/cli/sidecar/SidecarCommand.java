@@ -13,6 +13,7 @@ import cutline.services.Service;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,7 +75,7 @@ public final class SidecarCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    LibraryLog.mute("org.apache.kafka", "com.zaxxer.hikari");
+    LibraryLog.mute("org.apache.kafka", "com.zaxxer.hikari", "org.postgresql");
     Map<String, String> kafka = configure();
     Interrupts interrupts = new Interrupts();
     try (HikariDataSource database = pool();
@@ -117,15 +118,24 @@ public final class SidecarCommand implements Callable<Integer> {
     if (brokers != null) {
       kafka.put("bootstrap.servers", brokers);
     }
-    if (url == null || !url.startsWith("jdbc:postgresql:")) {
+    if (url == null || !isValid(url)) {
       throw new CommandException(
           ExitCode.USAGE,
-          "the database of %s is required: --url jdbc:postgresql://HOST/NAME".formatted(name));
+          "the database of %s is missing or invalid: use --url jdbc:postgresql://HOST/NAME"
+              .formatted(name));
     }
     if (!kafka.containsKey("bootstrap.servers")) {
       throw new CommandException(ExitCode.USAGE, "Kafka's brokers are required: --kafka HOST:PORT");
     }
     return kafka;
+  }
+
+  private static boolean isValid(String url) {
+    try {
+      return DriverManager.getDriver(url).acceptsURL(url);
+    } catch (SQLException e) {
+      return false;
+    }
   }
 
   private HikariDataSource pool() {

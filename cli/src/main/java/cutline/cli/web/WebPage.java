@@ -44,7 +44,10 @@ public final class WebPage implements AutoCloseable {
     String link = console.launchLink();
     List<String> opener =
         Platform.IS_WINDOWS
-            ? List.of("rundll32", "url.dll,FileProtocolHandler", link)
+            ? List.of(
+                System.getenv("SystemRoot") + "\\System32\\rundll32.exe",
+                "url.dll,FileProtocolHandler",
+                link)
             : List.of(Platform.IS_MAC ? "open" : "xdg-open", link);
     try {
       new ProcessBuilder(opener)

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps other users out of files and directories.
  *
  * <p>On Unix, a private file gives access only to its owner. On Windows, it also gives access to
- * the accounts that can read the user's home directory: usually the user, the system and the
+ * the accounts that control the user's home directory: usually the user, the system and the
  * administrators. Some file systems, such as SMB shares and Windows drives in WSL, have fixed
  * permissions, so their files can't be made private.
  */
@@ -49,11 +49,20 @@ public final class PrivateFiles {
     }
   }
 
-  /** Makes a file or directory private, or logs a warning if that is impossible. */
+  /**
+   * Makes a file or directory private, or logs a warning if its file system has fixed permissions.
+   *
+   * @throws IOException if the permissions can't be changed for another reason
+   */
   public static void restrict(Path path) throws IOException {
-    if (!tryRestrict(path)) {
-      warn(path);
+    if (tryRestrict(path)) {
+      return;
     }
+    if (!hasFixedPermissions(
+        Files.isDirectory(path) ? path : path.toRealPath().resolveSibling(""))) {
+      throw new IOException(path + " belongs to another user");
+    }
+    warn(path);
   }
 
   /** Makes a file or directory private, and returns {@code false} if that is impossible. */
@@ -85,7 +94,7 @@ public final class PrivateFiles {
           "other users have access to it; "
               + (isPosix(file)
                   ? "run `chmod 600` on it"
-                  : "remove them under Properties, Security"));
+                  : "remove their access under Properties > Security"));
     }
     warn(file);
   }
@@ -98,7 +107,10 @@ public final class PrivateFiles {
       return false; // If in doubt, protect the secret.
     }
     try {
-      return !tryRestrict(probe);
+      // Temporary files start out private. Somebody could have replaced this one with a link.
+      return isPosix(probe)
+          ? Files.isRegularFile(probe, NOFOLLOW_LINKS) && isExposed(probe)
+          : !tryRestrict(probe);
     } finally {
       Files.delete(probe);
     }
@@ -146,7 +158,7 @@ public final class PrivateFiles {
     boolean isPosix = isPosix(directory);
     UserPrincipal owner = Files.getOwner(directory, NOFOLLOW_LINKS);
     // On Windows, the administrators own what the user creates in an elevated terminal.
-    if (!owner.equals(user()) && (isPosix || !readersOfHome().contains(owner))) {
+    if (!owner.equals(user()) && (isPosix || !ownersOfHome().contains(owner))) {
       return "belongs to " + owner.getName();
     }
     boolean isWritable =
@@ -189,13 +201,13 @@ public final class PrivateFiles {
   }
 
   private static List<UserPrincipal> trusted(Path path) throws IOException {
-    List<UserPrincipal> trusted = new ArrayList<>(readersOfHome());
+    List<UserPrincipal> trusted = new ArrayList<>(ownersOfHome());
     trusted.add(Files.getOwner(path));
     return trusted;
   }
 
-  private static List<UserPrincipal> readersOfHome() throws IOException {
-    return allowed(Path.of(System.getProperty("user.home")), AclEntryPermission.READ_DATA);
+  private static List<UserPrincipal> ownersOfHome() throws IOException {
+    return allowed(Path.of(System.getProperty("user.home")), AclEntryPermission.WRITE_ACL);
   }
 
   private static List<UserPrincipal> allowed(Path path, AclEntryPermission permission)
