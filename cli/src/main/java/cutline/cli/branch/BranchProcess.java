@@ -91,7 +91,7 @@ public final class BranchProcess implements AutoCloseable {
           ExitCode.NETWORK, "branch %s stopped: %s".formatted(name, lastLine.join()));
     } catch (TimeoutException e) {
       throw new CommandException(
-          ExitCode.NETWORK, "branch %s did not start within %s".formatted(name, timeout));
+          ExitCode.NETWORK, "branch %s did not start within %d s".formatted(name, timeout.toSeconds()));
     }
   }
 

@@ -71,7 +71,13 @@ record Finding(Fault fault, Set<Round> rounds, int count) {
     return consequences(fault.mistake()).contains(other.fault.mistake())
         && (fault.mistake() != Mistake.NOT_ONE_BY_ONE
             || LOSSES.contains(other.fault.mistake())
-            || JOINED.containsAll(other.rounds));
+            || other.isMostlyJoined());
+  }
+
+  /** A busy machine may join the messages of one more round, and so stop the bank there, too. */
+  private boolean isMostlyJoined() {
+    boolean isStandstill = STANDSTILLS.contains(fault.mistake()) && rounds.contains(Round.SEGMENTS);
+    return rounds.stream().filter(round -> !JOINED.contains(round)).count() <= (isStandstill ? 1 : 0);
   }
 
   private boolean isOfWrongParts() {

@@ -95,6 +95,18 @@ class GradeReportTest {
         .isEqualTo("1 of 5 rounds passed: transfers stop");
   }
 
+  @Test
+  void aBusyMachineMayJoinTheMessagesOfAnotherRound() {
+    takeSnapshot(1, 5);
+    Fault crash = new Fault(Mistake.ENDED, "A", "A ended with exit code 1");
+    assertThat(
+            summary(
+                result(Round.LATE, false, crash),
+                result(Round.OVERTAKING, false),
+                result(Round.SEGMENTS, false, crash)))
+        .isEqualTo("1 of 5 rounds passed: messages not read one by one");
+  }
+
   /** The standstill alone looks as if the bank took what one recv returns for one message. */
   @Test
   void aMistakeThatWasProvenInAnotherRoundIsNotHidden() {
