@@ -67,17 +67,23 @@ record Finding(Fault fault, Set<Round> rounds, int count) {
     return List.copyOf(findings.values());
   }
 
+  /**
+   * Returns the rounds that may have failed only because a busy machine joined their messages, which
+   * this bank can't read.
+   */
+  static List<Round> doubtfulRounds(List<RoundResult> results) {
+    return results.stream()
+        .filter(result -> !JOINED.contains(result.round()) && result.obstacle().isPresent())
+        .filter(_ -> notOneByOne(results).isPresent())
+        .map(RoundResult::round)
+        .toList();
+  }
+
   private boolean mayCause(Finding other) {
     return consequences(fault.mistake()).contains(other.fault.mistake())
         && (fault.mistake() != Mistake.NOT_ONE_BY_ONE
             || LOSSES.contains(other.fault.mistake())
-            || other.isMostlyJoined());
-  }
-
-  /** A busy machine may join the messages of one more round, and so stop the bank there, too. */
-  private boolean isMostlyJoined() {
-    boolean isStandstill = STANDSTILLS.contains(fault.mistake()) && rounds.contains(Round.SEGMENTS);
-    return rounds.stream().filter(round -> !JOINED.contains(round)).count() <= (isStandstill ? 1 : 0);
+            || JOINED.containsAll(other.rounds));
   }
 
   private boolean isOfWrongParts() {

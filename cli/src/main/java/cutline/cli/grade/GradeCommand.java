@@ -101,6 +101,10 @@ public final class GradeCommand implements Callable<Integer> {
         break;
       }
     }
+    for (Round round : Finding.doubtfulRounds(results)) {
+      started.accept(round);
+      results.set(round.ordinal(), RoundRun.run(round, timeout, branch, controller));
+    }
     return new GradeReport(results);
   }
 

@@ -96,15 +96,15 @@ class GradeReportTest {
   }
 
   @Test
-  void aBusyMachineMayJoinTheMessagesOfAnotherRound() {
+  void aRoundIsRepeatedIfABusyMachineMayHaveJoinedItsMessages() {
     takeSnapshot(1, 5);
     Fault crash = new Fault(Mistake.ENDED, "A", "A ended with exit code 1");
-    assertThat(
-            summary(
-                result(Round.LATE, false, crash),
-                result(Round.OVERTAKING, false),
-                result(Round.SEGMENTS, false, crash)))
-        .isEqualTo("1 of 5 rounds passed: messages not read one by one");
+    RoundResult late = result(Round.LATE, false, crash);
+    RoundResult passed = result(Round.OVERTAKING, false);
+    assertThat(Finding.doubtfulRounds(List.of(late, passed, result(Round.SEGMENTS, false, crash))))
+        .containsExactly(Round.LATE);
+    assertThat(Finding.doubtfulRounds(List.of(late, passed, result(Round.SEGMENTS, false))))
+        .isEmpty();
   }
 
   /** The standstill alone looks as if the bank took what one recv returns for one message. */
