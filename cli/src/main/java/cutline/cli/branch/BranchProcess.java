@@ -91,7 +91,8 @@ public final class BranchProcess implements AutoCloseable {
           ExitCode.NETWORK, "branch %s stopped: %s".formatted(name, lastLine.join()));
     } catch (TimeoutException e) {
       throw new CommandException(
-          ExitCode.NETWORK, "branch %s did not start within %d s".formatted(name, timeout.toSeconds()));
+          ExitCode.NETWORK,
+          "branch %s did not start within %d s".formatted(name, timeout.toSeconds()));
     }
   }
 

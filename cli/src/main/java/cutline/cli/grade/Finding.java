@@ -68,8 +68,8 @@ record Finding(Fault fault, Set<Round> rounds, int count) {
   }
 
   /**
-   * Returns the rounds that may have failed only because a busy machine joined their messages, which
-   * this bank can't read.
+   * Returns the rounds that may have failed only because a busy machine joined their messages,
+   * which this bank can't read.
    */
   static List<Round> doubtfulRounds(List<RoundResult> results) {
     return results.stream()
