@@ -103,7 +103,8 @@ public final class GradeCommand implements Callable<Integer> {
     }
     for (Round round : Finding.doubtfulRounds(results)) {
       started.accept(round);
-      results.set(round.ordinal(), RoundRun.run(round, timeout, branch, controller));
+      RoundResult again = RoundRun.run(round, timeout, branch, controller);
+      results.replaceAll(result -> result.round() == round ? again : result);
     }
     return new GradeReport(results);
   }
