@@ -59,7 +59,7 @@ launch() {
   . "$root/.mvn/find-jdk.sh"
 
   launch_jar=$root/cli/target/cutline.jar
-  [ -d "$root/cli" ] || ! [ -f "$root/cutline.jar" ] || launch_jar=$root/cutline.jar # the release archive
+  [ -f "$launch_jar" ] || ! [ -f "$root/cutline.jar" ] || launch_jar=$root/cutline.jar # the release archive
   [ -f "$launch_jar" ] || launch_build
 
   set -f # CUTLINE_JAVA_OPTS is split at blanks, but not expanded as patterns.
