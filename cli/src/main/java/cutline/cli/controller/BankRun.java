@@ -94,7 +94,7 @@ public final class BankRun implements ControllerLog {
   public void waiting(List<String> branches) {
     if (isTerminal) {
       progress.show("branches", branches, members - branches.size(), members);
-    } else if (!branches.equals(lastWaiting)) {
+    } else if (!branches.isEmpty() && !branches.equals(lastWaiting)) {
       lastWaiting = branches;
       err.printf("waiting for %s%n", String.join(", ", branches));
       err.flush();
