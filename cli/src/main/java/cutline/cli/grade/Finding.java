@@ -29,6 +29,9 @@ record Finding(Fault fault, Set<Round> rounds, int count) {
           Mistake.NO_SNAPSHOTS,
           Mistake.ENDED);
 
+  private static final Set<Mistake> MISPLACED_MARKERS =
+      EnumSet.of(Mistake.SENT_AFTER_MARKER, Mistake.SENT_BEFORE_SUBTRACTED);
+
   private static final Set<Mistake> LOSSES =
       EnumSet.of(Mistake.FIRST_MONEY_LOST, Mistake.MONEY_LOST, Mistake.WRONG_SUM);
 
@@ -80,6 +83,12 @@ record Finding(Fault fault, Set<Round> rounds, int count) {
   }
 
   private boolean mayCause(Finding other) {
+    // Under load, a misplaced marker can lead to sums that have no explanation and look like a
+    // loss.
+    if (other.fault.mistake() == Mistake.MONEY_LOST
+        && MISPLACED_MARKERS.contains(fault.mistake())) {
+      return other.rounds.size() < rounds.size();
+    }
     return consequences(fault.mistake()).contains(other.fault.mistake())
         && (fault.mistake() != Mistake.NOT_ONE_BY_ONE
             || LOSSES.contains(other.fault.mistake())

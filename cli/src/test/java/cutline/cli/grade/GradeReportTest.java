@@ -107,6 +107,15 @@ class GradeReportTest {
         .isEmpty();
   }
 
+  @Test
+  void aLossInOneRoundMayComeFromAMarkerThatIsAlwaysMisplaced() {
+    Fault marker = new Fault(Mistake.SENT_AFTER_MARKER, "A", "A sent $5 after its marker");
+    Fault loss = new Fault(Mistake.MONEY_LOST, "A", "A has $5 too little");
+    RoundResult both = result(Round.LOAD, false, marker, loss);
+    assertThat(summary(both)).contains("money lost");
+    assertThat(summary(result(Round.LATE, false, marker), both)).doesNotContain("money lost");
+  }
+
   /** The standstill alone looks as if the bank took what one recv returns for one message. */
   @Test
   void aMistakeThatWasProvenInAnotherRoundIsNotHidden() {
