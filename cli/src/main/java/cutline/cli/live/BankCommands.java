@@ -226,12 +226,17 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
   }
 
   private void snapshot(@Nullable String wanted) throws Refusal, InterruptedException {
-    List<String> present;
-    try (BankConnection connection = connector.connectPresent(ANSWER_TIMEOUT)) {
-      present = List.copyOf(connection.statuses(ANSWER_TIMEOUT, false).sequencedKeySet());
+    List<String> present = answering();
+    // On a busy machine, branches that are known to run may need more time.
+    long deadline = System.nanoTime() + RECONNECT_TIMEOUT.toNanos();
+    while (present.isEmpty() && isAnyRunning() && System.nanoTime() - deadline < 0) {
+      Thread.sleep(POLL_INTERVAL);
+      present = answering();
     }
     if (present.isEmpty()) {
-      throw new Refusal("No branch is running, so no snapshot can be taken");
+      throw new Refusal(
+          "No branch is %s, so no snapshot can be taken"
+              .formatted(isAnyRunning() ? "answering" : "running"));
     }
     String initiator = wanted == null ? present.get(turn++ % present.size()) : wanted;
     if (!present.contains(initiator)) {
@@ -243,6 +248,16 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
       throw new Refusal(
           RunningSnapshots.MAX_RUNNING + " snapshots are already running (the maximum)");
     }
+  }
+
+  private List<String> answering() throws InterruptedException {
+    try (BankConnection connection = connector.connectPresent(ANSWER_TIMEOUT)) {
+      return List.copyOf(connection.statuses(ANSWER_TIMEOUT, false).sequencedKeySet());
+    }
+  }
+
+  private boolean isAnyRunning() {
+    return processes != null && connector.absent().size() < bank.names().size();
   }
 
   private Notice naive(Command command) throws InterruptedException {

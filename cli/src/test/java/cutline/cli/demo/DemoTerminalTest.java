@@ -33,11 +33,11 @@ class DemoTerminalTest {
     return started;
   }
 
-  private static void signalB(Tmux tmux, String signal) throws Exception {
+  private static void signal(Tmux tmux, String name, String signal) throws Exception {
     ProcessHandle branch =
         tmux.program()
             .descendants()
-            .filter(each -> each.info().commandLine().orElse("").contains(" branch B "))
+            .filter(each -> each.info().commandLine().orElse("").contains(" branch " + name + " "))
             .findFirst()
             .orElseThrow();
     assertThat(new ProcessBuilder("kill", "-" + signal, "" + branch.pid()).start().waitFor())
@@ -51,11 +51,11 @@ class DemoTerminalTest {
           .containsExactly(
               "Bank of 2 branches · total $4,000 · seed 7", " A $2,000   B $2,000   in flight $0");
       tmux.line("hlep").awaitLine("^No command 'hlep'\\. Did you mean help\\?$");
-      signalB(tmux, "STOP"); // The snapshot can't end before this test has seen its progress.
+      signal(tmux, "B", "STOP"); // The snapshot can't end before this test has seen its progress.
       tmux.line("s").keys("s", "n", "a");
       tmux.awaitLine("^Snapshot A.1.1 from A   \\[#* *\\] markers \\d+/2   \\d+\\.\\d s");
       tmux.awaitLine("^> sna$");
-      signalB(tmux, "CONT");
+      signal(tmux, "B", "CONT");
       tmux.awaitLine(EXACT);
       List<String> screen = tmux.awaitLine("^> sna$");
       assertThat(screen.stream().filter(line -> !line.isEmpty()).toList().getLast())
@@ -83,6 +83,19 @@ class DemoTerminalTest {
   }
 
   @Test
+  void aSnapshotWaitsForBranchesThatAreSlowToAnswer() throws Exception {
+    try (Tmux tmux = start("--delay", "0s..1s")) {
+      signal(tmux, "A", "STOP");
+      signal(tmux, "B", "STOP");
+      tmux.line("s");
+      Thread.sleep(3_000); // Longer than the demo waits for a single answer.
+      signal(tmux, "A", "CONT");
+      signal(tmux, "B", "CONT");
+      tmux.awaitLine(EXACT);
+    }
+  }
+
+  @Test
   void linesTypedAtOnceAreCarriedOutInOrder() throws Exception {
     try (Tmux tmux = start("--delay", "0s..1s")) {
       List<String> keys = new ArrayList<>();
@@ -92,7 +105,9 @@ class DemoTerminalTest {
       keys.addAll(List.of("C-d"));
       tmux.keys(keys.toArray(String[]::new)).awaitLine("^\\(exit 0\\)$");
       List<String> history = tmux.history();
-      assertThat(history).filteredOn(line -> line.matches(".*" + EXACT)).hasSizeBetween(8, 9);
+      assertThat(history.stream().filter(line -> line.matches(".*" + EXACT)).count())
+          .as("exact snapshots in %s", history)
+          .isBetween(8L, 9L);
     }
   }
 }
