@@ -1,5 +1,6 @@
 package cutline.services;
 
+import cutline.services.ServiceRow.RelayRight;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -15,9 +17,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -30,6 +34,7 @@ final class Broker {
   /** Never change this number, because senders use it to choose a message's partition. */
   static final int PARTITIONS = 8;
 
+  private static final int MAX_ATTEMPTS = 100;
   private static final int FETCHED_BYTES = 8 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -41,6 +46,7 @@ final class Broker {
   private static final int SESSION_MILLIS = 6_000;
 
   private static final int HEARTBEAT_MILLIS = 500;
+  private static final int REQUEST_MILLIS = 5_000;
 
   private final Map<String, Object> settings;
 
@@ -73,7 +79,7 @@ final class Broker {
    */
   private Map<String, Object> with(Map<String, ?> defaults, Map<String, ?> required) {
     Map<String, Object> all = new HashMap<>();
-    all.put("request.timeout.ms", (int) TIMEOUT.toMillis() / 2);
+    all.put("request.timeout.ms", REQUEST_MILLIS);
     all.put("metadata.max.age.ms", TIMEOUT.toMillis());
     all.putAll(defaults);
     all.putAll(settings);
@@ -81,60 +87,42 @@ final class Broker {
     return all;
   }
 
-  private Admin admin() {
-    return Admin.create(with(Map.of(), Map.of()));
+  private <T> T ask(Function<Admin, KafkaFuture<T>> question) throws Exception {
+    Admin admin = Admin.create(with(Map.of(), Map.of()));
+    try {
+      return question.apply(admin).get();
+    } finally {
+      admin.close(Duration.ZERO); // After an interrupt, don't wait for the answer.
+    }
   }
 
   KafkaProducer<String, byte[]> producer() {
+    Object request = settings.getOrDefault("request.timeout.ms", REQUEST_MILLIS);
+    Map<String, Object> defaults = new HashMap<>(Map.of("linger.ms", 0));
+    defaults.put("buffer.memory", 3L * FETCHED_BYTES);
+    defaults.put("max.block.ms", RelayRight.TERM.toMillis());
+    // Kafka's client refuses a value below the request timeout.
+    defaults.put("delivery.timeout.ms", REQUEST_MILLIS + Integer.parseInt("" + request));
     return new KafkaProducer<>(
-        with(
-            Map.of(
-                "linger.ms",
-                0,
-                "buffer.memory",
-                3L * FETCHED_BYTES,
-                "max.block.ms",
-                RelayRight.TERM.toMillis(),
-                "delivery.timeout.ms",
-                // Kafka's client refuses a value below the request timeout.
-                (int) TIMEOUT.toMillis() / 2 + requestMillis()),
-            Map.of("acks", "all")),
-        new StringSerializer(),
-        new ByteArraySerializer());
-  }
-
-  private int requestMillis() {
-    Object chosen = settings.get("request.timeout.ms");
-    return chosen == null ? (int) TIMEOUT.toMillis() / 2 : Integer.parseInt("" + chosen);
+        with(defaults, Map.of("acks", "all")), new StringSerializer(), new ByteArraySerializer());
   }
 
   KafkaConsumer<String, byte[]> consumer(String group) {
+    Map<String, Object> defaults = new HashMap<>(Map.of("fetch.max.bytes", FETCHED_BYTES));
+    defaults.put("default.api.timeout.ms", (int) TIMEOUT.toMillis());
+    // A consumer that is silent for this long loses its partitions.
+    defaults.put("session.timeout.ms", SESSION_MILLIS);
+    // Moving a partition takes a few heartbeats. Meanwhile, all other partitions are read.
+    defaults.put("heartbeat.interval.ms", HEARTBEAT_MILLIS);
+    defaults.put("partition.assignment.strategy", CooperativeStickyAssignor.class.getName());
+    // A busy consumer delays all others when one joins.
+    defaults.put("max.poll.interval.ms", (int) MAX_POLL_INTERVAL.toMillis());
+    Map<String, Object> required = new HashMap<>(Map.of("group.id", group));
+    required.put("enable.auto.commit", false);
+    required.put("auto.offset.reset", "earliest");
+    required.put("allow.auto.create.topics", false);
     return new KafkaConsumer<>(
-        with(
-            Map.of(
-                "session.timeout.ms", // A consumer silent for this long loses its partitions.
-                SESSION_MILLIS,
-                "partition.assignment.strategy", // All other partitions are read while one moves.
-                CooperativeStickyAssignor.class.getName(),
-                "heartbeat.interval.ms", // Moving a partition takes a few heartbeats.
-                HEARTBEAT_MILLIS,
-                "max.poll.interval.ms", // A busy consumer delays all others when one joins.
-                (int) MAX_POLL_INTERVAL.toMillis(),
-                "fetch.max.bytes",
-                FETCHED_BYTES,
-                "default.api.timeout.ms",
-                (int) TIMEOUT.toMillis()),
-            Map.of(
-                "group.id",
-                group,
-                "enable.auto.commit",
-                false,
-                "auto.offset.reset",
-                "earliest",
-                "allow.auto.create.topics",
-                false)),
-        new StringDeserializer(),
-        new ByteArrayDeserializer());
+        with(defaults, required), new StringDeserializer(), new ByteArrayDeserializer());
   }
 
   /**
@@ -142,73 +130,60 @@ final class Broker {
    * a topic with the same name, but never with the same id.
    */
   String createControl(long epoch) throws Exception {
-    String topic = controlTopic(epoch);
-    Map<String, String> configs = Map.of("retention.ms", "-1", "retention.bytes", "-1");
-    try (Admin admin = admin()) {
-      create(admin, topic, 1, configs);
-      return admin.describeTopics(List.of(topic)).allTopicNames().get().values().stream()
-          .map(description -> "" + description.topicId())
-          .collect(Collectors.joining());
-    }
+    return ""
+        + create(controlTopic(epoch), 1, Map.of("retention.ms", "-1", "retention.bytes", "-1"))
+            .topicId();
   }
 
   void create(long epoch, String service) throws Exception {
     createControl(epoch);
-    try (Admin admin = admin()) {
-      create(admin, topic(epoch, service), PARTITIONS, Map.of());
-    }
+    create(topic(epoch, service), PARTITIONS, Map.of());
   }
 
   /**
    * Kafka dates the messages, because it rejects those of a sender whose clock is far ahead. A new
    * topic exists a moment before Kafka knows its partitions.
    */
-  private static void create(Admin admin, String topic, int partitions, Map<String, String> configs)
+  private TopicDescription create(String topic, int partitions, Map<String, String> configs)
       throws Exception {
     Map<String, String> all = new HashMap<>(configs);
     all.put("cleanup.policy", "delete");
     all.put("message.timestamp.type", "LogAppendTime");
     NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(all);
-    int count = partitions(admin, topic);
-    long until = System.nanoTime() + TIMEOUT.toNanos();
-    while (count == 0 && System.nanoTime() - until < 0) {
+    for (int attempt = 1; ; attempt++) {
       try {
-        admin.createTopics(List.of(wanted)).all().get();
+        TopicDescription found = describe(List.of(topic)).findAny().orElseThrow();
+        if (found.partitions().size() < partitions) {
+          ask(admin ->
+              admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions))).all());
+        }
+        return found;
+      } catch (ExecutionException e) {
+        if (!(e.getCause() instanceof UnknownTopicOrPartitionException) || attempt > MAX_ATTEMPTS) {
+          throw e;
+        }
+      }
+      try {
+        ask(admin -> admin.createTopics(List.of(wanted)).all());
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof TopicExistsException)) {
           throw e;
         }
         Thread.sleep(POLL_INTERVAL);
       }
-      count = partitions(admin, topic);
-    }
-    if (count > 0 && count < partitions) {
-      admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions))).all().get();
     }
   }
 
-  private static int partitions(Admin admin, String topic) throws Exception {
-    try {
-      return admin.describeTopics(List.of(topic)).allTopicNames().get().values().stream()
-          .mapToInt(description -> description.partitions().size())
-          .sum();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-        return 0;
-      }
-      throw e;
-    }
+  private Stream<TopicDescription> describe(List<String> topics) throws Exception {
+    return ask(admin -> admin.describeTopics(topics).allTopicNames()).values().stream();
   }
 
   Set<String> services(long epoch) throws Exception {
     String prefix = topic(epoch, "");
-    List<String> topics = names().filter(name -> name.startsWith(prefix)).toList();
-    try (Admin admin = admin()) {
-      return admin.describeTopics(topics).allTopicNames().get().values().stream()
-          .filter(topic -> topic.partitions().size() >= PARTITIONS)
-          .map(topic -> topic.name().substring(prefix.length()))
-          .collect(Collectors.toCollection(TreeSet::new));
-    }
+    return describe(names().filter(name -> name.startsWith(prefix)).toList())
+        .filter(topic -> topic.partitions().size() >= PARTITIONS)
+        .map(topic -> topic.name().substring(prefix.length()))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Returns the newest epoch, even if no service has been started in it; 0 if there is none. */
@@ -232,8 +207,6 @@ final class Broker {
   }
 
   private Stream<String> names() throws Exception {
-    try (Admin admin = admin()) {
-      return admin.listTopics().names().get().stream();
-    }
+    return ask(admin -> admin.listTopics().names()).stream();
   }
 }

@@ -2,16 +2,18 @@ package cutline.services;
 
 import cutline.services.Envelope.Confirmation;
 import cutline.services.Envelope.Numbered;
-import cutline.services.Received.Origin;
 import cutline.services.Received.Position;
 import cutline.services.Transactions.Work;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -22,14 +24,14 @@ final class Confirmations {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /** The channels' positions, and the newest snapshot that was announced when they were read. */
-  private record Progress(Map<Origin, Position> positions, long announced) {}
+  private record Progress(Map<ChannelName, Position> positions, long announced) {}
 
   private final Service service;
   private final Database database;
-  private final Set<Origin> unconfirmed = new HashSet<>();
+  private final Set<ChannelName> unconfirmed = new HashSet<>();
 
   /** The number of the last message in each channel that is known to be on disk. */
-  private final Map<Origin, Long> stored = new HashMap<>();
+  private final Map<ChannelName, Long> stored = new HashMap<>();
 
   private long sendAt = System.nanoTime();
 
@@ -38,7 +40,7 @@ final class Confirmations {
     this.database = database;
   }
 
-  void received(Origin origin) {
+  void received(ChannelName origin) {
     unconfirmed.add(origin);
   }
 
@@ -50,9 +52,9 @@ final class Confirmations {
         .forEach((origin, position) -> stored.put(origin, position.number()));
   }
 
-  private Progress positions(Work<Map<Origin, Position>> read) throws Exception {
+  private Progress positions(Work<Map<ChannelName, Position>> read) throws Exception {
     return database.transaction(connection -> {
-      Map<Origin, Position> positions = read.in(connection);
+      Map<ChannelName, Position> positions = read.in(connection);
       // The senders will delete these messages, so a crash must not undo their effects.
       ServiceRow.State state = ServiceRow.durableState(connection);
       service.check(state);
@@ -68,7 +70,7 @@ final class Confirmations {
     if (!(Envelope.of(record.headers()) instanceof Numbered numbered)) {
       return false;
     }
-    Origin origin = new Origin(numbered.sender(), record.partition());
+    ChannelName origin = new ChannelName(numbered.sender(), record.partition());
     boolean isRepeated = numbered.number() <= stored.getOrDefault(origin, 0L);
     if (isRepeated) {
       received(origin);
@@ -89,41 +91,47 @@ final class Confirmations {
     }
     Progress progress = positions(connection -> Received.positions(connection, unconfirmed));
     unconfirmed.clear();
-    progress
-        .positions()
-        .forEach((origin, position) -> {
-          ProducerRecord<String, byte[]> record =
-              new ProducerRecord<>(Broker.topic(service.epoch(), origin.sender()), null, null);
-          Confirmation confirmation =
-              new Confirmation(
-                  service.name(),
-                  origin.partition(),
-                  position.number(),
-                  position.sentAt(),
-                  progress.announced());
-          record.headers().add(Envelope.HEADER, confirmation.bytes());
-          stored.put(origin, position.number());
-          producer.send(record);
-        });
+    for (Map.Entry<ChannelName, Position> each : progress.positions().entrySet()) {
+      ChannelName origin = each.getKey();
+      Position last = each.getValue();
+      Envelope envelope =
+          new Confirmation(
+              service.name(),
+              origin.partition(),
+              last.number(),
+              last.sentAt(),
+              progress.announced());
+      String topic = Broker.topic(service.epoch(), origin.peer());
+      ProducerRecord<String, byte[]> record = new ProducerRecord<>(topic, null, null);
+      record.headers().add(Envelope.HEADER, envelope.bytes());
+      producer.send(record);
+      stored.put(origin, last.number());
+    }
     sendAt = now + INTERVAL.toNanos();
   }
 
   /** Deletes the confirmed messages from the outbox. */
-  static void apply(Connection connection, Confirmation confirmation)
-      throws SQLException, Service.Stopped {
-    ChannelName channel = new ChannelName(confirmation.receiver(), confirmation.partition());
-    Sent.Position sent = Sent.locked(connection, channel);
-    Position last = new Position(confirmation.number(), confirmation.sentAt());
-    if (sent == null
-        || (sent.deleted() < last.number()
-            && Outbox.containing(connection, Map.of(channel, last)).isEmpty())) {
+  static int apply(Connection connection, List<Confirmation> confirmations) throws Exception {
+    Map<ChannelName, Position> last = new TreeMap<>();
+    for (Confirmation each : confirmations) {
+      last.merge(
+          new ChannelName(each.receiver(), each.partition()),
+          new Position(each.number(), each.sentAt()),
+          BinaryOperator.maxBy(Comparator.comparingLong(Position::number)));
+    }
+    Map<ChannelName, Sent.Position> sent = Sent.of(connection, last.keySet(), true);
+    Set<ChannelName> unknown = Forgotten.unknown(connection, last).keySet();
+    if (!unknown.isEmpty()) {
       throw Service.outdated(
           "%s has received messages that this database has not sent"
-              .formatted(confirmation.receiver()));
+              .formatted(unknown.iterator().next().peer()));
     }
-    if (sent.deleted() < last.number()) {
-      Outbox.delete(connection, channel, sent.deleted(), last.number());
-      Sent.setDeleted(connection, channel, sent.number(), last.number());
-    }
+    Map<ChannelName, Sent.Position> after = new TreeMap<>(sent);
+    after.replaceAll((name, at) ->
+        new Sent.Position(
+            at.number(), at.sentAt(), last.getOrDefault(name, Position.NONE).number()));
+    Outbox.delete(connection, sent, after);
+    Sent.advance(connection, sent, after);
+    return after.size();
   }
 }

@@ -18,7 +18,15 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class ControlTopic implements AutoCloseable {
 
-  record Entry(long number, String kind, String text, long atMillis) {}
+  record Entry(long number, String kind, String text, long atMillis) {
+
+    /**
+     * Messages from a new service carry the number of its join entry, so joins require a cut, too.
+     */
+    boolean requiresCut() {
+      return kind.equals(SNAPSHOT) || kind.equals(JOIN);
+    }
+  }
 
   static final String SNAPSHOT = "snapshot";
   static final String CLAIM = "claim";
@@ -42,9 +50,9 @@ final class ControlTopic implements AutoCloseable {
   private final KafkaProducer<String, byte[]> producer;
   private final KafkaConsumer<String, byte[]> consumer;
 
-  ControlTopic(Broker broker, long epoch, KafkaProducer<String, byte[]> producer) {
+  ControlTopic(Broker broker, long epoch) {
     this.epoch = epoch;
-    this.producer = producer;
+    producer = broker.producer();
     partition = new TopicPartition(Broker.controlTopic(epoch), 0);
     consumer = broker.consumer("none");
     consumer.assign(List.of(partition));
@@ -54,16 +62,12 @@ final class ControlTopic implements AutoCloseable {
     consumer.seek(partition, number);
   }
 
-  long position() {
-    return consumer.position(partition);
-  }
-
   /**
    * Returns whether there are more entries to read, up to the number {@code last}. If the topic has
    * been deleted and created again, an entry with that number may never appear.
    */
   boolean isBefore(long last) {
-    return position() < Math.min(last, end());
+    return consumer.position(partition) < Math.min(last, end());
   }
 
   List<Entry> read(Duration atMost) {
@@ -79,7 +83,7 @@ final class ControlTopic implements AutoCloseable {
 
   /** Returns the matching entries with numbers above {@code after}, up to {@code last}. */
   List<Entry> find(long after, long last, Predicate<Entry> isMatching) {
-    long position = position();
+    long position = consumer.position(partition);
     List<Entry> found = new ArrayList<>();
     seekAfter(after);
     while (isBefore(last)) {
@@ -129,5 +133,6 @@ final class ControlTopic implements AutoCloseable {
   @Override
   public void close() {
     consumer.close();
+    producer.close();
   }
 }

@@ -1,7 +1,6 @@
 package cutline.services;
 
 import cutline.services.Transactions.Work;
-import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,11 +8,13 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToLongFunction;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +25,11 @@ final class Database {
     T of(ResultSet row) throws SQLException;
   }
 
-  /** Makes queries use indexes, even if PostgreSQL still thinks that a table is empty. */
+  /** Plans each query once, with indexes, even if PostgreSQL thinks that a table is empty. */
   private static final String BY_INDEX =
       "; SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off;"
-          + " SET LOCAL enable_hashjoin = off; SET LOCAL enable_mergejoin = off; SET LOCAL jit = off";
+          + " SET LOCAL enable_hashjoin = off; SET LOCAL enable_mergejoin = off; SET LOCAL jit = off;"
+          + " SET LOCAL plan_cache_mode = force_generic_plan";
 
   /**
    * If a process is frozen or offline, the database ends the process's transaction after a few
@@ -49,7 +51,7 @@ final class Database {
    */
   private static final String HANDLING =
       LIMITS
-          + "; SET LOCAL statement_timeout = %s; DECLARE cutline_handling CURSOR WITH HOLD FOR SELECT cutline.unfinished()";
+          + "; DECLARE cutline_handling CURSOR WITH HOLD FOR SELECT cutline.unfinished(); SET LOCAL statement_timeout = ";
 
   private static final String HANDLED = "CLOSE cutline_handling; SET LOCAL synchronous_commit = ";
 
@@ -64,34 +66,43 @@ final class Database {
 
   private static final int MAX_ASCII = 127;
 
-  private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(30);
-
   /** How long a handler may take. Kafka's {@code max.poll.interval.ms} has the same default. */
   static final Duration HANDLER_TIMEOUT = Duration.ofMinutes(5);
 
-  private final Transactions own;
-  private final Transactions handling;
+  private final DataSource source;
+
+  /** A framework's transactions for handlers; {@code null} to use this class's own. */
+  private final @Nullable Transactions framework;
+
   private final Duration handlerTimeout;
 
   /** Which characters outside ASCII the database can store. Its encoding may lack some. */
   private final Map<Integer, Boolean> storable = new ConcurrentHashMap<>();
 
   Database(DataSource source) {
-    this(source, new PlainTransactions(source, NETWORK_TIMEOUT), HANDLER_TIMEOUT);
+    this(source, null, HANDLER_TIMEOUT);
   }
 
-  Database(DataSource source, Transactions handling, Duration handlerTimeout) {
-    this.own = new PlainTransactions(source, NETWORK_TIMEOUT);
-    this.handling = handling;
+  Database(DataSource source, @Nullable Transactions framework, Duration handlerTimeout) {
+    this.source = source;
+    this.framework = framework;
     this.handlerTimeout = handlerTimeout;
   }
 
-  private boolean ownsConnections() {
-    return handling instanceof PlainTransactions;
+  OpenTransaction open() throws SQLException {
+    return OpenTransaction.begin(source);
+  }
+
+  private <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+    try (OpenTransaction transaction = open()) {
+      T result = work.in(transaction.connection());
+      transaction.connection().commit();
+      return result;
+    }
   }
 
   <T extends @Nullable Object> T transaction(Work<T> work) throws Exception {
-    return own.run(connection -> {
+    return run(connection -> {
       update(connection, OWN);
       return work.in(connection);
     });
@@ -103,22 +114,9 @@ final class Database {
    */
   <T extends @Nullable Object> T handling(
       Work<T> work, Runnable onTimeout, Callable<Boolean> isLost) throws Exception {
-    AtomicReference<@Nullable KeepAlive> running = new AtomicReference<>();
-    try {
-      return handling.run(connection -> {
-        KeepAlive keepAlive = new KeepAlive(connection, handlerTimeout, onTimeout, isLost);
-        running.set(keepAlive);
-        try {
-          return work.in(connection);
-        } finally {
-          keepAlive.stopPings();
-        }
-      });
-    } finally { // End the timeout only now, because a rollback may hang, too.
-      KeepAlive keepAlive = running.get();
-      if (keepAlive != null) {
-        keepAlive.close();
-      }
+    try (KeepAlive keepAlive = new KeepAlive(handlerTimeout, onTimeout, isLost)) {
+      Work<T> pinged = connection -> keepAlive.during(connection, work);
+      return framework == null ? run(pinged) : framework.run(pinged);
     }
   }
 
@@ -130,18 +128,21 @@ final class Database {
   /** Begins a {@link #handling} transaction with a {@link #query}, in a single round trip. */
   <T> List<T> begin(Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
       throws SQLException {
-    String begin = HANDLING.formatted(handlerTimeout.toMillis());
-    return query(connection, row, begin + "; " + sql, arguments);
+    return query(connection, row, HANDLING + handlerTimeout.toMillis() + "; " + sql, arguments);
   }
 
-  /** Call this method right before running a handler, because its statements may take minutes. */
-  void allowSlowStatements(Connection connection) throws SQLException {
+  /** Calls a handler in a {@link #handling} transaction. Its statements may take minutes. */
+  void call(MessageHandler handler, Connection connection, String sender, Message message)
+      throws Exception {
     setNetworkTimeout(connection, handlerTimeout);
+    try (HandlerConnection own = new HandlerConnection(connection)) {
+      handler.handle(own.connection(), sender, message);
+    }
   }
 
   /** Does nothing for a framework's connection, whose old timeout wouldn't be restored later. */
   private void setNetworkTimeout(Connection connection, Duration timeout) throws SQLException {
-    if (ownsConnections()) {
+    if (framework == null) {
       connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
     }
   }
@@ -153,13 +154,13 @@ final class Database {
    *     if the server crashes, unless {@link ServiceRow#durableState} was called after the commit
    */
   void handled(Connection connection, boolean isDurable) throws SQLException {
-    setNetworkTimeout(connection, NETWORK_TIMEOUT);
+    setNetworkTimeout(connection, OpenTransaction.NETWORK_TIMEOUT);
     try {
       update(
           connection,
           HANDLED
               + (isDurable ? "on; " : "off; ")
-              + (ownsConnections() ? "COMMIT" : AWAIT_FRAMEWORK));
+              + (framework == null ? "COMMIT" : AWAIT_FRAMEWORK));
     } catch (SQLException e) {
       if (NO_SUCH_CURSOR.equals(e.getSQLState())) {
         throw new IllegalStateException("a message handler ended its own transaction", e);
@@ -185,6 +186,25 @@ final class Database {
     }
   }
 
+  /** Returns the first row of a query that always has one. */
+  static <T> T one(Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
+      throws SQLException {
+    return query(connection, row, sql, arguments).getFirst();
+  }
+
+  /** Returns the number that a query selects; 0 for {@code NULL}. */
+  static long number(Connection connection, String sql, Object... arguments) throws SQLException {
+    return one(connection, row -> row.getLong(1), sql, arguments);
+  }
+
+  static <K, V> Map<K, V> map(
+      Connection connection, Row<K> key, Row<V> value, String sql, Object... arguments)
+      throws SQLException {
+    Map<K, V> map = new TreeMap<>();
+    query(connection, row -> map.put(key.of(row), value.of(row)) == null, sql, arguments);
+    return map;
+  }
+
   static int update(Connection connection, String sql, @Nullable Object... arguments)
       throws SQLException {
     try (PreparedStatement statement = prepared(connection, sql, arguments)) {
@@ -196,21 +216,12 @@ final class Database {
   String storable(Connection connection, String text) throws SQLException {
     StringBuilder stored = new StringBuilder();
     for (int character : text.codePoints().toArray()) {
-      stored.appendCodePoint(canStore(connection, character) ? character : '?');
+      if (character > MAX_ASCII && !storable.containsKey(character)) {
+        storable.put(character, accepts(connection, Character.toString(character)));
+      }
+      stored.appendCodePoint(storable.getOrDefault(character, character != 0) ? character : '?');
     }
     return stored.toString();
-  }
-
-  private boolean canStore(Connection connection, int character) throws SQLException {
-    if (character <= MAX_ASCII) {
-      return character != 0;
-    }
-    Boolean known = storable.get(character);
-    if (known == null) {
-      known = accepts(connection, Character.toString(character));
-      storable.put(character, known);
-    }
-    return known;
   }
 
   /** Uses a savepoint, because an error would end the transaction. */
@@ -229,12 +240,9 @@ final class Database {
     }
   }
 
-  static Array texts(Connection connection, List<String> values) throws SQLException {
-    return connection.createArrayOf("text", values.toArray());
-  }
-
-  static Array numbers(Connection connection, List<? extends Number> values) throws SQLException {
-    return connection.createArrayOf("bigint", values.toArray());
+  /** Returns an argument for {@code unnest(?::bigint[])}. */
+  static <T> long[] column(Collection<T> rows, ToLongFunction<T> value) {
+    return rows.stream().mapToLong(value).toArray();
   }
 
   private static PreparedStatement prepared(

@@ -1,6 +1,7 @@
 package cutline.services;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
@@ -56,28 +57,16 @@ sealed interface Envelope {
     if (header == null || header.value() == null) {
       return null;
     }
-    String[] parts = new String(header.value(), StandardCharsets.UTF_8).split(" ", 8);
+    String[] words = new String(header.value(), StandardCharsets.UTF_8).split(" ", 8);
     try {
-      if (parts[0].equals("message") && parts.length == 8) {
-        return new Numbered(
-            parts[1],
-            Long.parseLong(parts[2]),
-            Long.parseLong(parts[3]),
-            Long.parseLong(parts[4]),
-            Long.parseLong(parts[5]),
-            Long.parseLong(parts[6]),
-            parts[7]);
-      } else if (parts[0].equals("confirmation") && parts.length == 6) {
-        return new Confirmation(
-            parts[1],
-            Integer.parseInt(parts[2]),
-            Long.parseLong(parts[3]),
-            Long.parseLong(parts[4]),
-            Long.parseLong(parts[5]));
+      long[] n = Arrays.stream(words).skip(2).limit(5).mapToLong(Long::parseLong).toArray();
+      if (words[0].equals("message") && words.length == 8) {
+        return new Numbered(words[1], n[0], n[1], n[2], n[3], n[4], words[7]);
       }
+      boolean isConfirmation = words[0].equals("confirmation") && words.length == 6;
+      return isConfirmation ? new Confirmation(words[1], (int) n[0], n[1], n[2], n[3]) : null;
     } catch (NumberFormatException e) {
       return null;
     }
-    return null;
   }
 }

@@ -37,12 +37,16 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
       Connection connection, Map<ChannelName, Position> handled) throws SQLException {
     Map<ChannelName, Position> unknown = new TreeMap<>(handled);
     // The service may be deleting messages now, so look for them before reading what was deleted.
-    unknown.keySet().removeAll(Outbox.containing(connection, handled));
-    Map<ChannelName, Long> deleted = Sent.deleted(connection, handled.keySet());
-    unknown
-        .entrySet()
-        .removeIf(each -> each.getValue().number() <= deleted.getOrDefault(each.getKey(), 0L));
+    Outbox.containing(connection, handled).forEach(unknown::remove);
+    if (!unknown.isEmpty()) {
+      Map<ChannelName, Sent.Position> sent = Sent.of(connection, unknown.keySet(), false);
+      unknown.entrySet().removeIf(each -> each.getValue().number() <= deleted(sent, each.getKey()));
+    }
     return unknown;
+  }
+
+  private static long deleted(Map<ChannelName, Sent.Position> sent, ChannelName channel) {
+    return sent.getOrDefault(channel, Sent.Position.NONE).deleted();
   }
 
   Result compare(Connection connection) throws SQLException {
@@ -50,7 +54,7 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
     List<Summary> others = outbox(connection, expired);
     Map<Content, Long> lost = numbers();
     others.removeIf(message -> lost.remove(message.content()) != null);
-    long deleted = Sent.deleted(connection, List.of(channel)).getOrDefault(channel, 0L);
+    long deleted = deleted(Sent.of(connection, List.of(channel), false), channel);
     lost.values().removeIf(number -> number <= deleted);
     List<Content> repeated =
         others.stream()
@@ -63,7 +67,7 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
 
   /** Returns the sender's messages with numbers up to {@code last}, and those that may be known. */
   private List<Summary> outbox(Connection connection, long last) throws SQLException {
-    List<Long> times = handled.stream().map(entry -> entry.content().sentAt()).toList();
+    long[] times = Database.column(handled, entry -> entry.content().sentAt());
     return Outbox.find(connection, channel, last, times);
   }
 
@@ -75,15 +79,15 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
   }
 
   /** Deletes the handled messages, and lets the other ones get new numbers. */
-  void accept(Connection connection) throws SQLException {
+  boolean accept(Connection connection) throws SQLException {
     if (unknown(connection, Map.of(channel, last)).isEmpty()) {
-      return; // The channel has continued in the meantime.
+      return false; // The channel has continued in the meantime.
     }
     Map<Content, Long> numbers = numbers();
     List<Summary> known = outbox(connection, 0);
     known.removeIf(message -> !numbers.containsKey(message.content()));
-    Outbox.delete(connection, known.stream().map(Summary::id).toList());
-    Outbox.forgetNumbers(connection, channel);
+    Outbox.renumber(connection, channel, known);
     Sent.continueAfter(connection, channel, last);
+    return true;
   }
 }

@@ -35,9 +35,6 @@ final class HandlerConnection implements AutoCloseable {
   /** The SQLSTATE of a refused commit. The transaction is over, so nothing refuses the next one. */
   private static final String REFUSED_COMMIT = "2D000";
 
-  private static final Pattern SQL_METHODS = pattern("(execute|prepare|addBatch).*");
-  private static final Pattern SESSION_METHODS = pattern("set(?!AutoCommit|Savepoint).*");
-
   /** From objects of these types, a handler could get the unprotected connection. */
   private static final List<Class<?>> WRAPPED =
       List.of(Statement.class, ResultSet.class, DatabaseMetaData.class);
@@ -114,8 +111,9 @@ final class HandlerConnection implements AutoCloseable {
   }
 
   private void check(boolean isConnection, String method, Object @Nullable [] arguments) {
-    String sql =
-        SQL_METHODS.matcher(method).matches() && arguments != null ? "" + arguments[0] : "";
+    boolean hasSql =
+        method.startsWith("execute") || method.startsWith("prepare") || method.equals("addBatch");
+    String sql = hasSql && arguments != null ? "" + arguments[0] : "";
     if (ends(method, arguments)
         || ENDS.matcher(sql).matches()
         || (hasTriedToCommit && !method.equals("close"))) {
@@ -123,7 +121,9 @@ final class HandlerConnection implements AutoCloseable {
     } else if (CLOSES_ALL.matcher(sql).matches()) {
       throw new IllegalStateException(
           "a message handler must close its cursors by name: CLOSE ALL would close Cutline's, too");
-    } else if ((isConnection && SESSION_METHODS.matcher(method).matches())
+    } else if ((isConnection
+            && method.startsWith("set")
+            && !method.matches("setAutoCommit|setSavepoint"))
         || SETS_SESSION.matcher(sql).matches()) {
       throw new IllegalStateException(
           "a message handler must use SET LOCAL, not SET:"

@@ -19,12 +19,12 @@ public record Inbox(long waiting, Duration oldest) {
       throws SQLException {
     Database.update(
         connection,
-        "INSERT INTO cutline.inbox (sender, %s) VALUES (?, ?, ?, ?, ?); NOTIFY cutline_inbox"
+        "INSERT INTO cutline.inbox (sender, %s) VALUES (?, ?, ?, ?::text[], ?); NOTIFY cutline_inbox"
             .formatted(StoredMessage.COLUMNS),
         sender,
         message.key(),
         message.type(),
-        StoredMessage.headers(connection, message),
+        StoredMessage.headers(message),
         message.payload());
   }
 
@@ -34,13 +34,12 @@ public record Inbox(long waiting, Duration oldest) {
   }
 
   static Inbox read(Connection connection) throws SQLException {
-    return Database.query(
-            connection,
-            row -> new Inbox(row.getLong(1), Duration.ofMillis(row.getLong(2))),
-            """
-            SELECT count(*), (SELECT (extract(epoch FROM clock_timestamp() - at) * 1000)::bigint
-              FROM cutline.inbox ORDER BY id LIMIT 1) FROM cutline.inbox
-            """)
-        .getFirst();
+    return Database.one(
+        connection,
+        row -> new Inbox(row.getLong(1), Duration.ofMillis(row.getLong(2))),
+        """
+        SELECT count(*), (SELECT (extract(epoch FROM clock_timestamp() - at) * 1000)::bigint
+          FROM cutline.inbox ORDER BY id LIMIT 1) FROM cutline.inbox
+        """);
   }
 }

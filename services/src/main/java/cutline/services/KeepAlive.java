@@ -1,90 +1,83 @@
 package cutline.services;
 
+import cutline.services.Transactions.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pings the database while a handler is busy with something else. Without pings, the database would
  * end the transaction after a few seconds, in case the process is frozen.
  */
-final class KeepAlive {
+final class KeepAlive implements AutoCloseable {
 
-  private static final long INTERVAL_MILLIS = 1_000;
-  private static final long CHECK_INTERVAL_MILLIS = 20_000;
+  private static final long TICK_MILLIS = 500;
+  private static final long TICKS_PER_CHECK = 40;
 
-  /**
-   * Waits until a ping is due. Most handlers return before their first ping, so waiting must not
-   * occupy a thread for each handler.
-   */
-  private static final ScheduledThreadPoolExecutor TIMER =
-      new ScheduledThreadPoolExecutor(1, KeepAlive::daemon);
+  private static final Set<KeepAlive> RUNNING = ConcurrentHashMap.newKeySet();
+  private static final ThreadFactory DAEMONS =
+      Thread.ofPlatform().daemon().name("cutline-keep-alive").factory();
 
-  /**
-   * Sends the pings. Each connection needs its own thread, because a ping waits until the current
-   * statement ends.
-   */
-  private static final ExecutorService THREADS = Executors.newCachedThreadPool(KeepAlive::daemon);
+  /** Each ping needs its own thread, because it waits until the current statement ends. */
+  private static final ExecutorService THREADS = Executors.newCachedThreadPool(DAEMONS);
 
-  static {
-    TIMER.setRemoveOnCancelPolicy(true);
-  }
+  @SuppressWarnings("UnusedVariable")
+  private static final Future<?> TIMER =
+      Executors.newSingleThreadScheduledExecutor(DAEMONS)
+          .scheduleWithFixedDelay(
+              () -> RUNNING.forEach(KeepAlive::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
 
-  private final Connection connection;
+  private final Duration timeout;
   private final Runnable onTimeout;
   private final Callable<Boolean> isLost;
-  private final Queue<Future<?>> timers = new ConcurrentLinkedQueue<>();
-  private volatile boolean isPinging = true;
-  private volatile boolean isClosed;
+  private volatile @Nullable Connection connection;
+  private @Nullable Future<?> ping;
+  private long ticks;
 
   /** {@code isLost} tells, over another connection, whether the transaction has already ended. */
-  KeepAlive(Connection connection, Duration timeout, Runnable onTimeout, Callable<Boolean> isLost) {
-    this.connection = connection;
+  KeepAlive(Duration timeout, Runnable onTimeout, Callable<Boolean> isLost) {
+    this.timeout = timeout;
     this.onTimeout = onTimeout;
     this.isLost = isLost;
-    // Most handlers return within a moment, so they need only this one timer.
-    long delay = Math.min(INTERVAL_MILLIS, timeout.toMillis());
-    schedule(
-        () -> {
-          schedule(this::check, CHECK_INTERVAL_MILLIS - delay);
-          schedule(this::end, timeout.toMillis() - delay);
-          ping();
-        },
-        delay);
   }
 
-  private static Thread daemon(Runnable work) {
-    return Thread.ofPlatform().daemon().name("cutline-keep-alive").unstarted(work);
-  }
-
-  private void schedule(Runnable work, long millis) {
-    timers.add(
-        TIMER.schedule(
-            () -> {
-              if (!isClosed) {
-                THREADS.execute(work);
-              }
-            },
-            millis,
-            TimeUnit.MILLISECONDS));
-  }
-
-  private synchronized void ping() {
+  /**
+   * Sends pings during {@code work}. The timeout lasts longer, because a rollback may hang, too.
+   */
+  <T extends @Nullable Object> T during(Connection used, Work<T> work) throws Exception {
+    connection = used;
+    RUNNING.add(this);
     try {
-      if (isPinging && !isClosed && connection.isValid(0)) {
-        schedule(this::ping, INTERVAL_MILLIS);
+      return work.in(used);
+    } finally {
+      synchronized (this) { // Waits for a running ping.
+        connection = null;
       }
-    } catch (SQLException e) {
-      // Ignore the error: the handler will notice it, because its next statement will fail, too.
     }
+  }
+
+  private void tick() {
+    if (++ticks * TICK_MILLIS > timeout.toMillis() && RUNNING.remove(this)) {
+      THREADS.execute(onTimeout);
+    } else if (ticks % TICKS_PER_CHECK == 0) {
+      THREADS.execute(this::check);
+    } else if (ticks > 1 && (ping == null || ping.isDone())) {
+      ping = THREADS.submit(this::ping); // If it fails, the handler's next statement fails, too.
+    }
+  }
+
+  private synchronized boolean ping() throws SQLException {
+    Connection used = connection;
+    return used != null && used.isValid(0);
   }
 
   /**
@@ -93,34 +86,17 @@ final class KeepAlive {
    */
   private void check() {
     try {
-      if (isLost.call()) {
-        connection.abort(Runnable::run);
-        return;
+      Connection used = isLost.call() ? connection : null;
+      if (used != null) {
+        used.abort(Runnable::run);
       }
     } catch (Exception e) {
-      // The database can't be reached now, so check again later.
-    }
-    schedule(this::check, CHECK_INTERVAL_MILLIS);
-  }
-
-  /** This method isn't synchronized, because a hanging ping may hold the lock. */
-  private void end() {
-    if (!isClosed) {
-      isClosed = true;
-      onTimeout.run();
+      // The database can't be reached now, so leave it to the next check.
     }
   }
 
-  /** Waits for a running ping to end. Afterwards, only the caller uses the connection. */
-  void stopPings() {
-    isPinging = false;
-    synchronized (this) {
-      // Each ping holds this lock until it ends, so none is running now.
-    }
-  }
-
-  void close() {
-    isClosed = true;
-    timers.forEach(timer -> timer.cancel(false));
+  @Override
+  public void close() {
+    RUNNING.remove(this);
   }
 }

@@ -1,9 +1,10 @@
 package cutline.services;
 
 import cutline.services.ControlTopic.Entry;
+import cutline.services.ServiceRow.Identity;
+import cutline.services.ServiceRow.RelayRight;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -58,15 +59,19 @@ final class Membership {
   private final Database database;
   private final RelayRight right;
   private final ControlTopic control;
-  private final ServiceRow.Identity identity;
+  private Identity identity;
 
-  Membership(String service, Database database, RelayRight right, ControlTopic control)
-      throws Exception {
+  Membership(
+      String service,
+      Database database,
+      RelayRight right,
+      ControlTopic control,
+      Identity identity) {
+    this.identity = identity;
     this.service = service;
     this.database = database;
     this.right = right;
     this.control = control;
-    identity = database.transaction(ServiceRow::identity);
   }
 
   /** Returns whether this is the database that joined, or a physical copy of that database. */
@@ -105,6 +110,12 @@ final class Membership {
               + " to finish"
               + WAY_OUT);
     }
+    if (owner != null && owner.id().equals(identity.joining()) && !isChosen) {
+      store(owner, topic); // The server crashed before this entry was stored.
+      identity = database.transaction(ServiceRow::identity);
+      join(topic);
+      return;
+    }
     boolean isOther = before != null && owner != null && !owner.id().equals(identity.id());
     boolean isLost = isOther && owner != null && isOlder(owner) && isSameKafka;
     if (before == null ? isKnown : !isChosen && isOther && !isLost) {
@@ -112,6 +123,7 @@ final class Membership {
     }
     String claim = before == null ? NEW : isChosen ? CHOSEN : "" + claim();
     String id = UUID.randomUUID().toString();
+    database.transaction(connection -> ServiceRow.setJoining(connection, id));
     String text =
         words(identity.id(), identity.server(), id, isLost ? CHOSEN : claim, identity.address());
     long joined = control.add(ControlTopic.JOIN, text);
@@ -135,13 +147,16 @@ final class Membership {
     return owner.number() <= identity.read();
   }
 
-  /** Returns the address of the database that has replaced this one, if there is one. */
-  Optional<String> successor() {
-    return Optional.ofNullable(owner(entries(0, control.end())))
-        .filter(owner -> !CHOSEN.equals(identity.joined()) && !isOlder(owner))
-        .filter(
-            owner -> !owner.id().equals(identity.id()) && !owner.server().equals(identity.server()))
-        .map(Join::address);
+  /** Throws an {@link IllegalStateException} if another database has replaced this one. */
+  void refuseIfReplaced() {
+    Join owner = owner(entries(0, control.end()));
+    if (owner != null
+        && !(CHOSEN.equals(identity.joined()) || isOlder(owner))
+        && !(owner.id().equals(identity.id()) || owner.server().equals(identity.server()))) {
+      throw new IllegalStateException(
+          "another database has taken over service %s: connect to %s instead"
+              .formatted(service, owner.address()));
+    }
   }
 
   /** A service reports its part of a snapshot only after it has committed the snapshot's cut. */

@@ -1,6 +1,5 @@
 package cutline.services;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 public record Message(
     String type, @Nullable String key, Map<String, String> headers, byte[] payload) {
 
-  private static final int HEADER_OVERHEAD = 10;
-
   public Message {
     // Map.copyOf would lose the order, and takes seconds for many similar names.
     headers = Collections.unmodifiableMap(new LinkedHashMap<>(headers));
@@ -30,17 +27,5 @@ public record Message(
 
   public Message(String type, @Nullable String key, byte[] payload) {
     this(type, key, Map.of(), payload);
-  }
-
-  long bytes() {
-    long bytes = (long) payload.length + bytes(type) + (key == null ? 0 : bytes(key));
-    for (Map.Entry<String, String> header : headers.entrySet()) {
-      bytes += bytes(header.getKey()) + bytes(header.getValue()) + HEADER_OVERHEAD;
-    }
-    return bytes;
-  }
-
-  private static int bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8).length;
   }
 }

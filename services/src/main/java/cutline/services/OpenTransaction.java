@@ -12,14 +12,16 @@ import javax.sql.DataSource;
 record OpenTransaction(Connection connection, boolean autoCommit, int oldTimeout)
     implements AutoCloseable {
 
-  /** Without {@code networkTimeout}, waiting for an unreachable database could take hours. */
-  static OpenTransaction begin(DataSource source, Duration networkTimeout) throws SQLException {
+  /** Without this timeout, waiting for an unreachable database could take hours. */
+  static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(30);
+
+  static OpenTransaction begin(DataSource source) throws SQLException {
     Connection connection = source.getConnection();
     try {
       OpenTransaction begun =
           new OpenTransaction(
               connection, connection.getAutoCommit(), connection.getNetworkTimeout());
-      connection.setNetworkTimeout(Runnable::run, (int) networkTimeout.toMillis());
+      connection.setNetworkTimeout(Runnable::run, (int) NETWORK_TIMEOUT.toMillis());
       connection.setAutoCommit(false);
       connection.rollback(); // The pool may have begun a transaction to test the connection.
       return begun;

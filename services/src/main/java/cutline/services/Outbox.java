@@ -5,10 +5,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The table {@code cutline.outbox}, which contains the messages that are not confirmed yet. */
@@ -20,11 +18,11 @@ final class Outbox {
   private static final String SENT_AT = "(extract(epoch FROM at) * 1000000)::bigint";
 
   private static final String COLUMNS =
-      "id, receiver, partition, number, "
+      "receiver, partition, id, number, "
           + SENT_AT
           + " AS sent_at, previous, "
           + StoredMessage.COLUMNS
-          + ", octet_length(payload) + octet_length(concat(type, key, headers)) AS size";
+          + ", octet_length(payload) + octet_length(concat(type, key, headers)) + 200 AS size";
 
   /** Identifies the table and its server. If either of them changes, old ids may be reused. */
   private static final String PLACE =
@@ -40,18 +38,26 @@ final class Outbox {
    * @param channel has no valid partition until the message gets a number
    * @param sentAt when the message was written, in microseconds since 1970
    * @param previous {@code sentAt} of the previous message in the channel
+   * @param bytes roughly how large the message is in Kafka, with its envelope
    */
   record Row(
-      long id, ChannelName channel, long number, long sentAt, long previous, Message message) {
+      long id,
+      ChannelName channel,
+      long number,
+      long sentAt,
+      long previous,
+      Message message,
+      long bytes) {
 
     private static Row of(ResultSet row) throws SQLException {
       return new Row(
-          row.getLong(1),
-          new ChannelName(row.getString(2), row.getInt(3)),
+          row.getLong(3),
+          ChannelName.of(row),
           row.getLong(4),
           row.getLong(5),
           row.getLong(6),
-          StoredMessage.read(row, 7));
+          StoredMessage.read(row, 7),
+          row.getLong("size"));
     }
   }
 
@@ -64,15 +70,17 @@ final class Outbox {
   private Outbox() {}
 
   static void add(Connection connection, String receiver, Message message) throws SQLException {
+    String sql = "SELECT cutline.send(?, ?, ?, ?::bytea, ?::text[])";
+    String[] headers = StoredMessage.headers(message);
     Database.query(
         connection,
         row -> true,
-        "SELECT cutline.send(?, ?, ?, ?::bytea, ?)",
+        sql,
         receiver,
         message.type(),
         message.key(),
         message.payload(),
-        StoredMessage.headers(connection, message));
+        headers);
   }
 
   private static List<Row> rows(
@@ -116,64 +124,63 @@ final class Outbox {
         SET partition = n.partition, number = n.number, previous = n.previous
         FROM unnest(?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[]) AS n (id, partition, number, previous) WHERE o.id = n.id
         """,
-        Database.numbers(connection, rows.stream().map(Row::id).toList()),
-        Database.numbers(connection, rows.stream().map(row -> row.channel().partition()).toList()),
-        Database.numbers(connection, rows.stream().map(Row::number).toList()),
-        Database.numbers(connection, rows.stream().map(Row::previous).toList()));
+        Database.column(rows, Row::id),
+        Database.column(rows, row -> row.channel().partition()),
+        Database.column(rows, Row::number),
+        Database.column(rows, Row::previous));
   }
 
   /** Returns a channel's messages with numbers above {@code after}, up to {@code last}. */
   static List<Row> numbered(Connection connection, ChannelName channel, long after, long last)
       throws SQLException {
-    return rows(
-        connection,
-        "receiver = ? AND partition = ? AND number > ? AND number <= ?",
-        "number",
-        channel.receiver(),
-        channel.partition(),
-        after,
-        last);
+    String condition = "receiver = ? AND partition = ? AND number > ? AND number <= ?";
+    return rows(connection, condition, "number", channel.peer(), channel.partition(), after, last);
   }
 
   /** Returns those channels whose message with the given number and time is in the outbox. */
-  static Set<ChannelName> containing(Connection connection, Map<ChannelName, Position> messages)
+  static List<ChannelName> containing(Connection connection, Map<ChannelName, Position> messages)
       throws SQLException {
-    List<ChannelName> names = List.copyOf(messages.keySet());
-    List<Position> positions = List.copyOf(messages.values());
-    return Set.copyOf(
-        Database.query(
-            connection,
-            row -> new ChannelName(row.getString(1), row.getInt(2)),
-            """
-            SELECT receiver, partition
-            FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[]) AS m (receiver, partition, number, sent_at)
-              JOIN cutline.outbox USING (receiver, partition, number) WHERE %s = sent_at
-            """
-                .formatted(SENT_AT),
-            Database.texts(connection, names.stream().map(ChannelName::receiver).toList()),
-            Database.numbers(connection, names.stream().map(ChannelName::partition).toList()),
-            Database.numbers(connection, positions.stream().map(Position::number).toList()),
-            Database.numbers(connection, positions.stream().map(Position::sentAt).toList())));
+    return Database.query(
+        connection,
+        ChannelName::of,
+        """
+        SELECT * FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[]) AS m (r, p, n, sent_at)
+        WHERE sent_at = (SELECT %s FROM cutline.outbox WHERE receiver = r AND partition = p AND number = n)
+        """
+            .formatted(SENT_AT),
+        ChannelName.peers(messages.keySet()),
+        ChannelName.partitions(messages.keySet()),
+        Database.column(messages.values(), Position::number),
+        Database.column(messages.values(), Position::sentAt));
   }
 
-  static int delete(Connection connection, ChannelName channel, long after, long last)
+  /**
+   * Deletes the messages that were confirmed between two positions of the same, sorted channels.
+   */
+  static void delete(
+      Connection connection,
+      Map<ChannelName, Sent.Position> before,
+      Map<ChannelName, Sent.Position> after)
       throws SQLException {
-    return Database.update(
+    Database.update(
         connection,
-        "DELETE FROM cutline.outbox"
-            + " WHERE receiver = ? AND partition = ? AND number > ? AND number <= ?",
-        channel.receiver(),
-        channel.partition(),
-        after,
-        last);
+        """
+        DELETE FROM cutline.outbox WHERE id = ANY (ARRAY(
+          SELECT unnest(ARRAY(SELECT id FROM cutline.outbox
+            WHERE receiver = r AND partition = p AND number > after AND number <= last))
+          FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[]) AS m (r, p, after, last)))
+        """,
+        ChannelName.peers(before.keySet()),
+        ChannelName.partitions(before.keySet()),
+        Database.column(before.values(), Sent.Position::deleted),
+        Database.column(after.values(), Sent.Position::deleted));
   }
 
   /**
    * Returns a channel's messages, oldest first, that have a number up to {@code last} or were
    * written at one of the given times.
    */
-  static List<Summary> find(
-      Connection connection, ChannelName channel, long last, Collection<Long> times)
+  static List<Summary> find(Connection connection, ChannelName channel, long last, long[] times)
       throws SQLException {
     return Database.query(
         connection,
@@ -185,51 +192,45 @@ final class Outbox {
         """
         SELECT id, number, %1$s, type, key, encode(sha256(payload), 'hex') FROM cutline.outbox
         WHERE receiver = ? AND (partition = ? OR partition IS NULL)
-          AND (number <= ? OR %1$s = ANY (?))
+          AND (number <= ? OR %1$s IN (SELECT unnest(?::bigint[])))
         ORDER BY id
         """
             .formatted(SENT_AT),
-        channel.receiver(),
+        channel.peer(),
         channel.partition(),
         last,
-        Database.numbers(connection, List.copyOf(times)));
+        times);
   }
 
-  static int delete(Connection connection, Collection<Long> ids) throws SQLException {
-    return Database.update(
+  /**
+   * Deletes some of a channel's messages, and takes the numbers away from the others, so that they
+   * get new ones.
+   */
+  static void renumber(Connection connection, ChannelName channel, List<Summary> deleted)
+      throws SQLException {
+    Database.update(
         connection,
-        "DELETE FROM cutline.outbox WHERE id = ANY (?)",
-        Database.numbers(connection, List.copyOf(ids)));
-  }
-
-  /** Takes the numbers away from a channel's messages, so that they get new ones. */
-  static int forgetNumbers(Connection connection, ChannelName channel) throws SQLException {
-    return Database.update(
-        connection,
-        "UPDATE cutline.outbox SET partition = NULL, number = NULL, previous = NULL"
-            + " WHERE receiver = ? AND partition = ?",
-        channel.receiver(),
+        """
+        DELETE FROM cutline.outbox WHERE id = ANY (?::bigint[]);
+        UPDATE cutline.outbox SET partition = NULL, number = NULL, previous = NULL
+        WHERE receiver = ? AND partition = ?
+        """,
+        Database.column(deleted, Summary::id),
+        channel.peer(),
         channel.partition());
   }
 
   /** Counts the messages without numbers, up to {@code max}. */
   static long countUnnumbered(Connection connection, long max) throws SQLException {
-    return Database.query(
-            connection,
-            row -> row.getLong(1),
-            "SELECT count(*) FROM (SELECT FROM cutline.outbox WHERE number IS NULL LIMIT ?) o",
-            max)
-        .getFirst();
+    String sql = "SELECT count(*) FROM (SELECT FROM cutline.outbox WHERE number IS NULL LIMIT ?) o";
+    return Database.number(connection, sql, max);
   }
 
   /** Returns how long the oldest message has been waiting; zero if there is none. */
   static Duration age(Connection connection) throws SQLException {
-    List<Long> millis =
-        Database.query(
-            connection,
-            row -> row.getLong(1),
-            "SELECT (extract(epoch FROM clock_timestamp() - at) * 1000)::bigint"
-                + " FROM cutline.outbox ORDER BY id LIMIT 1");
-    return millis.isEmpty() ? Duration.ZERO : Duration.ofMillis(millis.getFirst());
+    String sql =
+        "SELECT (SELECT (extract(epoch FROM clock_timestamp() - at) * 1000)::bigint"
+            + " FROM cutline.outbox ORDER BY id LIMIT 1)";
+    return Duration.ofMillis(Database.number(connection, sql));
   }
 }

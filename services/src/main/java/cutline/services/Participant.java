@@ -1,5 +1,6 @@
 package cutline.services;
 
+import cutline.services.ServiceRow.RelayRight;
 import cutline.services.ServiceRow.State;
 import java.time.Duration;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
  * Acts for a service in the control topic: joins the other services, and makes the service's cuts.
  * Only the instance with the right to relay does this.
  */
-final class Participant {
+final class Participant implements AutoCloseable {
 
   private static final Duration RENEWAL_INTERVAL = RelayRight.TERM.dividedBy(3);
 
@@ -19,32 +20,28 @@ final class Participant {
   private final ControlTopic control;
   private final Cutter cutter;
   private final Membership membership;
+  private final State state;
   private long renewAt = System.nanoTime();
 
-  Participant(
-      String service,
-      Database database,
-      Broker broker,
-      RelayRight right,
-      ControlTopic control,
-      Cutter cutter)
+  /** {@code state} is the service's state when this instance took the right to relay. */
+  Participant(String service, Database database, Broker broker, RelayRight right, State state)
       throws Exception {
     this.service = service;
-    this.database = database;
     this.broker = broker;
     this.right = right;
-    this.control = control;
-    this.cutter = cutter;
-    membership = new Membership(service, database, right, control);
+    this.state = state;
+    this.database = database;
+    ServiceRow.Identity identity = database.transaction(ServiceRow::identity);
+    control = new ControlTopic(broker, state.epoch());
+    cutter = new Cutter(service, database, right, control);
+    membership = new Membership(service, database, right, control, identity);
   }
 
   /**
    * Joins the other services if necessary, and reads what has happened in the meantime. Returns the
    * number of the newest snapshot that this service has announced.
-   *
-   * @param state the service's state when this instance took the right to relay
    */
-  long start(State state) throws Exception {
+  long start() throws Exception {
     // A slow start may take longer than the right lasts.
     Thread renewing = Thread.ofPlatform().daemon().start(this::renew);
     try {
@@ -105,5 +102,16 @@ final class Participant {
       membership.react(entry);
     }
     return cutter.cutIfStarted(entries);
+  }
+
+  boolean hasTopicOf(String other) {
+    return control.hasTopicOf(other);
+  }
+
+  /** Also releases the pinned states. */
+  @Override
+  public void close() {
+    cutter.close();
+    control.close();
   }
 }

@@ -1,8 +1,6 @@
 package cutline.services;
 
 import java.sql.SQLException;
-import java.time.Duration;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +11,11 @@ import org.jspecify.annotations.Nullable;
 record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, int timeline)
     implements AutoCloseable {
 
-  private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(30);
-
   private static final String PIN =
       """
       SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;
       SET LOCAL idle_in_transaction_session_timeout = '2min';
-      SELECT CASE WHEN ? THEN pg_export_snapshot() END, lsn::text, left(pg_walfile_name(lsn), 8)
+      SELECT CASE WHEN ? THEN pg_export_snapshot() END, lsn::text, ('x' || left(pg_walfile_name(lsn), 8))::bit(32)::int
       FROM pg_current_wal_lsn() lsn
       """;
 
@@ -27,29 +23,16 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
    * Pins the current state. The relay calls this between two commits of its own. So a recovery to
    * the log position includes the first of these commits, but not the second.
    */
-  static Pin take(DataSource source, boolean isExported) throws SQLException {
-    OpenTransaction transaction = OpenTransaction.begin(source, STATEMENT_TIMEOUT);
+  static Pin take(Database database, boolean isExported) throws SQLException {
+    OpenTransaction transaction = database.open();
     try {
-      return Database.query(
-              transaction.connection(),
-              row ->
-                  new Pin(
-                      transaction,
-                      row.getString(1),
-                      row.getString(2),
-                      Integer.parseInt(row.getString(3), 16)),
-              PIN,
-              isExported)
-          .getFirst();
+      Database.Row<Pin> pin =
+          row -> new Pin(transaction, row.getString(1), row.getString(2), row.getInt(3));
+      return Database.one(transaction.connection(), pin, PIN, isExported);
     } catch (SQLException | RuntimeException e) {
       transaction.close();
       throw e;
     }
-  }
-
-  /** Reads the pinned state. This counts messages, so call it after the cut. */
-  ServicePart part(String service) throws SQLException {
-    return ServicePart.read(transaction.connection(), service, exported, lsn, timeline);
   }
 
   @Override

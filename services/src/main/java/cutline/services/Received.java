@@ -2,9 +2,9 @@ package cutline.services;
 
 import cutline.services.Envelope.Numbered;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
 /** The table {@code cutline.received}, which contains the positions of the incoming channels. */
 final class Received {
 
-  /** An incoming channel. {@code partition} belongs to this service's topic. */
-  record Origin(String sender, int partition) {}
-
   /** The last message handled in a channel. */
   record Position(long number, long sentAt) {
 
     /** The position of a channel in which no message has been handled. */
     static final Position NONE = new Position(0, 0);
+
+    private static Position of(ResultSet row) throws SQLException {
+      return new Position(row.getLong("number"), row.getLong("sent_at"));
+    }
   }
 
   /**
@@ -58,7 +59,7 @@ final class Received {
   static Arrival arrive(
       Database database,
       Connection connection,
-      Origin origin,
+      ChannelName origin,
       Numbered numbered,
       @Nullable String key)
       throws Exception {
@@ -70,126 +71,84 @@ final class Received {
                     ServiceRow.State.of(row), row.getBoolean("is_next"), row.getString("reason")),
             ARRIVE,
             numbered.sentAt(),
-            origin.sender(),
+            origin.peer(),
             origin.partition(),
             numbered.number() - 1,
             numbered.previous(),
-            origin.sender(),
+            origin.peer(),
             origin.partition(),
             numbered.number(),
-            origin.sender(),
+            origin.peer(),
             key == null ? null : database.storable(connection, key))
         .getFirst();
   }
 
   /** Returns the number of the last message handled in a channel, or 0 if there is none. */
-  static long last(Connection connection, Origin origin) throws SQLException {
-    return Database.query(
-            connection,
-            row -> row.getLong(1),
-            "SELECT coalesce(max(number), 0) FROM cutline.received"
-                + " WHERE sender = ? AND partition = ?",
-            origin.sender(),
-            origin.partition())
-        .getFirst();
+  static long last(Connection connection, ChannelName origin) throws SQLException {
+    return positions(connection, List.of(origin)).getOrDefault(origin, Position.NONE).number();
   }
 
   /** Returns whether a transaction has locked the channel's row. */
-  static boolean isLocked(Connection connection, Origin origin) throws SQLException {
-    return Database.query(
-            connection,
-            row -> true,
-            """
-            SELECT FROM cutline.received WHERE sender = ? AND partition = ? AND number > 0
-            FOR UPDATE SKIP LOCKED
-            """,
-            origin.sender(),
-            origin.partition())
-        .isEmpty();
+  static boolean isLocked(Connection connection, ChannelName origin) throws SQLException {
+    String sql =
+        "SELECT FROM cutline.received WHERE sender = ? AND partition = ? AND number > 0"
+            + " FOR UPDATE SKIP LOCKED";
+    return Database.query(connection, row -> row, sql, origin.peer(), origin.partition()).isEmpty();
   }
 
   /**
    * Ends the transactions of handlers that froze while they were sending a batch of statements, and
    * returns how many there were. None of PostgreSQL's timeouts before version 17 covers this case.
    */
-  static int endFrozen(Connection connection) throws SQLException {
-    return Database.query(
-            connection,
-            row -> true,
-            """
-            SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-            WHERE datname = current_database() AND usename = current_user AND state = 'active'
-              AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
-              AND pid IN (SELECT pid FROM pg_locks WHERE relation = 'cutline.received'::regclass)
-            """)
-        .size();
+  static long endFrozen(Connection connection) throws SQLException {
+    return Database.number(
+        connection,
+        """
+        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
+        WHERE datname = current_database() AND usename = current_user AND state = 'active'
+          AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
+          AND pid IN (SELECT pid FROM pg_locks WHERE relation = 'cutline.received'::regclass)
+        """);
   }
 
-  /** Starts a channel with its first message. Fails if another instance was faster. */
-  static void start(Connection connection, Origin origin, Numbered first) throws SQLException {
-    Database.update(
-        connection,
-        "INSERT INTO cutline.received (sender, partition, number, sent_at)"
-            + " SELECT ?, ?, n, n * ? FROM unnest(ARRAY[0, 1]) n",
-        origin.sender(),
-        origin.partition(),
-        first.sentAt());
+  /** Starts a channel at a message. Fails if another instance was faster. */
+  static int start(Connection connection, ChannelName origin, Position at) throws SQLException {
+    String sql =
+        "INSERT INTO cutline.received SELECT ?, ?, n * ?, n * ? FROM unnest(ARRAY[0, 1]) n";
+    return Database.update(
+        connection, sql, origin.peer(), origin.partition(), at.number(), at.sentAt());
   }
 
   /** Returns the positions of those channels in which a message has been handled. */
-  static Map<Origin, Position> positions(Connection connection, Collection<Origin> origins)
-      throws SQLException {
-    List<Origin> all = List.copyOf(origins);
-    return positions(
+  static Map<ChannelName, Position> positions(
+      Connection connection, Collection<ChannelName> origins) throws SQLException {
+    return Database.map(
         connection,
+        ChannelName::of,
+        Position::of,
         """
         SELECT r.* FROM unnest(?::text[], ?::bigint[]) AS o (sender, partition) CROSS JOIN LATERAL (
           SELECT * FROM cutline.received
           WHERE sender = o.sender AND partition = o.partition ORDER BY number DESC LIMIT 1) r
         """,
-        Database.texts(connection, all.stream().map(Origin::sender).toList()),
-        Database.numbers(connection, all.stream().map(Origin::partition).toList()));
+        ChannelName.peers(origins),
+        ChannelName.partitions(origins));
   }
 
   /** Returns the positions of all channels in which a message has been handled. */
-  static Map<Origin, Position> positions(Connection connection) throws SQLException {
-    return positions(connection, "SELECT * FROM cutline.received WHERE number > 0");
+  static Map<ChannelName, Position> positions(Connection connection) throws SQLException {
+    String sql = "SELECT * FROM cutline.received WHERE number > 0";
+    return Database.map(connection, ChannelName::of, Position::of, sql);
   }
 
-  private static Map<Origin, Position> positions(
-      Connection connection, String sql, Object... arguments) throws SQLException {
-    Map<Origin, Position> positions = new HashMap<>();
-    Database.query(
-        connection,
-        row ->
-            positions.put(
-                    new Origin(row.getString("sender"), row.getInt("partition")),
-                    new Position(row.getLong("number"), row.getLong("sent_at")))
-                == null,
-        sql,
-        arguments);
-    return positions;
-  }
-
-  /** Continues a channel after a message that will never arrive. */
-  static int continueAfter(Connection connection, Origin origin, Position position)
+  /** Continues a channel after a message that will never arrive, unless it is past that message. */
+  static int skipTo(Connection connection, ChannelName origin, Position position)
       throws SQLException {
-    Database.update(
-        connection,
-        "DELETE FROM cutline.received WHERE sender = ? AND partition = ?",
-        origin.sender(),
-        origin.partition());
-    return Database.update(
-        connection,
-        """
-        INSERT INTO cutline.received (sender, partition, number, sent_at)
-        VALUES (?, ?, 0, 0), (?, ?, ?, ?)
-        """,
-        origin.sender(),
-        origin.partition(),
-        origin.sender(),
-        origin.partition(),
-        position.number(),
-        position.sentAt());
+    if (last(connection, origin) >= position.number()) {
+      return 0;
+    }
+    String sql = "DELETE FROM cutline.received WHERE sender = ? AND partition = ?";
+    Database.update(connection, sql, origin.peer(), origin.partition());
+    return start(connection, origin, position);
   }
 }

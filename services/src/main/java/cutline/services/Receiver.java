@@ -2,7 +2,6 @@ package cutline.services;
 
 import cutline.services.Envelope.Confirmation;
 import cutline.services.Envelope.Numbered;
-import cutline.services.Received.Origin;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -40,8 +39,7 @@ final class Receiver implements Service.Loop {
 
   private static final String LOCK_TIMEOUT = "55P03";
 
-  private record Running(
-      Thread thread, Connection connection, String sender, int partition, long number) {}
+  private record Running(Thread thread, Connection connection, ChannelName origin, long number) {}
 
   private static final class Refused extends Exception {
     private static final long serialVersionUID = 1;
@@ -88,17 +86,17 @@ final class Receiver implements Service.Loop {
 
   Receiver(Service service, Database database, Cuts cuts, MessageHandler handler) {
     this.service = service;
-    this.cuts = cuts;
-    this.confirmations = new Confirmations(service, database);
     this.database = database;
+    this.cuts = cuts;
     this.handler = handler;
+    confirmations = new Confirmations(service, database);
   }
 
   @Override
   public void run() throws Exception {
     ServiceRow.State state = database.transaction(ServiceRow::state);
     service.check(state);
-    if (!state.hasJoined() || !state.isRelayed()) {
+    if (!state.isActive()) {
       Thread.sleep(POLL_TIMEOUT);
       return;
     }
@@ -120,7 +118,7 @@ final class Receiver implements Service.Loop {
         consumer.poll(POLL_TIMEOUT).forEach(records::add);
         records.removeIf(confirmations::isRepeated);
         take(records, consumer, producer);
-        refusals.forgetOld(Duration.ofNanos(System.nanoTime()));
+        refusals.forgetOld(now());
         confirmations.sendIfDue(producer);
         if (isOpen() && !positions.storeIfDue()) {
           return; // The next run starts at the positions in the new database.
@@ -138,17 +136,17 @@ final class Receiver implements Service.Loop {
     while (!records.isEmpty() && isOpen()) {
       ConsumerRecord<String, byte[]> record = records.element();
       Envelope envelope = Envelope.of(record.headers());
-      if (envelope != null && !service.awaitCut(envelope.snapshot(), false)) {
+      if (envelope != null && !cuts.await(envelope.snapshot(), false)) {
         ignore(envelope.snapshot());
         records.remove();
         continue;
       }
       isBehind = records.size() > 1;
-      long began = System.nanoTime();
+      Duration began = now();
       Duration pause = Duration.ZERO;
       try {
         if (envelope instanceof Confirmation confirmation) {
-          confirm(confirmation);
+          confirm(confirmation, records);
         } else if (envelope instanceof Numbered numbered) {
           handle(record, numbered);
         }
@@ -156,11 +154,12 @@ final class Receiver implements Service.Loop {
         refusals.handled(record.partition(), record.offset());
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
-        endFrozenHandlers(e);
+        if (Retries.state(e).equals(LOCK_TIMEOUT)
+            && database.transaction(Received::endFrozen) > 0) {
+          service.warn("ended the transaction of a frozen instance");
+        }
         if (!e.isToBlame) {
-          refusals
-              .postpones(record.partition(), e.getCause(), Duration.ofNanos(System.nanoTime()))
-              .ifPresent(reason -> service.log(System.Logger.Level.WARNING, reason));
+          refusals.postpones(record.partition(), e.getCause(), now()).ifPresent(service::warn);
           postpone(record, records, consumer);
         } else if (isLast(record, e, began)) {
           setAside(record, e.getCause());
@@ -176,28 +175,20 @@ final class Receiver implements Service.Loop {
     }
   }
 
-  private void endFrozenHandlers(Refused refused) throws Exception {
-    if (Retries.state(refused.getCause()).equals(LOCK_TIMEOUT)
-        && database.transaction(Received::endFrozen) > 0) {
-      service.log(System.Logger.Level.WARNING, "ended the transaction of a frozen instance");
-    }
-  }
-
   private void ignore(long snapshot) {
     if (!hasIgnored) { // Log only the first one, because there may be many.
-      service.log(
-          System.Logger.Level.WARNING,
+      service.warn(
           "ignoring messages that mention snapshots that never started, such as " + snapshot);
       hasIgnored = true;
     }
   }
 
-  private boolean isLast(ConsumerRecord<String, byte[]> record, Refused refused, long began) {
-    Duration now = Duration.ofNanos(System.nanoTime());
-    Duration attempt = now.minusNanos(began);
+  private boolean isLast(ConsumerRecord<String, byte[]> record, Refused refused, Duration began) {
+    Duration now = now();
+    Duration attempt = now.minus(began);
     Throwable why = refused.getCause();
     if (refusals.delays(record.partition(), record.offset(), why, attempt, now)) {
-      service.log(System.Logger.Level.WARNING, "" + refusals.blocked());
+      service.warn("" + refusals.blocked());
     }
     return refusals.isLast(why, attempt, now);
   }
@@ -234,6 +225,10 @@ final class Receiver implements Service.Loop {
     }
   }
 
+  private static Duration now() {
+    return Duration.ofNanos(System.nanoTime());
+  }
+
   private boolean isOpen() {
     return service.isOpen() && !isReplaced;
   }
@@ -252,17 +247,14 @@ final class Receiver implements Service.Loop {
     if (hanging == null) {
       return;
     }
-    service.log(
-        System.Logger.Level.WARNING,
+    service.warn(
         "a message from %s will be set aside, because its handler did not return"
-            .formatted(hanging.sender()));
+            .formatted(hanging.origin().peer()));
     try {
-      database.transaction(connection ->
-          SetAside.addHanging(connection, hanging.sender(), hanging.partition(), hanging.number()));
+      database.transaction(
+          connection -> SetAside.addHanging(connection, hanging.origin(), hanging.number()));
     } catch (Exception e) {
-      service.log(
-          System.Logger.Level.WARNING,
-          "could not tell the next instance to set the message aside: " + e);
+      service.warn("could not tell the next instance to set the message aside: " + e);
     }
     isReplaced = true;
     hanging.thread().interrupt();
@@ -277,8 +269,7 @@ final class Receiver implements Service.Loop {
   private boolean hasLostTransaction() throws Exception {
     Running current = running;
     return current != null
-        && database.transaction(connection ->
-            !Received.isLocked(connection, new Origin(current.sender(), current.partition())));
+        && database.transaction(connection -> !Received.isLocked(connection, current.origin()));
   }
 
   @Nullable String blocked() {
@@ -290,11 +281,7 @@ final class Receiver implements Service.Loop {
     running = null;
     try {
       database.handling(
-          connection -> {
-            take(connection, record, numbered, null);
-            isHandled.set(true);
-            return isHandled;
-          },
+          connection -> isHandled.getAndSet(take(connection, record, numbered, null)),
           this::abandonHandler,
           this::hasLostTransaction);
     } catch (Refused e) {
@@ -313,27 +300,22 @@ final class Receiver implements Service.Loop {
       throws Exception {
     Numbered numbered = (Numbered) Objects.requireNonNull(Envelope.of(record.headers()));
     String reason = Retries.text(why);
-    database.handling(connection -> {
-      take(connection, record, numbered, reason);
-      return reason;
-    });
-    service.log(
-        System.Logger.Level.WARNING,
-        "a message was set aside, because it can't be handled: " + reason);
+    database.handling(connection -> take(connection, record, numbered, reason));
+    service.warn("a message was set aside, because it can't be handled: " + reason);
   }
 
   /**
    * Handles a message, or sets it aside if {@code reason} is given. Each message has its own
    * transaction. Otherwise, temporary tables, settings or savepoints that one handler leaves could
-   * change the effect of the next message.
+   * change the effect of the next message. Returns whether the message was the next one.
    */
-  void take(
+  boolean take(
       Connection connection,
       ConsumerRecord<String, byte[]> record,
       Numbered numbered,
       @Nullable String reason)
       throws Exception {
-    Origin origin = new Origin(numbered.sender(), record.partition());
+    ChannelName origin = new ChannelName(numbered.sender(), record.partition());
     // This also stores the new position, before the handler can change the connection's settings.
     Received.Arrival arrival =
         Received.arrive(database, connection, origin, numbered, record.key());
@@ -347,17 +329,29 @@ final class Receiver implements Service.Loop {
     }
     boolean isFirst = last == 0 && numbered.number() == 1;
     if (isFirst && !arrival.isNext()) {
-      Received.start(connection, origin, numbered);
+      Received.start(connection, origin, new Received.Position(1, numbered.sentAt()));
     }
     boolean isNext = arrival.isNext() || isFirst;
     if (isNext) {
-      handle(connection, numbered, record, reason == null ? arrival.reason() : reason);
+      String why = reason == null ? arrival.reason() : reason;
+      try {
+        if (why == null) {
+          running = new Running(Thread.currentThread(), connection, origin, numbered.number());
+          database.call(handler, connection, origin.peer(), message(record, numbered));
+        } else {
+          SetAside.put(
+              database, connection, origin, numbered.number(), message(record, numbered), why);
+        }
+      } catch (Throwable e) {
+        throw new Refused(true, e);
+      }
     }
     try {
       database.handled(connection, !isBehind);
     } catch (SQLException | IllegalStateException e) {
       throw new Refused(isNext, e);
     }
+    return isNext;
   }
 
   private static Message message(ConsumerRecord<String, byte[]> record, Numbered numbered) {
@@ -371,47 +365,29 @@ final class Receiver implements Service.Loop {
     return new Message(numbered.type(), record.key(), headers, record.value());
   }
 
-  private void handle(
-      Connection connection,
-      Numbered numbered,
-      ConsumerRecord<String, byte[]> record,
-      @Nullable String reason)
-      throws Refused {
-    Message message = message(record, numbered);
-    try {
-      if (reason != null) {
-        SetAside.put(database, connection, numbered.sender(), message, reason);
-        SetAside.removeHanging(connection, numbered, record.partition());
-        return;
-      }
-      running =
-          new Running(
-              Thread.currentThread(),
-              connection,
-              numbered.sender(),
-              record.partition(),
-              numbered.number());
-      database.allowSlowStatements(connection);
-      try (HandlerConnection own = new HandlerConnection(connection)) {
-        handler.handle(own.connection(), numbered.sender(), message);
-      }
-    } catch (Throwable e) {
-      throw new Refused(true, e);
-    }
-  }
-
-  /** Doesn't wait long for the relay's locks, because the relay may be frozen. */
-  private void confirm(Confirmation confirmation) throws Exception {
+  /**
+   * Applies the confirmation at the head of {@code records} and those that follow it, and removes
+   * all but one from there. Doesn't wait long for the relay's locks, because the relay may be
+   * frozen.
+   */
+  private void confirm(Confirmation first, Queue<ConsumerRecord<String, byte[]>> records)
+      throws Exception {
+    List<Confirmation> all =
+        records.stream()
+            .map(record -> Envelope.of(record.headers()))
+            .takeWhile(each -> each instanceof Confirmation && each.snapshot() <= first.snapshot())
+            .map(Confirmation.class::cast)
+            .toList();
     try {
       database.transaction(connection -> {
-        requireActive(ServiceRow.state(connection), confirmation);
+        requireActive(ServiceRow.state(connection), first);
         Database.update(connection, Received.SHORT_LOCK_TIMEOUT);
-        Confirmations.apply(connection, confirmation);
-        return confirmation;
+        return Confirmations.apply(connection, all);
       });
     } catch (SQLException e) {
       throw LOCK_TIMEOUT.equals(e.getSQLState()) ? new Refused(false, e) : e;
     }
+    all.stream().skip(1).forEach(each -> records.remove());
   }
 
   private void requireActive(ServiceRow.State state, Envelope envelope) throws Exception {

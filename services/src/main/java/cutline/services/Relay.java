@@ -1,8 +1,10 @@
 package cutline.services;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import cutline.services.Outbox.Row;
 import cutline.services.Sent.Position;
-import java.nio.charset.StandardCharsets;
+import cutline.services.ServiceRow.RelayRight;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.sql.DataSource;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
@@ -36,24 +37,34 @@ final class Relay implements Service.Loop {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(20);
 
-  private static final int ENVELOPE_BYTES = 200;
-
   private static final class Channel {
     private long number;
-
     private long sentAt;
 
     /** The number of the last confirmed message. All rows up to this number have been deleted. */
     private long deleted;
 
     private long sent;
+
+    /** How far messages had been sent when a confirmation was overdue. */
+    private long sentBefore;
+
     private long retryDelay = RETRY_DELAY.toNanos();
     private long retryAt;
+
+    private Channel(Position stored) {
+      number = stored.number();
+      sentAt = stored.sentAt();
+      deleted = stored.deleted();
+      sent = stored.deleted();
+    }
 
     private void confirmed(long upTo, long now) {
       if (upTo > deleted) {
         deleted = upTo;
-        sent = Math.max(sent, upTo);
+        if (upTo > sent) { // More was confirmed than was resent, so the receiver is only slow.
+          sent = Math.max(upTo, sentBefore);
+        }
         retryDelay = RETRY_DELAY.toNanos();
         retryAt = now + retryDelay;
       }
@@ -61,7 +72,6 @@ final class Relay implements Service.Loop {
   }
 
   private final Service service;
-  private final DataSource source;
   private final Database database;
   private final RelayRight right;
   private final Map<ChannelName, Channel> channels = new HashMap<>();
@@ -81,10 +91,9 @@ final class Relay implements Service.Loop {
   private long checkAt;
   private long sentAt = System.nanoTime();
 
-  Relay(Service service, DataSource source, String instance) {
+  Relay(Service service, Database database, String instance) {
     this.service = service;
-    this.source = source;
-    database = new Database(source);
+    this.database = database;
     right = new RelayRight(instance);
   }
 
@@ -109,13 +118,10 @@ final class Relay implements Service.Loop {
   }
 
   private void relay(ServiceRow.State state) throws Exception {
-    Broker broker = service.broker();
-    try (KafkaProducer<String, byte[]> producer = broker.producer();
-        ControlTopic control = new ControlTopic(broker, state.epoch(), producer);
-        Cutter cutter = new Cutter(service.name(), source, right, control)) {
-      Participant participant =
-          new Participant(service.name(), database, broker, right, control, cutter);
-      announced = participant.start(state);
+    try (KafkaProducer<String, byte[]> producer = service.broker().producer();
+        Participant participant =
+            new Participant(service.name(), database, service.broker(), right, state)) {
+      announced = participant.start();
       load();
       Duration pause = Duration.ZERO;
       while (service.isOpen()) {
@@ -125,9 +131,9 @@ final class Relay implements Service.Loop {
         announced = Math.max(announced, participant.react(pause));
         List<Row> rows = mayRead() ? database.transaction(this::number) : List.of();
         for (Row row : rows) {
-          send(producer, control, row);
+          send(producer, participant, row);
         }
-        sendAgain(producer, control, System.nanoTime());
+        sendAgain(producer, participant, System.nanoTime());
         pause = pause(rows.size(), System.nanoTime() - sentAt);
       }
     }
@@ -148,19 +154,11 @@ final class Relay implements Service.Loop {
   void load() throws Exception {
     channels.clear();
     horizon = new Horizon();
-    database
-        .transaction(Sent::all)
-        .forEach((name, position) -> {
-          Channel channel = channel(name);
-          channel.number = position.number();
-          channel.sentAt = position.sentAt();
-          channel.deleted = position.deleted();
-          channel.sent = position.deleted();
-        });
+    database.transaction(Sent::all).forEach((name, at) -> channels.put(name, new Channel(at)));
   }
 
   private Channel channel(ChannelName name) {
-    return channels.computeIfAbsent(name, unknown -> new Channel());
+    return channels.computeIfAbsent(name, unknown -> new Channel(Position.NONE));
   }
 
   private boolean mayRead() {
@@ -173,20 +171,27 @@ final class Relay implements Service.Loop {
    */
   List<Row> number(Connection connection) throws Exception {
     List<Row> rows = new ArrayList<>();
-    Map<ChannelName, Long> before = new TreeMap<>();
+    Map<ChannelName, Position> before = new TreeMap<>();
     Map<ChannelName, Position> after = new TreeMap<>();
     for (Row row : Outbox.unnumbered(connection, horizon, System.nanoTime())) {
       String key = row.message().key();
       int partition =
           Math.floorMod(key == null ? (int) row.id() : key.hashCode(), Broker.PARTITIONS);
-      ChannelName name = new ChannelName(row.channel().receiver(), partition);
+      ChannelName name = new ChannelName(row.channel().peer(), partition);
       Channel channel = channel(name);
-      before.putIfAbsent(name, channel.number);
+      before.putIfAbsent(name, new Position(channel.number, channel.sentAt, 0));
       channel.number++;
       rows.add(
-          new Row(row.id(), name, channel.number, row.sentAt(), channel.sentAt, row.message()));
+          new Row(
+              row.id(),
+              name,
+              channel.number,
+              row.sentAt(),
+              channel.sentAt,
+              row.message(),
+              row.bytes()));
       channel.sentAt = row.sentAt();
-      after.put(name, new Position(channel.number, channel.sentAt, channel.deleted));
+      after.put(name, new Position(channel.number, channel.sentAt, 0));
     }
     if (!rows.isEmpty()) {
       announced = right.keep(connection).announced();
@@ -197,10 +202,10 @@ final class Relay implements Service.Loop {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")
-  private void send(KafkaProducer<String, byte[]> producer, ControlTopic control, Row row) {
+  private void send(KafkaProducer<String, byte[]> producer, Participant participant, Row row) {
     Channel channel = channel(row.channel());
-    String receiver = row.channel().receiver();
-    if (row.number() != channel.sent + 1 || !exists(receiver, control)) {
+    String receiver = row.channel().peer();
+    if (row.number() != channel.sent + 1 || !exists(receiver, participant)) {
       return;
     }
     if (channel.sent == channel.deleted) {
@@ -209,16 +214,10 @@ final class Relay implements Service.Loop {
     channel.sent++;
     sentAt = System.nanoTime();
     Message message = row.message();
+    String topic = Broker.topic(service.epoch(), receiver);
     ProducerRecord<String, byte[]> record =
-        new ProducerRecord<>(
-            Broker.topic(service.epoch(), receiver),
-            row.channel().partition(),
-            message.key(),
-            message.payload());
-    message
-        .headers()
-        .forEach(
-            (name, value) -> record.headers().add(name, value.getBytes(StandardCharsets.UTF_8)));
+        new ProducerRecord<>(topic, row.channel().partition(), message.key(), message.payload());
+    message.headers().forEach((name, value) -> record.headers().add(name, value.getBytes(UTF_8)));
     Envelope envelope =
         new Envelope.Numbered(
             service.name(),
@@ -229,7 +228,7 @@ final class Relay implements Service.Loop {
             announced,
             message.type());
     record.headers().add(Envelope.HEADER, envelope.bytes());
-    long bytes = message.bytes() + ENVELOPE_BYTES;
+    long bytes = row.bytes();
     unacknowledged.addAndGet(bytes);
     producer.send(
         record,
@@ -237,7 +236,7 @@ final class Relay implements Service.Loop {
           unacknowledged.addAndGet(-bytes);
           // Log only one failure per receiver until its topic has been checked again.
           if (failure != null && receivers.remove(receiver) != null) {
-            service.log(System.Logger.Level.WARNING, "Kafka did not accept a message: " + failure);
+            service.warn("Kafka did not accept a message: " + failure);
           }
         });
   }
@@ -246,14 +245,13 @@ final class Relay implements Service.Loop {
    * Returns whether a receiver's topic exists. If a message were sent to a missing topic, Kafka
    * would create the topic with too few partitions.
    */
-  private boolean exists(String receiver, ControlTopic control) {
+  private boolean exists(String receiver, Participant participant) {
     Boolean exists = receivers.get(receiver);
     if (exists == null) {
-      exists = control.hasTopicOf(receiver);
+      exists = participant.hasTopicOf(receiver);
       receivers.put(receiver, exists);
       if (!exists && reportedMissing.add(receiver)) {
-        service.log(
-            System.Logger.Level.WARNING,
+        service.warn(
             "service %s has never been started, so messages to it are waiting".formatted(receiver));
       }
     }
@@ -264,29 +262,30 @@ final class Relay implements Service.Loop {
    * Resends the oldest message in each channel if its confirmation is overdue. Later messages in
    * the channel are resent only after the oldest one has been confirmed.
    */
-  private void sendAgain(KafkaProducer<String, byte[]> producer, ControlTopic control, long now)
+  private void sendAgain(KafkaProducer<String, byte[]> producer, Participant participant, long now)
       throws Exception {
     if (now - checkAt < 0 || channels.values().stream().allMatch(c -> c.deleted == c.number)) {
       return;
     }
     checkAt = now + CONFIRMATION_INTERVAL.toNanos();
     database
-        .transaction(connection -> Sent.deleted(connection, channels.keySet()))
-        .forEach((name, deleted) -> channel(name).confirmed(deleted, now));
+        .transaction(connection -> Sent.of(connection, channels.keySet(), false))
+        .forEach((name, position) -> channel(name).confirmed(position.deleted(), now));
     for (Map.Entry<ChannelName, Channel> each : channels.entrySet()) {
       Channel channel = each.getValue();
       boolean isLate = channel.sent > channel.deleted && now - channel.retryAt >= 0;
       if (isLate) {
+        channel.sentBefore = Math.max(channel.sentBefore, channel.sent);
         channel.sent = channel.deleted;
         channel.retryDelay = Math.min(2 * channel.retryDelay, MAX_RETRY_DELAY.toNanos());
       }
       if (channel.sent == channel.deleted
           && channel.sent < channel.number
           && mayRead()
-          && exists(each.getKey().receiver(), control)) {
+          && exists(each.getKey().peer(), participant)) {
         int max = isLate ? 1 : Outbox.MAX_ROWS;
         for (Row row : unconfirmed(each.getKey(), channel.deleted, max)) {
-          send(producer, control, row);
+          send(producer, participant, row);
         }
       }
     }

@@ -1,7 +1,7 @@
 package cutline.services;
 
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import javax.sql.DataSource;
 
 /** The databases of services that are being restored from a backup, and are not running. */
@@ -45,7 +45,7 @@ public final class RestoredServices {
           }
           ServiceRow.State state = ServiceRow.state(connection);
           ServiceRow.Identity identity = ServiceRow.identity(connection);
-          boolean isRestarted = ServiceRow.restored(connection).equals(Optional.of(backup));
+          boolean isRestarted = backup.equals(identity.restored());
           return new State(
               state.epoch(),
               state.announced(),
@@ -71,27 +71,26 @@ public final class RestoredServices {
     Broker broker = new Broker(kafka);
     long started = 0;
     long former = broker.newestEpoch();
-    for (DataSource each : databases.values()) {
-      Database database = new Database(each);
+    List<Database> all = databases.values().stream().map(Database::new).toList();
+    for (Database database : all) {
       long epoch = database.transaction(ServiceRow::state).epoch();
-      if (database.transaction(ServiceRow::restored).equals(Optional.of(backup))) {
+      if (backup.equals(database.transaction(ServiceRow::identity).restored())) {
         started = Math.max(started, epoch);
       }
       former = Math.max(former, epoch);
     }
     long epoch = started > 0 ? started : former + 1;
     broker.createControl(epoch);
-    for (DataSource each : databases.values()) {
-      new Database(each)
-          .transaction(connection -> {
-            // Another restore of the same backup may have moved this database to an older epoch.
-            if (!ServiceRow.restored(connection).equals(Optional.of(backup))
-                || ServiceRow.state(connection).epoch() < epoch) {
-              TopicPositions.clear(connection);
-              ServiceRow.restart(connection, epoch, backup);
-            }
-            return epoch;
-          });
+    for (Database database : all) {
+      database.transaction(connection -> {
+        // Another restore of the same backup may have moved this database to an older epoch.
+        if (!backup.equals(ServiceRow.identity(connection).restored())
+            || ServiceRow.state(connection).epoch() < epoch) {
+          TopicPositions.clear(connection);
+          ServiceRow.restart(connection, epoch, backup);
+        }
+        return epoch;
+      });
     }
     return epoch;
   }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -33,12 +34,6 @@ public final class Service implements AutoCloseable {
   public static final String HEADER = "cutline-snapshot";
 
   private static final Pattern NUMBER = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})");
-
-  /**
-   * If Kafka is down or has lost its data, this service accepts snapshot numbers that exceed the
-   * newest number it knows by up to this much.
-   */
-  private static final int MAX_MISSED = 1_000;
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
@@ -71,7 +66,6 @@ public final class Service implements AutoCloseable {
   private final MessageHandler handler;
   private final Cuts cuts;
   private volatile Receiver receiver;
-  private final StartedSnapshots started;
   private final Map<String, Thread> threads = new ConcurrentHashMap<>();
   private final long epoch;
   private volatile boolean isOpen = true;
@@ -90,7 +84,7 @@ public final class Service implements AutoCloseable {
   public static Service start(
       String name, DataSource database, Map<String, ?> kafka, MessageHandler handler)
       throws Exception {
-    return start(name, database, new Database(database), kafka, handler);
+    return start(name, new Database(database), kafka, handler);
   }
 
   /** Starts an instance that handles messages in a framework's own transactions. */
@@ -101,25 +95,26 @@ public final class Service implements AutoCloseable {
       Map<String, ?> kafka,
       MessageHandler handler)
       throws Exception {
-    return start(
-        name, database, new Database(database, handling, Database.HANDLER_TIMEOUT), kafka, handler);
+    return start(name, new Database(database, handling, Database.HANDLER_TIMEOUT), kafka, handler);
   }
 
-  static Service start(
-      String name,
-      DataSource source,
-      Database database,
-      Map<String, ?> kafka,
-      MessageHandler handler)
+  static Service start(String name, Database database, Map<String, ?> kafka, MessageHandler handler)
       throws Exception {
     Service service = new Service(name, database, new Broker(kafka), handler);
-    database.transaction(ServiceRow::stopped).ifPresent(service::logStopped);
-    service.startThreads(source);
+    String stopped = database.transaction(ServiceRow::state).stopped();
+    if (stopped != null) {
+      service.logStopped(stopped);
+    }
+    service.startThread("relay", new Relay(service, database, UUID.randomUUID().toString()));
+    service.startThread("receiver", service.receiver);
     return service;
   }
 
   Service(String name, Database database, Broker broker, MessageHandler handler) throws Exception {
-    checkName(name);
+    if (!name.matches("[A-Za-z0-9_-]{1,64}")) {
+      throw new IllegalArgumentException(
+          "a service's name must consist of 1 to 64 letters, digits, _ or -: " + name);
+    }
     this.name = name;
     this.broker = broker;
     this.handler = handler;
@@ -134,20 +129,6 @@ public final class Service implements AutoCloseable {
     epoch = database.transaction(ServiceRow::state).epoch();
     cuts = new Cuts(this, database);
     receiver = new Receiver(this, database, cuts, handler);
-    started = new StartedSnapshots(broker, epoch);
-  }
-
-  private static void checkName(String name) {
-    if (!name.matches("[A-Za-z0-9_-]{1,64}")) {
-      throw new IllegalArgumentException(
-          "a service's name must consist of 1 to 64 letters, digits, _ or -: " + name);
-    }
-  }
-
-  private void startThreads(DataSource source) {
-    String instance = UUID.randomUUID().toString();
-    startThread("relay", new Relay(this, source, instance));
-    startThread("receiver", receiver);
   }
 
   void startReceiver() {
@@ -164,17 +145,17 @@ public final class Service implements AutoCloseable {
     while (isOpen && !loop.isOver()) {
       try {
         run(loop);
+        continue;
       } catch (Stopped e) {
         logStopped("" + e.getMessage());
-        pause();
       } catch (Throwable e) {
-        if (isOpen) {
-          log(
-              System.Logger.Level.WARNING,
-              "restarting the %s after an error: %s".formatted(what, Retries.text(e)));
-          pause();
+        if (!isOpen) {
+          return;
         }
+        warn("restarting the %s after an error: %s".formatted(what, Retries.text(e)));
       }
+      Thread.interrupted(); // Only a handler that didn't return was meant to be interrupted.
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
     }
   }
 
@@ -187,14 +168,6 @@ public final class Service implements AutoCloseable {
     }
   }
 
-  private static void pause() {
-    try {
-      Thread.sleep(RETRY_DELAY);
-    } catch (InterruptedException e) {
-      // Ignore the interrupt, which was meant for a handler that didn't return.
-    }
-  }
-
   /**
    * Sends a message as part of the caller's transaction. If the transaction commits, the message is
    * delivered exactly once. Otherwise, it is never sent.
@@ -202,21 +175,15 @@ public final class Service implements AutoCloseable {
    * @param connection a connection to the service's database, with auto-commit turned off
    * @param receiver the name of another service. If that service has never been started, the
    *     message waits for it
-   * @throws IllegalArgumentException if the message is larger than {@link #MAX_BYTES}, or if the
-   *     receiver's name is invalid
+   * @throws SQLException if the message is larger than {@link #MAX_BYTES}, if the receiver's name
+   *     is invalid, or if the database fails. The transaction must then be rolled back
    * @throws IllegalStateException if the connection is in auto-commit mode
    */
   public static void send(Connection connection, String receiver, Message message)
       throws SQLException {
-    checkName(receiver);
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
           "messages can be sent only in a transaction; turn off auto-commit");
-    }
-    long bytes = message.bytes();
-    if (bytes > MAX_BYTES) {
-      throw new IllegalArgumentException(
-          "a message of %,d bytes is too large; the maximum is %,d".formatted(bytes, MAX_BYTES));
     }
     Outbox.add(connection, receiver, message);
   }
@@ -252,30 +219,9 @@ public final class Service implements AutoCloseable {
       if (HEADER.equalsIgnoreCase(header.getKey())
           && number.matches()
           && number.group(1).equals("" + epoch)) {
-        awaitCut(Long.parseLong(number.group(2)), true);
+        cuts.await(Long.parseLong(number.group(2)), true);
       }
     }
-  }
-
-  /**
-   * Waits until this service has made its cut for a snapshot, or skips the cut if that takes too
-   * long. Returns false at once if no such snapshot has started.
-   *
-   * @param isFromOutside whether anybody may have chosen the number. Otherwise, Kafka is asked only
-   *     about numbers that are much too high
-   */
-  boolean awaitCut(long snapshot, boolean isFromOutside) throws Exception {
-    if (cuts.contain(snapshot)) {
-      return true;
-    }
-    long plausible = database.transaction(ServiceRow::state).announced() + MAX_MISSED;
-    if ((isFromOutside || snapshot > plausible) && !started.contains(snapshot, plausible)) {
-      return false;
-    }
-    if (!cuts.await(snapshot)) {
-      cuts.skip(snapshot);
-    }
-    return true;
   }
 
   String name() {
@@ -296,6 +242,10 @@ public final class Service implements AutoCloseable {
 
   void log(System.Logger.Level level, String sentence) {
     LOG.log(level, name + ": " + sentence);
+  }
+
+  void warn(String sentence) {
+    log(System.Logger.Level.WARNING, sentence);
   }
 
   private void logStopped(String reason) {
@@ -326,7 +276,7 @@ public final class Service implements AutoCloseable {
   @Override
   public void close() {
     isOpen = false;
-    started.close();
+    cuts.close();
     try {
       for (Thread thread : threads.values()) {
         thread.join(SHUTDOWN_TIMEOUT);

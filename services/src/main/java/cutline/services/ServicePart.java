@@ -4,6 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +36,15 @@ public record ServicePart(
     long waiting,
     @Nullable String reason) {
 
+  private static final String FAILED = "reason ";
+  private static final Pattern NUMBER = Pattern.compile("(\\S+)=(\\d+)");
+
   static ServicePart failed(String service, String reason) {
     return new ServicePart(service, null, "", 0, Map.of(), Map.of(), Map.of(), 0, 0, reason);
+  }
+
+  static ServicePart late(String service) {
+    return failed(service, "it did not record its state in time");
   }
 
   /** Reads the channels' positions in the connection's current transaction. */
@@ -46,14 +55,14 @@ public record ServicePart(
     Map<String, Long> deleted = new TreeMap<>();
     Sent.all(connection)
         .forEach((channel, position) -> {
-          String name = channel.receiver() + "/" + channel.partition();
+          String name = channel.peer() + "/" + channel.partition();
           sent.put(name, position.number());
           deleted.put(name, position.deleted());
         });
     Map<String, Long> received = new TreeMap<>();
     Received.positions(connection)
         .forEach((origin, position) ->
-            received.put(origin.sender() + "/" + origin.partition(), position.number()));
+            received.put(origin.peer() + "/" + origin.partition(), position.number()));
     long unsent = Outbox.countUnnumbered(connection, Long.MAX_VALUE);
     long waiting = Inbox.read(connection).waiting();
     return new ServicePart(
@@ -62,51 +71,49 @@ public record ServicePart(
 
   /** Returns the part as an entry for the control topic. */
   String text() {
-    StringBuilder text = new StringBuilder();
-    if (reason != null) {
-      return text.append("reason ").append(reason).append('\n').toString();
-    }
-    if (exported != null) {
-      text.append("exported ").append(exported).append('\n');
-    }
-    text.append("lsn %s %s\n".formatted(lsn, timeline));
-    sent.forEach((channel, number) ->
-        text.append("sent %s %s %s\n".formatted(channel, number, deleted.get(channel))));
-    received.forEach(
-        (channel, number) -> text.append("received %s %s\n".formatted(channel, number)));
-    return text.append("unsent %s\nwaiting %s\n".formatted(unsent, waiting)).toString();
+    return reason != null
+        ? FAILED + reason
+        : "%s %s %s %s %s\n%s\n%s\n%s"
+            .formatted(
+                exported,
+                lsn,
+                timeline,
+                unsent,
+                waiting,
+                text(sent),
+                text(deleted),
+                text(received));
+  }
+
+  private static String text(Map<String, Long> numbers) {
+    return numbers.entrySet().stream().map(String::valueOf).collect(Collectors.joining(" "));
   }
 
   static ServicePart of(String service, String text) {
-    String exported = null;
-    String lsn = "";
-    int timeline = 0;
-    String reason = null;
-    Map<String, Long> sent = new TreeMap<>();
-    Map<String, Long> deleted = new TreeMap<>();
-    Map<String, Long> received = new TreeMap<>();
-    long unsent = 0;
-    long waiting = 0;
-    for (String line : text.lines().toList()) {
-      String[] words = line.split(" ", -1);
-      switch (words[0]) {
-        case "exported" -> exported = words[1];
-        case "lsn" -> {
-          lsn = words[1];
-          timeline = Integer.parseInt(words[2]);
-        }
-        case "sent" -> {
-          sent.put(words[1], Long.valueOf(words[2]));
-          deleted.put(words[1], Long.valueOf(words[3]));
-        }
-        case "received" -> received.put(words[1], Long.valueOf(words[2]));
-        case "unsent" -> unsent = Long.parseLong(words[1]);
-        case "waiting" -> waiting = Long.parseLong(words[1]);
-        case "reason" -> reason = line.substring("reason ".length());
-        default -> {} // A later version of Cutline may add other lines.
-      }
+    if (text.startsWith(FAILED)) {
+      return failed(service, text.substring(FAILED.length()));
     }
+    String[] lines = text.split("\n", -1);
+    String[] words = lines[0].split(" ", -1);
     return new ServicePart(
-        service, exported, lsn, timeline, sent, deleted, received, unsent, waiting, reason);
+        service,
+        words[0].equals("null") ? null : words[0],
+        words[1],
+        Integer.parseInt(words[2]),
+        numbers(lines[1]),
+        numbers(lines[2]),
+        numbers(lines[3]),
+        Long.parseLong(words[3]),
+        Long.parseLong(words[4]),
+        null);
+  }
+
+  private static Map<String, Long> numbers(String text) {
+    Map<String, Long> numbers = new TreeMap<>();
+    NUMBER
+        .matcher(text)
+        .results()
+        .forEach(each -> numbers.put(each.group(1), Long.valueOf(each.group(2))));
+    return numbers;
   }
 }

@@ -32,6 +32,7 @@ final class ServiceRow {
       "(SELECT concat(system_identifier, '.', %s) FROM pg_control_system())".formatted(PROCESS);
 
   private static final int VERSION = 1;
+  private static final String NO_RELAY = "relay = NULL, relay_until = '-infinity'";
 
   /**
    * The state that most transactions need.
@@ -41,6 +42,8 @@ final class ServiceRow {
    * @param isRelayed whether an instance is sending the service's messages
    * @param control the id of the control topic in which the service last joined
    * @param name the name of the service; {@code null} if no service has used the database yet
+   * @param stopped why the service has stopped; {@code null} if it hasn't
+   * @param accepted how many times a loss of data has been accepted
    */
   record State(
       String id,
@@ -50,12 +53,21 @@ final class ServiceRow {
       boolean hasJoined,
       boolean isRelayed,
       @Nullable String control,
-      @Nullable String name) {
+      @Nullable String name,
+      @Nullable String stopped,
+      long accepted) {
 
     private static final String COLUMNS =
         "id, epoch, announced, cut, stopped IS NULL AND joined LIKE '%.' || "
             + PROCESS
-            + ", relay_ready AND relay_until > clock_timestamp(), control, name";
+            + ", relay_ready AND relay_until > clock_timestamp(), control, name, stopped, accepted";
+
+    private static final String QUERY = "SELECT " + COLUMNS + " FROM cutline.service";
+
+    /** Returns whether an instance of the service is running. */
+    boolean isActive() {
+      return hasJoined && isRelayed;
+    }
 
     /** Returns a query for the state and for more columns. */
     static String and(String more) {
@@ -71,7 +83,9 @@ final class ServiceRow {
           row.getBoolean(5),
           row.getBoolean(6),
           row.getString(7),
-          row.getString(8));
+          row.getString(8),
+          row.getString(9),
+          row.getLong(10));
     }
   }
 
@@ -83,6 +97,8 @@ final class ServiceRow {
    * @param server the current {@link #SERVER} value
    * @param read the last entry read from the control topic
    * @param control the id of the control topic in which this database last joined
+   * @param joining the next id, while this database is joining
+   * @param restored the backup with which this epoch started, if there is one
    */
   record Identity(
       String id,
@@ -91,12 +107,14 @@ final class ServiceRow {
       String address,
       long read,
       long cut,
-      @Nullable String control) {}
+      @Nullable String control,
+      @Nullable String joining,
+      @Nullable String restored) {}
 
   private ServiceRow() {}
 
   static State state(Connection connection) throws SQLException {
-    return only(connection, State::of, "SELECT " + State.COLUMNS + " FROM cutline.service");
+    return Database.one(connection, State::of, State.QUERY);
   }
 
   /**
@@ -105,17 +123,7 @@ final class ServiceRow {
    * row. The lock blocks nobody.
    */
   static State durableState(Connection connection) throws SQLException {
-    return only(
-        connection, State::of, "SELECT " + State.COLUMNS + " FROM cutline.service FOR KEY SHARE");
-  }
-
-  private static <T> T only(Connection connection, Database.Row<T> row, String sql)
-      throws SQLException {
-    return Database.query(connection, row, sql).getFirst();
-  }
-
-  private static Optional<String> text(Connection connection, String sql) throws SQLException {
-    return only(connection, row -> Optional.ofNullable(row.getString(1)), sql);
+    return Database.one(connection, State::of, State.QUERY + " FOR KEY SHARE");
   }
 
   /**
@@ -126,50 +134,33 @@ final class ServiceRow {
    */
   static boolean isNew(Connection connection, String service) throws SQLException {
     String file = "run V%s__cutline.sql from cutline-services";
-    if (text(connection, "SELECT to_regclass('cutline.service')::text").isEmpty()) {
+    if (Database.number(connection, "SELECT to_regclass('cutline.service')::oid") == 0) {
       throw new IllegalStateException(
           "Cutline's tables are missing from the database of %s: ".formatted(service)
               + file.formatted(1));
     }
-    int version = only(connection, row -> row.getInt(1), "SELECT version FROM cutline.service");
+    long version = Database.number(connection, "SELECT version FROM cutline.service");
     if (version != VERSION) {
       throw new IllegalStateException(
           "the database of %s has version %s of Cutline's tables, not %s"
                   .formatted(service, version, VERSION)
               + (version < VERSION ? ": " + file.formatted(version + 1) : ""));
     }
-    Optional<String> owner = text(connection, "SELECT name FROM cutline.service");
-    if (owner.isPresent() && !owner.get().equals(service)) {
+    String owner = state(connection).name();
+    if (owner != null && !owner.equals(service)) {
       throw new IllegalStateException(
-          "this is the database of %s, not %s".formatted(owner.get(), service)
+          "this is the database of %s, not %s".formatted(owner, service)
               + " (a service can't be renamed, because the other services know it by its name)");
     }
-    return owner.isEmpty();
-  }
-
-  /**
-   * Returns the state of a service that has been started before.
-   *
-   * @throws IllegalStateException if the service has never been started, or if this is not its
-   *     database
-   */
-  static State started(Connection connection, String service) throws SQLException {
-    if (isNew(connection, service)) {
-      throw new IllegalStateException("%s has never been started".formatted(service));
-    }
-    return state(connection);
+    return owner == null;
   }
 
   static int setName(Connection connection, String service, long epoch) throws SQLException {
-    return Database.update(
-        connection,
-        "UPDATE cutline.service SET name = ?, epoch = greatest(1, ?) WHERE name IS NULL",
-        service,
-        epoch);
+    return set(connection, "name = ?, epoch = greatest(1, ?) WHERE name IS NULL", service, epoch);
   }
 
   static Identity identity(Connection connection) throws SQLException {
-    return only(
+    return Database.one(
         connection,
         row ->
             new Identity(
@@ -179,33 +170,33 @@ final class ServiceRow {
                 row.getString(4),
                 row.getLong(5),
                 row.getLong(6),
-                row.getString(7)),
+                row.getString(7),
+                row.getString(8),
+                row.getString(9)),
         "SELECT id, joined, "
             + SERVER
             + ", concat(host(inet_server_addr()), ':', inet_server_port(), '/',"
-            + " replace(current_database(), ' ', '_')), relay_read, cut, control FROM cutline.service");
+            + " replace(current_database(), ' ', '_')), relay_read, cut, control, joining, restored FROM cutline.service");
+  }
+
+  static int setJoining(Connection connection, String id) throws SQLException {
+    return set(connection, "joining = ?::uuid", id);
+  }
+
+  private static int set(Connection connection, String changes, Object... arguments)
+      throws SQLException {
+    return Database.update(connection, "UPDATE cutline.service SET " + changes, arguments);
   }
 
   static int join(Connection connection, String id, String server, String control, long number)
       throws SQLException {
-    return Database.update(
-        connection,
-        "UPDATE cutline.service SET id = ?::uuid, joined = ?, relay_read = ?, control = ?,"
-            + " announced = greatest(announced, ?)",
-        id,
-        server,
-        number,
-        control,
-        number);
-  }
-
-  /** Returns why the service has stopped, if it has. */
-  static Optional<String> stopped(Connection connection) throws SQLException {
-    return text(connection, "SELECT stopped FROM cutline.service");
+    String changes =
+        "id = ?::uuid, joining = NULL, joined = ?, relay_read = ?, control = ?, announced = greatest(announced, ?)";
+    return set(connection, changes, id, server, number, control, number);
   }
 
   static int stop(Connection connection, String reason) throws SQLException {
-    return Database.update(connection, "UPDATE cutline.service SET stopped = ?", reason);
+    return set(connection, "stopped = ?", reason);
   }
 
   /**
@@ -216,49 +207,26 @@ final class ServiceRow {
    *     the database may have lost them
    */
   static int resume(Connection connection, long newest) throws SQLException {
-    return Database.update(
-        connection,
-        """
-        UPDATE cutline.service SET stopped = NULL, relay = NULL, relay_until = '-infinity',
-          announced = greatest(announced, ?), cut = greatest(cut, ?)
-        """,
-        newest,
-        newest);
+    set(connection, NO_RELAY + ", stopped = NULL, accepted = accepted + 1");
+    return skipCut(connection, newest);
   }
 
-  /** Returns when the last complete backup was taken, if there is one. */
-  static Optional<Instant> backedUp(Connection connection) throws SQLException {
-    return text(
-            connection,
-            "SELECT (extract(epoch FROM backed_up) * 1000)::bigint FROM cutline.service")
-        .map(millis -> Instant.ofEpochMilli(Long.parseLong(millis)));
+  /** Returns when the last complete backup was taken; {@code null} if there is none. */
+  static @Nullable Instant backedUp(Connection connection) throws SQLException {
+    String sql = "SELECT (extract(epoch FROM backed_up) * 1000)::bigint FROM cutline.service";
+    long millis = Database.number(connection, sql);
+    return millis == 0 ? null : Instant.ofEpochMilli(millis);
   }
 
   static int setBackedUp(Connection connection, long atMillis) throws SQLException {
-    return Database.update(
-        connection, "UPDATE cutline.service SET backed_up = to_timestamp(? / 1000.0)", atMillis);
-  }
-
-  /** Returns the backup with which this epoch started, if there is one. */
-  static Optional<String> restored(Connection connection) throws SQLException {
-    return text(connection, "SELECT restored FROM cutline.service");
+    return set(connection, "backed_up = to_timestamp(? / 1000.0)", atMillis);
   }
 
   /** Starts a new epoch with the state that was restored from a backup. */
   static int restart(Connection connection, long epoch, String backup) throws SQLException {
-    return Database.update(
-        connection,
-        """
-        UPDATE cutline.service SET epoch = ?, joined = NULL, announced = 0, cut = 0, relay = NULL,
-          relay_until = '-infinity', stopped = NULL, restored = ?
-        """,
-        epoch,
-        backup);
-  }
-
-  static int announce(Connection connection, long snapshot) throws SQLException {
-    return Database.update(
-        connection, "UPDATE cutline.service SET announced = greatest(announced, ?)", snapshot);
+    String changes =
+        "epoch = ?, restored = ?, joined = NULL, announced = 0, cut = 0, stopped = NULL, ";
+    return set(connection, changes + NO_RELAY, epoch, backup);
   }
 
   /**
@@ -267,110 +235,93 @@ final class ServiceRow {
    * @param read the last entry in the control topic to which the relay has reacted
    */
   static int cut(Connection connection, long snapshot, long read) throws SQLException {
-    return Database.update(
-        connection,
-        "UPDATE cutline.service SET cut = greatest(cut, ?), relay_read = greatest(relay_read, ?)",
-        snapshot,
-        read);
+    String changes = "cut = greatest(cut, ?), relay_read = greatest(relay_read, ?)";
+    return set(connection, changes, snapshot, read);
   }
 
   /** Marks a cut as made that wasn't. Returns 0 if it had been made after all. */
   static int skipCut(Connection connection, long snapshot) throws SQLException {
-    return Database.update(
-        connection,
-        "UPDATE cutline.service SET announced = greatest(announced, ?), cut = ?"
-            + " WHERE cut < ? AND stopped IS NULL",
-        snapshot,
-        snapshot,
-        snapshot);
+    String sql = "announced = greatest(announced, ?), cut = ? WHERE cut < ? AND stopped IS NULL";
+    return set(connection, sql, snapshot, snapshot, snapshot);
   }
 
   /**
-   * Gives an instance the right to relay for {@code term}. It takes effect after {@link
-   * #confirmRelay}. Returns {@code null} if another instance has the right, or if the service has
-   * stopped.
+   * The right to assign numbers to a service's messages, and to make the service's cuts. Only one
+   * instance has this right at a time. A session lock wouldn't work, because a connection pool may
+   * run each transaction in a different session.
    */
-  static @Nullable State takeRelay(Connection connection, String instance, Duration term)
-      throws SQLException {
-    // Ignore an expiry time that is too far in the future. It must have been set while the server's
-    // clock was wrong.
-    return extendRelay(
-        connection,
-        instance,
-        term,
-        ", relay_ready = false",
-        "relay = ? OR relay_until NOT BETWEEN clock_timestamp() AND clock_timestamp() + interval '%s ms'"
-            .formatted(2 * term.toMillis()));
-  }
+  record RelayRight(String instance) {
 
-  /** Extends an instance's right to relay, even if it has expired, unless another one has it. */
-  static @Nullable State renewRelay(Connection connection, String instance, Duration term)
-      throws SQLException {
-    return extendRelay(connection, instance, term, "", "relay = ?");
-  }
+    static final Duration TERM = Duration.ofSeconds(3);
 
-  /**
-   * Extends an instance's right to relay, and locks the row until the transaction ends. Returns
-   * {@code null} if the right has expired.
-   */
-  static @Nullable State keepRelay(Connection connection, String instance, Duration term)
-      throws SQLException {
-    // Change the row rarely: while a dump is running, the database keeps all versions of the row.
-    List<State> states =
-        Database.query(
-            connection,
-            State::of,
-            """
-            SELECT %s FROM cutline.service
-            WHERE stopped IS NULL AND relay = ? AND relay_until > clock_timestamp() + ? * interval '1 ms'
-            FOR NO KEY UPDATE
-            """
-                .formatted(State.COLUMNS),
-            instance,
-            term.toMillis() * 4 / 5);
-    return states.isEmpty()
-        ? extendRelay(
-            connection, instance, term, "", "relay = ? AND relay_until > clock_timestamp()")
-        : states.getFirst();
-  }
+    private static final String INTERVAL = "interval '%s ms'".formatted(TERM.toMillis());
+    private static final String IS_VALID = "AND relay_until > clock_timestamp()";
 
-  private static @Nullable State extendRelay(
-      Connection connection, String instance, Duration term, String more, String condition)
-      throws SQLException {
-    List<State> states =
-        Database.query(
-            connection,
-            State::of,
-            """
-            UPDATE cutline.service
-            SET relay = ?, relay_until = clock_timestamp() + ? * interval '1 ms' %s
-            WHERE stopped IS NULL AND (%s) RETURNING %s
-            """
-                .formatted(more, condition, State.COLUMNS),
-            instance,
-            term.toMillis(),
-            instance);
-    return states.isEmpty() ? null : states.getFirst();
-  }
+    /** Thrown if another instance may be relaying now, or if the database server has changed. */
+    static final class Lost extends Exception {
+      private static final long serialVersionUID = 1;
 
-  static int confirmRelay(Connection connection, String instance, Duration term, long read)
-      throws SQLException {
-    return Database.update(
-        connection,
-        """
-        UPDATE cutline.service SET relay_ready = true, relay_read = ?,
-          relay_until = clock_timestamp() + ? * interval '1 ms'
-        WHERE relay = ?
-        """,
-        read,
-        term.toMillis(),
-        instance);
-  }
+      private Lost() {
+        super("this instance no longer has the right to relay");
+      }
+    }
 
-  static int releaseRelay(Connection connection, String instance) throws SQLException {
-    return Database.update(
-        connection,
-        "UPDATE cutline.service SET relay_until = '-infinity' WHERE relay = ?",
-        instance);
+    /**
+     * Reserves the right, which takes effect after {@link #confirm}. Returns {@code null} if
+     * another instance has the right, or if the service has stopped.
+     */
+    @Nullable State take(Connection connection) throws SQLException {
+      // An expiry time that is too far in the future was set while the server's clock was wrong.
+      String isFree = "OR relay_until NOT BETWEEN clock_timestamp() AND clock_timestamp() + 2 * ";
+      return extend(connection, ", relay_ready = false", isFree + INTERVAL, 0).orElse(null);
+    }
+
+    /** Extends the right while the relay is starting, even if it has expired. */
+    State renew(Connection connection) throws SQLException, Lost {
+      return extend(connection, "", "", 0).orElseThrow(Lost::new);
+    }
+
+    /** Call this when the control topic has been read up to the entry {@code read}. */
+    State confirm(Connection connection, long read) throws SQLException, Lost {
+      return extend(connection, ", relay_ready = true, relay_read = n", "", read)
+          .orElseThrow(Lost::new);
+    }
+
+    /** Extends the right, and locks the row until the transaction ends. */
+    State keep(Connection connection) throws SQLException, Lost {
+      // Change the row rarely: while a dump is running, the database keeps all versions of the row.
+      String sql =
+          "%s WHERE stopped IS NULL AND relay = ? %s + 0.8 * %s FOR NO KEY UPDATE"
+              .formatted(State.QUERY, IS_VALID, INTERVAL);
+      List<State> fresh = Database.query(connection, State::of, sql, instance);
+      return !fresh.isEmpty() && fresh.getFirst().hasJoined()
+          ? fresh.getFirst()
+          : announce(connection, 0);
+    }
+
+    /** Extends the right, and announces a snapshot. */
+    State announce(Connection connection, long snapshot) throws SQLException, Lost {
+      String change = ", announced = greatest(announced, n)";
+      return extend(connection, change, IS_VALID, snapshot)
+          .filter(State::hasJoined)
+          .orElseThrow(Lost::new);
+    }
+
+    /** In the SQL arguments, {@code n} stands for {@code number}. */
+    private Optional<State> extend(
+        Connection connection, String changes, String condition, long number) throws SQLException {
+      String sql =
+          """
+          UPDATE cutline.service SET relay = i, relay_until = clock_timestamp() + %s %s
+          FROM (SELECT ?::text, ?::bigint) AS given (i, n)
+          WHERE stopped IS NULL AND (relay = i %s) RETURNING %s
+          """
+              .formatted(INTERVAL, changes, condition, State.COLUMNS);
+      return Database.query(connection, State::of, sql, instance, number).stream().findAny();
+    }
+
+    int release(Connection connection) throws SQLException {
+      return set(connection, "relay_until = '-infinity' WHERE relay = ?", instance);
+    }
   }
 }

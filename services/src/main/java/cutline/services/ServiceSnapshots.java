@@ -1,14 +1,20 @@
 package cutline.services;
 
+import cutline.services.Transactions.Work;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 import javax.sql.DataSource;
-import org.apache.kafka.clients.producer.KafkaProducer;
 
 /**
  * Takes snapshots of all services, for backups of their databases. The services keep running. A
@@ -39,12 +45,16 @@ public final class ServiceSnapshots implements AutoCloseable {
   private static final Duration CUT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(100);
 
+  private static final String LOST =
+      "it has lost its newest data: run \"cutline backup accept-loss\"";
+
+  private static final ExecutorService THREADS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+
   private final Broker broker;
-  private final SortedMap<String, DataSource> sources;
   private final SortedMap<String, Database> databases = new TreeMap<>();
   private final long epoch;
   private final long announced;
-  private final KafkaProducer<String, byte[]> producer;
   private final ControlTopic control;
   private final SortedMap<String, StandIn> standIns = new TreeMap<>();
 
@@ -58,15 +68,13 @@ public final class ServiceSnapshots implements AutoCloseable {
    */
   public ServiceSnapshots(Map<String, ?> kafka, Map<String, DataSource> databases)
       throws Exception {
-    sources = new TreeMap<>(databases);
-    sources.forEach((name, source) -> this.databases.put(name, new Database(source)));
+    databases.forEach((name, source) -> this.databases.put(name, new Database(source)));
     List<ServiceRow.State> states = states(this.databases);
     epoch = states.getFirst().epoch();
-    announced = states.stream().mapToLong(ServiceRow.State::announced).max().orElseThrow();
+    announced = announced(states);
     broker = Broker.patient(kafka);
     broker.createControl(epoch);
-    producer = broker.producer();
-    control = new ControlTopic(broker, epoch, producer);
+    control = new ControlTopic(broker, epoch);
   }
 
   /**
@@ -77,8 +85,10 @@ public final class ServiceSnapshots implements AutoCloseable {
   static List<ServiceRow.State> states(SortedMap<String, Database> databases) throws Exception {
     List<ServiceRow.State> states = new ArrayList<>();
     for (Map.Entry<String, Database> each : databases.entrySet()) {
-      states.add(
-          each.getValue().transaction(connection -> ServiceRow.started(connection, each.getKey())));
+      if (each.getValue().transaction(connection -> ServiceRow.isNew(connection, each.getKey()))) {
+        throw new IllegalStateException("%s has never been started".formatted(each.getKey()));
+      }
+      states.add(each.getValue().transaction(ServiceRow::state));
     }
     if (states.stream().mapToLong(ServiceRow.State::epoch).distinct().count() > 1) {
       throw new IllegalStateException(
@@ -86,6 +96,10 @@ public final class ServiceSnapshots implements AutoCloseable {
               + " \"If you give up a restore\" in docs/restore.md");
     }
     return states;
+  }
+
+  static long announced(List<ServiceRow.State> states) {
+    return states.stream().mapToLong(ServiceRow.State::announced).max().orElse(0);
   }
 
   /** Returns how many times the services have been restored from backups, plus 1. */
@@ -110,9 +124,9 @@ public final class ServiceSnapshots implements AutoCloseable {
    *     within a minute. If false, the snapshot only consists of positions in the databases' logs
    */
   public Taken take(boolean asDumps) throws Exception {
-    close(standIns);
+    closeStandIns();
     long startUntil = System.nanoTime() + START_TIMEOUT.toNanos();
-    sources.forEach((name, source) -> standIns.put(name, new StandIn(name, source, broker)));
+    databases.forEach((name, each) -> standIns.put(name, new StandIn(name, each, broker)));
     SortedMap<String, ServicePart> parts = new TreeMap<>();
     try {
       for (Map.Entry<String, StandIn> each : standIns.entrySet()) {
@@ -121,8 +135,6 @@ public final class ServiceSnapshots implements AutoCloseable {
           parts.put(each.getKey(), ServicePart.failed(each.getKey(), reason));
         }
       }
-      // Check this before the snapshot, too, because somebody may accept the loss in between.
-      refuseOutdated(parts);
       if (!parts.isEmpty()) {
         return new Taken(0, parts);
       }
@@ -141,26 +153,47 @@ public final class ServiceSnapshots implements AutoCloseable {
           }
         }
       }
-      for (String service : databases.keySet()) {
-        parts.putIfAbsent(
-            service, ServicePart.failed(service, "it did not record its state in time"));
+      databases.keySet().forEach(service -> parts.putIfAbsent(service, ServicePart.late(service)));
+      if (parts.values().stream().allMatch(part -> part.reason() == null)) {
+        refuseOutdated(parts);
       }
-      refuseOutdated(parts);
       return new Taken(number, parts);
     } finally {
       standIns.values().forEach(StandIn::release);
     }
   }
 
+  /**
+   * Refuses the parts of services that don't know all messages that others have received. If a loss
+   * has just been accepted, the databases no longer show it, although the pinned states may.
+   */
   private void refuseOutdated(Map<String, ServicePart> parts) throws Exception {
-    if (parts.values().stream().allMatch(part -> part.reason() == null)) {
-      for (String service : Losses.outdated(databases)) {
-        parts.put(
-            service,
-            ServicePart.failed(
-                service, "it has lost its newest data: run \"cutline backup accept-loss\""));
+    Map<String, Map<ChannelName, Received.Position>> handled =
+        Losses.bySender(inParallel(service -> Received::positions));
+    Map<String, Boolean> isCurrent =
+        inParallel(sender ->
+            connection ->
+                Forgotten.unknown(connection, handled.getOrDefault(sender, Map.of())).isEmpty()
+                    && ServiceRow.state(connection).accepted()
+                        == Objects.requireNonNull(standIns.get(sender)).accepted());
+    isCurrent.values().removeIf(is -> is);
+    isCurrent.keySet().forEach(service -> parts.put(service, ServicePart.failed(service, LOST)));
+  }
+
+  /** Runs one transaction in each service's database, all at the same time. */
+  private <T> Map<String, T> inParallel(Function<String, Work<T>> work) throws Exception {
+    Map<String, Future<T>> running = new TreeMap<>();
+    databases.forEach((service, database) ->
+        running.put(service, THREADS.submit(() -> database.transaction(work.apply(service)))));
+    Map<String, T> results = new TreeMap<>();
+    try {
+      for (Map.Entry<String, Future<T>> each : running.entrySet()) {
+        results.put(each.getKey(), each.getValue().get());
       }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof Exception cause ? cause : e;
     }
+    return results;
   }
 
   /**
@@ -168,19 +201,18 @@ public final class ServiceSnapshots implements AutoCloseable {
    * isComplete} is true, {@link Service#status} reports the snapshot as the last backup.
    */
   public void end(long number, boolean isComplete) throws Exception {
-    close(standIns);
+    closeStandIns();
     control.add(isComplete ? ControlTopic.COMPLETE : ControlTopic.ABORTED, "" + number);
   }
 
-  private static void close(Map<String, StandIn> standIns) {
+  private void closeStandIns() {
     standIns.values().forEach(StandIn::close);
     standIns.clear();
   }
 
   @Override
   public void close() {
-    close(standIns);
+    closeStandIns();
     control.close();
-    producer.close();
   }
 }

@@ -1,16 +1,14 @@
 package cutline.services;
 
+import cutline.services.ServiceRow.RelayRight;
 import cutline.services.ServiceRow.State;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.sql.DataSource;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +21,16 @@ final class StandIn implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private final String service;
-  private final DataSource source;
   private final Database database;
   private final Broker broker;
   private final RelayRight right = new RelayRight("backup " + UUID.randomUUID());
-  private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
+  private final CompletableFuture<State> ready = new CompletableFuture<>();
   private final CountDownLatch released = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  StandIn(String service, DataSource source, Broker broker) {
+  StandIn(String service, Database database, Broker broker) {
     this.service = service;
-    this.source = source;
-    this.database = new Database(source);
+    this.database = database;
     this.broker = broker;
     Thread.ofPlatform().daemon().name(service + "-stand-in").start(this::run);
   }
@@ -43,18 +39,14 @@ final class StandIn implements AutoCloseable {
   private void run() {
     try {
       do {
-        if (isActive()) {
-          ready.complete(true);
-          continue;
-        }
-        State state = database.transaction(right::take);
-        if (state != null) {
+        State state = database.transaction(ServiceRow::state);
+        if (state.isActive()) {
+          ready.complete(state);
+        } else if (state.stopped() != null) {
+          throw new IllegalStateException("it has stopped, because " + state.stopped());
+        } else if ((state = database.transaction(right::take)) != null) {
           act(state);
           return;
-        }
-        Optional<String> stopped = database.transaction(ServiceRow::stopped);
-        if (stopped.isPresent()) {
-          throw new IllegalStateException("it has stopped, because " + stopped.get());
         }
       } while (!released.await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS));
     } catch (Exception e) {
@@ -62,21 +54,11 @@ final class StandIn implements AutoCloseable {
     }
   }
 
-  /** Returns whether an instance of the service is running. */
-  private boolean isActive() throws Exception {
-    State state = database.transaction(ServiceRow::state);
-    return state.hasJoined() && state.isRelayed();
-  }
-
   private void act(State state) throws Exception {
-    try (KafkaProducer<String, byte[]> producer = broker.producer();
-        ControlTopic control = new ControlTopic(broker, state.epoch(), producer);
-        Cutter cutter = new Cutter(service, source, right, control)) {
+    try (Participant participant = new Participant(service, database, broker, right, state)) {
       try {
-        Participant participant =
-            new Participant(service, database, broker, right, control, cutter);
-        participant.start(state);
-        ready.complete(true);
+        participant.start();
+        ready.complete(state);
         while (released.getCount() > 0) {
           participant.renewIfDue();
           participant.react(POLL_TIMEOUT);
@@ -84,7 +66,7 @@ final class StandIn implements AutoCloseable {
       } finally {
         database.transaction(right::release);
       }
-      closed.await(); // The cutter keeps the pinned state until then.
+      closed.await(); // The participant keeps the pinned state until then.
     }
   }
 
@@ -98,6 +80,11 @@ final class StandIn implements AutoCloseable {
     } catch (ExecutionException e) {
       return "" + (e.getCause() == null ? e : e.getCause()).getMessage();
     }
+  }
+
+  /** Returns how many losses the service had accepted when {@link #await} succeeded. */
+  long accepted() {
+    return ready.resultNow().accepted();
   }
 
   /** Lets instances of the service act again. A state that was pinned stays pinned. */

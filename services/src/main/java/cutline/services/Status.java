@@ -39,12 +39,13 @@ public record Status(
         Sent.all(connection).values().stream()
             .mapToLong(position -> position.number() - position.deleted())
             .sum();
+    ServiceRow.State state = ServiceRow.state(connection);
     return new Status(
         unconfirmed + Outbox.countUnnumbered(connection, MAX_UNNUMBERED),
         Outbox.age(connection),
         SetAside.count(connection),
-        ServiceRow.backedUp(connection).orElse(null),
-        ServiceRow.stopped(connection).orElse(null),
-        blocked == null && !ServiceRow.state(connection).isRelayed() ? NO_RELAY : blocked);
+        ServiceRow.backedUp(connection),
+        state.stopped(),
+        blocked == null && !state.isRelayed() ? NO_RELAY : blocked);
   }
 }

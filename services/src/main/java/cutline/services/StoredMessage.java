@@ -1,12 +1,10 @@
 package cutline.services;
 
-import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 final class StoredMessage {
 
@@ -24,14 +22,9 @@ final class StoredMessage {
         row.getString(column + 1), row.getString(column), headers, row.getBytes(column + 3));
   }
 
-  static java.sql.Array headers(Connection connection, Message message) throws SQLException {
-    List<String> pairs = new ArrayList<>();
-    message
-        .headers()
-        .forEach((name, value) -> {
-          pairs.add(name);
-          pairs.add(value);
-        });
-    return Database.texts(connection, pairs);
+  static String[] headers(Message message) {
+    return message.headers().entrySet().stream()
+        .flatMap(header -> Stream.of(header.getKey(), header.getValue()))
+        .toArray(String[]::new);
   }
 }

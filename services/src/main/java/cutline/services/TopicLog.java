@@ -2,7 +2,6 @@ package cutline.services;
 
 import cutline.services.Envelope.Numbered;
 import cutline.services.Outbox.Content;
-import cutline.services.Received.Origin;
 import cutline.services.Received.Position;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -55,16 +54,16 @@ final class TopicLog implements AutoCloseable {
    * @param next the offset in each partition of a record that the service has read or will read
    *     next
    */
-  Map<Origin, Position> last(
-      String service, Map<Origin, Position> handled, Map<Integer, Long> next) {
-    Map<Origin, Position> last = new HashMap<>(handled);
-    Set<Origin> reached = new HashSet<>();
+  Map<ChannelName, Position> last(
+      String service, Map<ChannelName, Position> handled, Map<Integer, Long> next) {
+    Map<ChannelName, Position> last = new HashMap<>(handled);
+    Set<ChannelName> reached = new HashSet<>();
     for (int partition = 0; partition < Broker.PARTITIONS; partition++) {
       read(
           place(new ChannelName(service, partition)),
           next.getOrDefault(partition, 0L),
           (record, message) -> {
-            Origin origin = new Origin(message.sender(), record.partition());
+            ChannelName origin = new ChannelName(message.sender(), record.partition());
             Position position = new Position(message.number(), message.sentAt());
             Position before = last.getOrDefault(origin, Position.NONE);
             Position known = handled.getOrDefault(origin, Position.NONE);
@@ -125,7 +124,7 @@ final class TopicLog implements AutoCloseable {
   }
 
   private TopicPartition place(ChannelName channel) {
-    return new TopicPartition(Broker.topic(epoch, channel.receiver()), channel.partition());
+    return new TopicPartition(Broker.topic(epoch, channel.peer()), channel.partition());
   }
 
   private long end(TopicPartition place) {

@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -42,12 +41,8 @@ final class TopicPositions implements ConsumerRebalanceListener {
 
   /** Returns the offset of the next record to read in each partition that has been read before. */
   static Map<Integer, Long> read(Connection connection) throws SQLException {
-    Map<Integer, Long> positions = new HashMap<>();
-    Database.query(
-        connection,
-        row -> positions.put(row.getInt(1), row.getLong(2)) == null,
-        "SELECT partition, next FROM cutline.topic");
-    return positions;
+    String sql = "SELECT partition, next FROM cutline.topic";
+    return Database.map(connection, row -> row.getInt(1), row -> row.getLong(2), sql);
   }
 
   /** Forgets all positions, because the service will use a new topic. */
@@ -85,9 +80,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
     }
     storeAt = System.nanoTime() + INTERVAL.toNanos();
     Map<Integer, Long> positions = new HashMap<>();
-    for (TopicPartition each : consumer.assignment()) {
-      positions.put(each.partition(), consumer.position(each));
-    }
+    consumer.assignment().forEach(each -> positions.put(each.partition(), consumer.position(each)));
     return database.transaction(connection -> {
       ServiceRow.State state = ServiceRow.state(connection);
       boolean isSame = state.hasJoined() && state.id().equals(id);
@@ -101,14 +94,13 @@ final class TopicPositions implements ConsumerRebalanceListener {
 
   private static int store(Connection connection, Map<Integer, Long> positions)
       throws SQLException {
-    List<Integer> partitions = List.copyOf(positions.keySet());
     return Database.update(
         connection,
         """
         INSERT INTO cutline.topic SELECT * FROM unnest(?::bigint[], ?::bigint[])
         ON CONFLICT (partition) DO UPDATE SET next = excluded.next
         """,
-        Database.numbers(connection, partitions),
-        Database.numbers(connection, partitions.stream().map(positions::get).toList()));
+        Database.column(positions.keySet(), Integer::longValue),
+        Database.column(positions.values(), Long::longValue));
   }
 }

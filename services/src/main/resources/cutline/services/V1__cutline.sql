@@ -6,6 +6,7 @@ CREATE TABLE cutline.service (
   one         boolean     PRIMARY KEY DEFAULT true CHECK (one),
   version     integer     NOT NULL DEFAULT 1,  -- of these tables
   id          uuid        NOT NULL DEFAULT gen_random_uuid(), -- a new one each time the service joins
+  joining     uuid,                            -- the next id, stored before Kafka learns it
   name        text,                            -- set when the service first starts
   epoch       bigint      NOT NULL DEFAULT 1,  -- raised by each restore
   joined      text,                            -- the server process in which this database last joined;
@@ -19,6 +20,7 @@ CREATE TABLE cutline.service (
   relay_ready boolean     NOT NULL DEFAULT false, -- whether that instance has read the control topic
   relay_read  bigint      NOT NULL DEFAULT 0,  -- the last entry in the control topic that a relay has handled
   stopped     text,                            -- why the service no longer sends or receives messages
+  accepted    bigint      NOT NULL DEFAULT 0,  -- how many times a loss of data has been accepted
   restored    text,                            -- the backup with which this epoch started
   backed_up   timestamptz                      -- when the last complete backup was taken
 );

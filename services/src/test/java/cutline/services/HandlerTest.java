@@ -225,8 +225,7 @@ class HandlerTest extends ServiceFixture {
   void aMessageWhoseHandlerNeverReturnsIsSetAside() throws Exception {
     DataSource source = database("hangs");
     Duration maxHandling = Duration.ofSeconds(5);
-    Database database =
-        new Database(source, new PlainTransactions(source, maxHandling), maxHandling);
+    Database database = new Database(source, null, maxHandling);
     Map<String, Object> settings = new HashMap<>(Servers.KAFKA.settings());
     // Let Kafka reassign a hanging handler's messages after 6 seconds. The default is 5 minutes.
     settings.put("max.poll.interval.ms", "6000");
@@ -235,7 +234,6 @@ class HandlerTest extends ServiceFixture {
         closeLater(
             Service.start(
                 "hangs",
-                source,
                 database,
                 settings,
                 (connection, sender, message) -> {

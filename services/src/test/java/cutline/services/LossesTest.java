@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.services.Losses.Loss;
-import cutline.services.Received.Origin;
 import cutline.services.Received.Position;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -41,7 +40,7 @@ class LossesTest extends ServiceFixture {
 
   /** Sends a message, which gets the number 1. Returns its partition. */
   private int sendFirst(String text) throws Exception {
-    Relay relay = new Relay(idle(from, sender), sender, "test");
+    Relay relay = new Relay(idle(from, sender), new Database(sender), "test");
     relay.load();
     send(sender, to, text);
     new Database(sender).transaction(relay::number);
@@ -50,9 +49,8 @@ class LossesTest extends ServiceFixture {
 
   /** Makes the receiver look as if it had handled messages up to this position. */
   private void receive(int partition, Position last) throws Exception {
-    Origin origin = new Origin(from, partition);
-    new Database(receiver)
-        .transaction(connection -> Received.continueAfter(connection, origin, last));
+    ChannelName origin = new ChannelName(from, partition);
+    new Database(receiver).transaction(connection -> Received.skipTo(connection, origin, last));
   }
 
   private void addToTopic(int partition, long... numbers) throws Exception {
@@ -111,8 +109,7 @@ class LossesTest extends ServiceFixture {
   void onlyRealSnapshotsAreAnnouncedAfterALoss() throws Exception {
     receive(3, new Position(2, 200));
     long snapshot;
-    try (KafkaProducer<String, byte[]> producer = BROKER.producer();
-        ControlTopic control = new ControlTopic(BROKER, epoch, producer)) {
+    try (ControlTopic control = new ControlTopic(BROKER, epoch)) {
       snapshot = control.add(ControlTopic.SNAPSHOT, ControlTopic.LSN);
       control.add(ControlTopic.ABORTED, "" + snapshot);
     }
@@ -168,14 +165,19 @@ class LossesTest extends ServiceFixture {
     addToTopic(1, 8, 9, 8); // It has read only the first message.
     addToTopic(2, 8, 9, 7, 8); // It has dropped the first two messages.
     Position eighth = new Position(8, 800);
-    Map<Origin, Position> handled =
+    Map<ChannelName, Position> handled =
         Map.of(
-            new Origin(from, 0), eighth, new Origin(from, 1), eighth, new Origin(from, 2), eighth);
+            new ChannelName(from, 0),
+            eighth,
+            new ChannelName(from, 1),
+            eighth,
+            new ChannelName(from, 2),
+            eighth);
     try (TopicLog log = new TopicLog(BROKER, epoch)) {
       assertThat(log.last(to, handled, Map.of()))
-          .containsEntry(new Origin(from, 0), eighth)
-          .containsEntry(new Origin(from, 1), new Position(9, 900))
-          .containsEntry(new Origin(from, 2), eighth);
+          .containsEntry(new ChannelName(from, 0), eighth)
+          .containsEntry(new ChannelName(from, 1), new Position(9, 900))
+          .containsEntry(new ChannelName(from, 2), eighth);
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import cutline.services.ServiceRow.RelayRight;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -168,10 +168,13 @@ class MembershipTest extends ServiceFixture {
       joining.add(
           CompletableFuture.runAsync(
               () -> {
-                try (KafkaProducer<String, byte[]> producer = broker.producer();
-                    ControlTopic control = new ControlTopic(broker, epoch, producer)) {
+                try (ControlTopic control = new ControlTopic(broker, epoch)) {
                   new Membership(
-                          "instances", new Database(database), new RelayRight("test"), control)
+                          "instances",
+                          new Database(database),
+                          new RelayRight("test"),
+                          control,
+                          new Database(database).transaction(ServiceRow::identity))
                       .join(topic);
                 } catch (Exception e) {
                   throw new CompletionException(e);
@@ -190,6 +193,25 @@ class MembershipTest extends ServiceFixture {
     execute(database, FAKE_RESTART);
     send(database, "restarted", "one");
     awaitEffects(database, "one");
+  }
+
+  @Test
+  void aServiceResumesAfterItsServerHasCrashedWhileItWasJoining() throws Exception {
+    DataSource database = database("twice");
+    Service service = start("twice", database);
+    send(database, "twice", "one");
+    awaitEffects(database, "one");
+    service.close();
+    execute(database, FAKE_RESTART + ", joining = gen_random_uuid()");
+    ServiceRow.Identity was = new Database(database).transaction(ServiceRow::identity);
+    try (ControlTopic control = new ControlTopic(service.broker(), service.epoch())) {
+      control.add(
+          ControlTopic.JOIN,
+          "twice %s %s %s 0 address".formatted(was.id(), was.joined(), was.joining()));
+    }
+    start("twice", database);
+    send(database, "twice", "two");
+    awaitEffects(database, "one", "two");
   }
 
   @Test

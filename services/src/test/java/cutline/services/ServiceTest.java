@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import cutline.services.ServiceRow.RelayRight;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -148,7 +149,7 @@ class ServiceTest extends ServiceFixture {
     ConsumerRecord<String, byte[]> first = numbered(1, 100, 0, "first");
     take(database, receiver(service, database), first, null);
     assertThat(confirmations.isRepeated(first)).isFalse();
-    confirmations.received(new Received.Origin("sender", 0));
+    confirmations.received(new ChannelName("sender", 0));
     MockProducer<String, byte[]> producer =
         new MockProducer<>(true, null, new StringSerializer(), new ByteArraySerializer());
     confirmations.sendIfDue(producer);
@@ -176,7 +177,7 @@ class ServiceTest extends ServiceFixture {
   void aMessageWhoseNumberWasLostGetsTheSameOneAgain() throws Exception {
     DataSource database = database("failover");
     Service service = idle("failover", database);
-    Relay relay = new Relay(service, database, "test");
+    Relay relay = new Relay(service, new Database(database), "test");
     relay.load();
     send(database, "other", "one");
     new Database(database).transaction(relay::number);
@@ -227,7 +228,7 @@ class ServiceTest extends ServiceFixture {
           List<Outbox.Row> found = Outbox.unnumbered(connection, horizon, now);
           List<Outbox.Row> numbered = new ArrayList<>();
           for (Outbox.Row row : found) {
-            numbered.add(new Outbox.Row(row.id(), row.channel(), row.id(), 0, 0, row.message()));
+            numbered.add(new Outbox.Row(row.id(), row.channel(), row.id(), 0, 0, row.message(), 0));
           }
           Outbox.number(connection, numbered);
           return found.stream().map(Outbox.Row::id).toList();
@@ -273,13 +274,24 @@ class ServiceTest extends ServiceFixture {
     execute(sender, "UPDATE cutline.sent SET sent_at = sent_at + 1, deleted = 0");
     try (ServiceSnapshots snapshots = new ServiceSnapshots(Servers.KAFKA.settings(), databases)) {
       assertThat(snapshots.take(true).reasons()).singleElement().asString().contains("accept-loss");
+      Losses.find(Servers.KAFKA.settings(), databases).accept();
+      assertThat(snapshots.take(true).reasons()).isEmpty();
+      execute(sender, ACCEPT_AT_EACH_CUT);
+      assertThat(snapshots.take(true).reasons()).singleElement().asString().contains("accept-loss");
     }
-    Losses.find(Servers.KAFKA.settings(), databases).accept();
     start("loses", sender);
     start("keeps", receiver);
     send(sender, "keeps", "two");
     awaitEffects(receiver, "one", "two");
   }
+
+  /** After a loss has been accepted, only the pinned state still shows it. */
+  private static final String ACCEPT_AT_EACH_CUT =
+      """
+      CREATE FUNCTION accept() RETURNS trigger LANGUAGE plpgsql
+        AS $$ BEGIN NEW.accepted := NEW.cut; RETURN NEW; END $$;
+      CREATE TRIGGER accept BEFORE UPDATE ON cutline.service FOR EACH ROW EXECUTE FUNCTION accept()
+      """;
 
   private static final String CUT = "SELECT cut FROM cutline.service";
 
@@ -367,9 +379,9 @@ class ServiceTest extends ServiceFixture {
     Service service = idle("skips", database);
     Broker broker = new Broker(Servers.KAFKA.settings());
     broker.createControl(service.epoch());
-    try (KafkaProducer<String, byte[]> producer = broker.producer();
-        ControlTopic control = new ControlTopic(broker, service.epoch(), producer);
-        Cutter cutter = new Cutter("skips", database, new RelayRight("test"), control)) {
+    try (ControlTopic control = new ControlTopic(broker, service.epoch());
+        Cutter cutter =
+            new Cutter("skips", new Database(database), new RelayRight("test"), control)) {
       long first = control.add(ControlTopic.SNAPSHOT, "dump");
       long second = control.add(ControlTopic.SNAPSHOT, "dump");
       // Simulate a request that has waited too long for the first snapshot and has skipped it. Only
@@ -381,7 +393,7 @@ class ServiceTest extends ServiceFixture {
       for (long snapshot : List.of(first, second)) {
         String part = "%d skips".formatted(snapshot);
         assertThat("" + control.find(0, control.end(), entry -> entry.text().startsWith(part)))
-            .contains(snapshot == first ? "reason" : "exported ");
+            .contains(snapshot == first ? "reason" : "-1 ");
       }
       assertThat(read(database, "SELECT relay_read FROM cutline.service"))
           .containsExactly("" + second);
@@ -394,9 +406,9 @@ class ServiceTest extends ServiceFixture {
     Service service = idle("pins", database);
     Broker broker = new Broker(Servers.KAFKA.settings());
     broker.createControl(service.epoch());
-    try (KafkaProducer<String, byte[]> producer = broker.producer();
-        ControlTopic control = new ControlTopic(broker, service.epoch(), producer);
-        Cutter cutter = new Cutter("pins", database, new RelayRight("test"), control)) {
+    try (ControlTopic control = new ControlTopic(broker, service.epoch());
+        Cutter cutter =
+            new Cutter("pins", new Database(database), new RelayRight("test"), control)) {
       long first = control.add(ControlTopic.SNAPSHOT, "dump");
       control.seekAfter(first - 1);
       while (cutter.cutIfStarted(control.read(Duration.ZERO)) < first) {}
@@ -429,16 +441,14 @@ class ServiceTest extends ServiceFixture {
       relays.add(
           CompletableFuture.runAsync(
               () -> {
-                try (KafkaProducer<String, byte[]> producer = broker.producer();
-                    ControlTopic control = new ControlTopic(broker, epoch, producer)) {
+                try (ControlTopic control = new ControlTopic(broker, epoch)) {
                   control.fillUpTo(2_000);
                 }
               },
               command -> Thread.ofPlatform().start(command)));
     }
     relays.forEach(CompletableFuture::join);
-    try (KafkaProducer<String, byte[]> producer = broker.producer();
-        ControlTopic control = new ControlTopic(broker, epoch, producer)) {
+    try (ControlTopic control = new ControlTopic(broker, epoch)) {
       assertThat(control.end()).isBetween(2_000L, 2_100L);
     }
   }
@@ -472,10 +482,10 @@ class ServiceTest extends ServiceFixture {
     Service service = idle("halted", database);
     execute(database, "UPDATE cutline.service SET stopped = 'by a test'");
     Cuts cuts = new Cuts(service, new Database(database));
-    assertThat(cuts.await(5)).isFalse();
-    cuts.skip(5);
-    assertThat(cuts.contain(5)).isTrue();
+    assertThat(cuts.await(5, false)).isTrue();
     assertThat(read(database, CUT)).containsExactly("0");
+    execute(database, "DROP TABLE cutline.service");
+    assertThat(cuts.await(5, false)).isTrue();
   }
 
   @Test
@@ -497,7 +507,8 @@ class ServiceTest extends ServiceFixture {
           .isInstanceOf(IllegalStateException.class);
       connection.setAutoCommit(false);
       assertThatThrownBy(() -> Service.send(connection, "no such name", message("", "")))
-          .isInstanceOf(IllegalArgumentException.class);
+          .hasMessageContaining("name must consist of");
+      connection.rollback();
       Message large = message("€".repeat(Service.MAX_BYTES / 3), "1");
       assertThatThrownBy(() -> Service.send(connection, "other", large))
           .hasMessageContaining("too large");
