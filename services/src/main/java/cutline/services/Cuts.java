@@ -54,7 +54,7 @@ final class Cuts implements AutoCloseable {
     if (newest >= snapshot) {
       return true;
     }
-    ServiceRow.State state = database.transaction(ServiceRow::state);
+    ServiceRow.State state = ServiceRow.state(database);
     newest = state.cut();
     long plausible = state.announced() + MAX_MISSED;
     if (state.cut() < snapshot
@@ -101,7 +101,7 @@ final class Cuts implements AutoCloseable {
       Thread.sleep(POLL_INTERVAL);
       if (askingDatabase.tryLock()) {
         try {
-          newest = database.transaction(ServiceRow::state).cut();
+          newest = ServiceRow.state(database).cut();
         } finally {
           askingDatabase.unlock();
         }

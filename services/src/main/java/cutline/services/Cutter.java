@@ -37,9 +37,9 @@ final class Cutter implements AutoCloseable {
   private final ControlTopic control;
   private final Queue<Kept> pins = new ArrayDeque<>();
 
-  Cutter(String service, Database database, RelayRight right, ControlTopic control) {
+  Cutter(String service, RelayRight right, ControlTopic control) {
     this.service = service;
-    this.database = database;
+    this.database = right.database();
     this.right = right;
     this.control = control;
   }
@@ -71,15 +71,10 @@ final class Cutter implements AutoCloseable {
 
   /** Makes one cut for all the given snapshots. The newest one for dumps keeps the pinned state. */
   private void cut(long newest, List<Entry> snapshots) throws Exception {
-    database.transaction(connection -> right.announce(connection, newest));
+    right.announce(newest);
     Callable<ServicePart> pinned = pin(snapshots);
     // An instance that waited too long for this cut has skipped the snapshots up to this number.
-    long skipped =
-        database.transaction(connection -> {
-          long cut = right.keep(connection).cut();
-          ServiceRow.cut(connection, newest, newest);
-          return cut;
-        });
+    long skipped = right.cut(newest, newest);
     ServicePart part;
     try {
       part = pinned.call();

@@ -108,6 +108,11 @@ final class Database {
     });
   }
 
+  /** Runs a {@link #query} as a whole transaction, in a single round trip. */
+  <T> List<T> atOnce(Row<T> row, String sql, Object... arguments) throws Exception {
+    return run(connection -> query(connection, row, OWN + "; " + sql + "; COMMIT", arguments));
+  }
+
   /**
    * Runs a transaction for message handlers. {@code work} must call {@link #handled} after the last
    * handler. If the handlers take too long, {@code onTimeout} runs on another thread.

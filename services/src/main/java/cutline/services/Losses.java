@@ -124,8 +124,8 @@ public final class Losses {
     try (ControlTopic control = new ControlTopic(broker, epoch)) {
       for (String service : databases.keySet()) {
         ServiceRow.Identity identity = database(service).transaction(ServiceRow::identity);
-        RelayRight none = new RelayRight("none");
-        new Membership(service, database(service), none, control, identity).refuseIfReplaced();
+        RelayRight none = new RelayRight(database(service), "none");
+        new Membership(service, none, control, identity).refuseIfReplaced();
       }
     }
   }
@@ -160,7 +160,7 @@ public final class Losses {
   private void requireReceived(String sender, ChannelName channel, Position last) throws Exception {
     String receiver = channel.peer();
     ChannelName origin = new ChannelName(sender, channel.partition());
-    ServiceRow.State state = database(receiver).transaction(ServiceRow::state);
+    ServiceRow.State state = ServiceRow.state(database(receiver));
     Position handled = database(receiver).transaction(Received::positions).get(origin);
     if (!state.isActive() && state.stopped() == null && !last.equals(handled)) {
       throw new IllegalStateException(

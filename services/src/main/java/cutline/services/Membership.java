@@ -61,15 +61,10 @@ final class Membership {
   private final ControlTopic control;
   private Identity identity;
 
-  Membership(
-      String service,
-      Database database,
-      RelayRight right,
-      ControlTopic control,
-      Identity identity) {
+  Membership(String service, RelayRight right, ControlTopic control, Identity identity) {
     this.identity = identity;
     this.service = service;
-    this.database = database;
+    this.database = right.database();
     this.right = right;
     this.control = control;
   }
@@ -240,7 +235,7 @@ final class Membership {
     long until = System.nanoTime() + OBJECTION_TIMEOUT.toNanos();
     do {
       react(control.read(POLL_TIMEOUT), "" + claim);
-      database.transaction(right::renew); // Fails if this process was frozen for too long.
+      right.renew(); // Fails if this process was frozen for too long.
     } while (System.nanoTime() - until < 0);
     return claim;
   }
@@ -270,7 +265,7 @@ final class Membership {
     long end = control.end();
     control.seekAfter(Math.min(read, end));
     readUpTo(end, NEW);
-    database.transaction(connection -> right.confirm(connection, end));
+    right.confirm(end);
     return end;
   }
 
@@ -284,7 +279,7 @@ final class Membership {
       return;
     }
     if (entry.kind().equals(ControlTopic.CLAIM)) {
-      database.transaction(right::renew);
+      right.renew();
       control.add(ControlTopic.OBJECTION, words("" + entry.number(), identity.address()));
     } else if (entry.kind().equals(ControlTopic.JOIN)) {
       Join owner = owner(entries(0, control.end()));

@@ -24,17 +24,16 @@ final class Participant implements AutoCloseable {
   private long renewAt = System.nanoTime();
 
   /** {@code state} is the service's state when this instance took the right to relay. */
-  Participant(String service, Database database, Broker broker, RelayRight right, State state)
-      throws Exception {
+  Participant(String service, Broker broker, RelayRight right, State state) throws Exception {
     this.service = service;
     this.broker = broker;
     this.right = right;
     this.state = state;
-    this.database = database;
+    this.database = right.database();
     ServiceRow.Identity identity = database.transaction(ServiceRow::identity);
     control = new ControlTopic(broker, state.epoch());
-    cutter = new Cutter(service, database, right, control);
-    membership = new Membership(service, database, right, control, identity);
+    cutter = new Cutter(service, right, control);
+    membership = new Membership(service, right, control, identity);
   }
 
   /**
@@ -53,14 +52,10 @@ final class Participant implements AutoCloseable {
         broker.create(state.epoch(), service);
       }
       long read = membership.catchUp();
-      long announced =
-          database.transaction(connection -> {
-            long newest = right.keep(connection).announced();
-            // If an earlier relay announced a snapshot but never made the cut, skip that cut. The
-            // snapshot stays incomplete.
-            ServiceRow.cut(connection, newest, read);
-            return newest;
-          });
+      long announced = database.transaction(right::keep).announced();
+      // If an earlier relay announced a snapshot but never made the cut, skip that cut. The
+      // snapshot stays incomplete.
+      right.cut(announced, read);
       control.fillUpTo(announced);
       control.seekAfter(Math.min(announced, read));
       return announced;
@@ -74,7 +69,7 @@ final class Participant implements AutoCloseable {
     try {
       while (true) {
         Thread.sleep(RENEWAL_INTERVAL);
-        database.transaction(right::renew);
+        right.renew();
       }
     } catch (Exception e) {
       // Ignore the error: the start is over, or its next transaction will fail, too.

@@ -94,7 +94,7 @@ final class Receiver implements Service.Loop {
 
   @Override
   public void run() throws Exception {
-    ServiceRow.State state = database.transaction(ServiceRow::state);
+    ServiceRow.State state = ServiceRow.state(database);
     service.check(state);
     if (!state.isActive()) {
       Thread.sleep(POLL_TIMEOUT);

@@ -94,16 +94,13 @@ final class Relay implements Service.Loop {
   Relay(Service service, Database database, String instance) {
     this.service = service;
     this.database = database;
-    right = new RelayRight(instance);
+    right = new RelayRight(database, instance);
   }
 
   @Override
   public void run() throws Exception {
-    ServiceRow.State state =
-        database.transaction(connection -> {
-          service.check(ServiceRow.state(connection));
-          return right.take(connection);
-        });
+    service.check(ServiceRow.state(database));
+    ServiceRow.State state = right.take();
     if (state == null) {
       Thread.sleep(STANDBY_INTERVAL);
       return;
@@ -113,14 +110,13 @@ final class Relay implements Service.Loop {
     } catch (RelayRight.Lost e) {
       service.log(System.Logger.Level.INFO, "" + e.getMessage());
     } finally { // Let another instance relay.
-      database.transaction(right::release);
+      right.release();
     }
   }
 
   private void relay(ServiceRow.State state) throws Exception {
     try (KafkaProducer<String, byte[]> producer = service.broker().producer();
-        Participant participant =
-            new Participant(service.name(), database, service.broker(), right, state)) {
+        Participant participant = new Participant(service.name(), service.broker(), right, state)) {
       announced = participant.start();
       load();
       Duration pause = Duration.ZERO;

@@ -73,7 +73,7 @@ public final class RestoredServices {
     long former = broker.newestEpoch();
     List<Database> all = databases.values().stream().map(Database::new).toList();
     for (Database database : all) {
-      long epoch = database.transaction(ServiceRow::state).epoch();
+      long epoch = ServiceRow.state(database).epoch();
       if (backup.equals(database.transaction(ServiceRow::identity).restored())) {
         started = Math.max(started, epoch);
       }

@@ -101,7 +101,7 @@ public final class Service implements AutoCloseable {
   static Service start(String name, Database database, Map<String, ?> kafka, MessageHandler handler)
       throws Exception {
     Service service = new Service(name, database, new Broker(kafka), handler);
-    String stopped = database.transaction(ServiceRow::state).stopped();
+    String stopped = ServiceRow.state(database).stopped();
     if (stopped != null) {
       service.logStopped(stopped);
     }
@@ -126,7 +126,7 @@ public final class Service implements AutoCloseable {
       // This fails if another service has just claimed the database.
       database.transaction(connection -> ServiceRow.isNew(connection, name));
     }
-    epoch = database.transaction(ServiceRow::state).epoch();
+    epoch = ServiceRow.state(database).epoch();
     cuts = new Cuts(this, database);
     receiver = new Receiver(this, database, cuts, handler);
   }
@@ -205,7 +205,7 @@ public final class Service implements AutoCloseable {
    * a transaction's changes, commit the transaction first.
    */
   public void inject(Map<String, String> headers) throws Exception {
-    ServiceRow.State state = database.transaction(ServiceRow::state);
+    ServiceRow.State state = ServiceRow.state(database);
     headers.put(HEADER, "%s.%s".formatted(state.epoch(), state.announced()));
   }
 

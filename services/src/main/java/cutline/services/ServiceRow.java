@@ -6,7 +6,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The table {@code cutline.service}. Its only row holds the state of the service. */
@@ -31,6 +30,8 @@ final class ServiceRow {
   static final String SERVER =
       "(SELECT concat(system_identifier, '.', %s) FROM pg_control_system())".formatted(PROCESS);
 
+  private static final String HAS_JOINED = "stopped IS NULL AND joined LIKE '%.' || " + PROCESS;
+  private static final String IS_VALID = "relay_until > clock_timestamp()";
   private static final int VERSION = 1;
   private static final String NO_RELAY = "relay = NULL, relay_until = '-infinity'";
 
@@ -58,9 +59,8 @@ final class ServiceRow {
       long accepted) {
 
     private static final String COLUMNS =
-        "id, epoch, announced, cut, stopped IS NULL AND joined LIKE '%.' || "
-            + PROCESS
-            + ", relay_ready AND relay_until > clock_timestamp(), control, name, stopped, accepted";
+        "id, epoch, announced, cut, %s, relay_ready AND %s, control, name, stopped, accepted"
+            .formatted(HAS_JOINED, IS_VALID);
 
     private static final String QUERY = "SELECT " + COLUMNS + " FROM cutline.service";
 
@@ -115,6 +115,10 @@ final class ServiceRow {
 
   static State state(Connection connection) throws SQLException {
     return Database.one(connection, State::of, State.QUERY);
+  }
+
+  static State state(Database database) throws Exception {
+    return database.atOnce(State::of, State.QUERY).getFirst();
   }
 
   /**
@@ -229,16 +233,6 @@ final class ServiceRow {
     return set(connection, changes + NO_RELAY, epoch, backup);
   }
 
-  /**
-   * Marks a cut as made.
-   *
-   * @param read the last entry in the control topic to which the relay has reacted
-   */
-  static int cut(Connection connection, long snapshot, long read) throws SQLException {
-    String changes = "cut = greatest(cut, ?), relay_read = greatest(relay_read, ?)";
-    return set(connection, changes, snapshot, read);
-  }
-
   /** Marks a cut as made that wasn't. Returns 0 if it had been made after all. */
   static int skipCut(Connection connection, long snapshot) throws SQLException {
     String sql = "announced = greatest(announced, ?), cut = ? WHERE cut < ? AND stopped IS NULL";
@@ -250,12 +244,13 @@ final class ServiceRow {
    * instance has this right at a time. A session lock wouldn't work, because a connection pool may
    * run each transaction in a different session.
    */
-  record RelayRight(String instance) {
+  record RelayRight(Database database, String instance) {
 
     static final Duration TERM = Duration.ofSeconds(3);
 
     private static final String INTERVAL = "interval '%s ms'".formatted(TERM.toMillis());
-    private static final String IS_VALID = "AND relay_until > clock_timestamp()";
+    private static final String IS_KEPT = "AND %s AND %s".formatted(HAS_JOINED, IS_VALID);
+    private static final String LOCK = State.QUERY + " WHERE relay = ? " + IS_KEPT;
 
     /** Thrown if another instance may be relaying now, or if the database server has changed. */
     static final class Lost extends Exception {
@@ -270,58 +265,76 @@ final class ServiceRow {
      * Reserves the right, which takes effect after {@link #confirm}. Returns {@code null} if
      * another instance has the right, or if the service has stopped.
      */
-    @Nullable State take(Connection connection) throws SQLException {
+    @Nullable State take() throws Exception {
       // An expiry time that is too far in the future was set while the server's clock was wrong.
       String isFree = "OR relay_until NOT BETWEEN clock_timestamp() AND clock_timestamp() + 2 * ";
-      return extend(connection, ", relay_ready = false", isFree + INTERVAL, 0).orElse(null);
+      List<State> taken = extend(", relay_ready = false", isFree + INTERVAL, 0);
+      return taken.isEmpty() ? null : taken.getFirst();
     }
 
     /** Extends the right while the relay is starting, even if it has expired. */
-    State renew(Connection connection) throws SQLException, Lost {
-      return extend(connection, "", "", 0).orElseThrow(Lost::new);
+    void renew() throws Exception {
+      require(extend("", "", 0));
     }
 
     /** Call this when the control topic has been read up to the entry {@code read}. */
-    State confirm(Connection connection, long read) throws SQLException, Lost {
-      return extend(connection, ", relay_ready = true, relay_read = n", "", read)
-          .orElseThrow(Lost::new);
+    void confirm(long read) throws Exception {
+      require(extend(", relay_ready = true, relay_read = n", "", read));
     }
 
     /** Extends the right, and locks the row until the transaction ends. */
     State keep(Connection connection) throws SQLException, Lost {
       // Change the row rarely: while a dump is running, the database keeps all versions of the row.
-      String sql =
-          "%s WHERE stopped IS NULL AND relay = ? %s + 0.8 * %s FOR NO KEY UPDATE"
-              .formatted(State.QUERY, IS_VALID, INTERVAL);
+      String sql = "%s + 0.8 * %s FOR NO KEY UPDATE".formatted(LOCK, INTERVAL);
       List<State> fresh = Database.query(connection, State::of, sql, instance);
-      return !fresh.isEmpty() && fresh.getFirst().hasJoined()
-          ? fresh.getFirst()
-          : announce(connection, 0);
+      return require(
+          fresh.isEmpty()
+              ? Database.query(connection, State::of, extension("", IS_KEPT), instance, 0)
+              : fresh);
     }
 
-    /** Extends the right, and announces a snapshot. */
-    State announce(Connection connection, long snapshot) throws SQLException, Lost {
-      String change = ", announced = greatest(announced, n)";
-      return extend(connection, change, IS_VALID, snapshot)
-          .filter(State::hasJoined)
-          .orElseThrow(Lost::new);
+    void announce(long snapshot) throws Exception {
+      require(extend(", announced = greatest(announced, n)", IS_KEPT, snapshot));
     }
 
-    /** In the SQL arguments, {@code n} stands for {@code number}. */
-    private Optional<State> extend(
-        Connection connection, String changes, String condition, long number) throws SQLException {
+    /**
+     * Marks the cut for an announced snapshot as made, and returns the cut before. If the right has
+     * expired, this still marks the cut, which is as safe as skipping it.
+     *
+     * @param read the last entry in the control topic to which the relay has reacted
+     */
+    long cut(long snapshot, long read) throws Exception {
       String sql =
           """
-          UPDATE cutline.service SET relay = i, relay_until = clock_timestamp() + %s %s
-          FROM (SELECT ?::text, ?::bigint) AS given (i, n)
-          WHERE stopped IS NULL AND (relay = i %s) RETURNING %s
+          %s FOR NO KEY UPDATE;
+          UPDATE cutline.service SET cut = greatest(cut, ?), relay_read = greatest(relay_read, ?)
+          WHERE relay = ? AND %s\
           """
-              .formatted(INTERVAL, changes, condition, State.COLUMNS);
-      return Database.query(connection, State::of, sql, instance, number).stream().findAny();
+              .formatted(LOCK, HAS_JOINED);
+      return require(database.atOnce(State::of, sql, instance, snapshot, read, instance)).cut();
     }
 
-    int release(Connection connection) throws SQLException {
-      return set(connection, "relay_until = '-infinity' WHERE relay = ?", instance);
+    void release() throws Exception {
+      database.transaction(
+          connection -> set(connection, "relay_until = '-infinity' WHERE relay = ?", instance));
+    }
+
+    private List<State> extend(String changes, String condition, long number) throws Exception {
+      return database.atOnce(State::of, extension(changes, condition), instance, number);
+    }
+
+    /** The statement's parameters are the instance and a number, which {@code changes} calls n. */
+    private static String extension(String changes, String condition) {
+      return """
+      UPDATE cutline.service SET relay = i, relay_until = clock_timestamp() + %s %s
+      FROM (SELECT ?::text, ?::bigint) AS given (i, n)
+      WHERE stopped IS NULL AND (relay = i %s) RETURNING %s
+      """
+          .formatted(INTERVAL, changes, condition, State.COLUMNS);
+    }
+
+    private static State require(List<State> states) throws Lost {
+      return states.stream().findAny().orElseThrow(Lost::new);
     }
   }
 }

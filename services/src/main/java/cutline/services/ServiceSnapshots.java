@@ -88,7 +88,7 @@ public final class ServiceSnapshots implements AutoCloseable {
       if (each.getValue().transaction(connection -> ServiceRow.isNew(connection, each.getKey()))) {
         throw new IllegalStateException("%s has never been started".formatted(each.getKey()));
       }
-      states.add(each.getValue().transaction(ServiceRow::state));
+      states.add(ServiceRow.state(each.getValue()));
     }
     if (states.stream().mapToLong(ServiceRow.State::epoch).distinct().count() > 1) {
       throw new IllegalStateException(

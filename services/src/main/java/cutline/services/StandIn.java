@@ -21,16 +21,15 @@ final class StandIn implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private final String service;
-  private final Database database;
   private final Broker broker;
-  private final RelayRight right = new RelayRight("backup " + UUID.randomUUID());
+  private final RelayRight right;
   private final CompletableFuture<State> ready = new CompletableFuture<>();
   private final CountDownLatch released = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
 
   StandIn(String service, Database database, Broker broker) {
     this.service = service;
-    this.database = database;
+    right = new RelayRight(database, "backup " + UUID.randomUUID());
     this.broker = broker;
     Thread.ofPlatform().daemon().name(service + "-stand-in").start(this::run);
   }
@@ -39,12 +38,12 @@ final class StandIn implements AutoCloseable {
   private void run() {
     try {
       do {
-        State state = database.transaction(ServiceRow::state);
+        State state = ServiceRow.state(right.database());
         if (state.isActive()) {
           ready.complete(state);
         } else if (state.stopped() != null) {
           throw new IllegalStateException("it has stopped, because " + state.stopped());
-        } else if ((state = database.transaction(right::take)) != null) {
+        } else if ((state = right.take()) != null) {
           act(state);
           return;
         }
@@ -55,7 +54,7 @@ final class StandIn implements AutoCloseable {
   }
 
   private void act(State state) throws Exception {
-    try (Participant participant = new Participant(service, database, broker, right, state)) {
+    try (Participant participant = new Participant(service, broker, right, state)) {
       try {
         participant.start();
         ready.complete(state);
@@ -64,7 +63,7 @@ final class StandIn implements AutoCloseable {
           participant.react(POLL_TIMEOUT);
         }
       } finally {
-        database.transaction(right::release);
+        right.release();
       }
       closed.await(); // The participant keeps the pinned state until then.
     }

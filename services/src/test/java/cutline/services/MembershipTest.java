@@ -171,8 +171,7 @@ class MembershipTest extends ServiceFixture {
                 try (ControlTopic control = new ControlTopic(broker, epoch)) {
                   new Membership(
                           "instances",
-                          new Database(database),
-                          new RelayRight("test"),
+                          new RelayRight(new Database(database), "test"),
                           control,
                           new Database(database).transaction(ServiceRow::identity))
                       .join(topic);

@@ -381,7 +381,7 @@ class ServiceTest extends ServiceFixture {
     broker.createControl(service.epoch());
     try (ControlTopic control = new ControlTopic(broker, service.epoch());
         Cutter cutter =
-            new Cutter("skips", new Database(database), new RelayRight("test"), control)) {
+            new Cutter("skips", new RelayRight(new Database(database), "test"), control)) {
       long first = control.add(ControlTopic.SNAPSHOT, "dump");
       long second = control.add(ControlTopic.SNAPSHOT, "dump");
       // Simulate a request that has waited too long for the first snapshot and has skipped it. Only
@@ -408,7 +408,7 @@ class ServiceTest extends ServiceFixture {
     broker.createControl(service.epoch());
     try (ControlTopic control = new ControlTopic(broker, service.epoch());
         Cutter cutter =
-            new Cutter("pins", new Database(database), new RelayRight("test"), control)) {
+            new Cutter("pins", new RelayRight(new Database(database), "test"), control)) {
       long first = control.add(ControlTopic.SNAPSHOT, "dump");
       control.seekAfter(first - 1);
       while (cutter.cutIfStarted(control.read(Duration.ZERO)) < first) {}
