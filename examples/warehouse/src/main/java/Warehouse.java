@@ -1,4 +1,4 @@
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.node.Codecs;
 import cutline.node.Cutline;
 import cutline.runtime.Application;
@@ -55,7 +55,7 @@ public final class Warehouse implements Application<Warehouse.Stock, Warehouse.P
         .start();
   }
 
-  static int count(GlobalSnapshot<Stock, Parcel> snapshot) {
+  static int count(SnapshotResult<Stock, Parcel> snapshot) {
     int stored = snapshot.states().values().stream().mapToInt(Stock::crates).sum();
     int shipped =
         snapshot.channels().values().stream().flatMap(List::stream).mapToInt(Parcel::crates).sum();

@@ -1,6 +1,6 @@
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.node.Cutline;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +34,8 @@ class WarehouseTest {
     nodes.values().forEach(Cutline::close);
   }
 
-  private GlobalSnapshot<Warehouse.Stock, Warehouse.Parcel> snapshot(String by) {
-    GlobalSnapshot<Warehouse.Stock, Warehouse.Parcel> snapshot =
+  private SnapshotResult<Warehouse.Stock, Warehouse.Parcel> snapshot(String by) {
+    SnapshotResult<Warehouse.Stock, Warehouse.Parcel> snapshot =
         nodes.get(by).snapshot(TIMEOUT).join();
     assertThat(Warehouse.count(snapshot)).isEqualTo(300);
     return snapshot;
@@ -53,7 +53,7 @@ class WarehouseTest {
     for (String name : Warehouse.ALL.keySet()) {
       start(name);
     }
-    GlobalSnapshot<Warehouse.Stock, Warehouse.Parcel> first;
+    SnapshotResult<Warehouse.Stock, Warehouse.Parcel> first;
     do {
       for (int i = 0; i < 50; i++) {
         ship("Basel", "Genoa");

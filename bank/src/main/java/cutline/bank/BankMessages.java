@@ -26,7 +26,7 @@ import cutline.bank.wire.Status;
 import cutline.bank.wire.WholeSnapshot;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
@@ -230,7 +230,7 @@ final class BankMessages {
   }
 
   static List<Reply> decided(String request, Decided<BranchState, Transfer> decided) {
-    GlobalSnapshot<BranchState, Transfer> snapshot = decided.snapshot();
+    SnapshotResult<BranchState, Transfer> snapshot = decided.snapshot();
     WholeSnapshot.Builder whole = WholeSnapshot.newBuilder();
     snapshot.states().forEach((name, state) -> whole.putBalances(name, state.balance()));
     snapshot
@@ -265,7 +265,7 @@ final class BankMessages {
     return transfers.stream().map(Transfer::amount).toList();
   }
 
-  static GlobalSnapshot<BranchState, Transfer> snapshot(
+  static SnapshotResult<BranchState, Transfer> snapshot(
       SnapshotDecided decided, byte[] whole, Set<String> members) throws MalformedException {
     SnapshotId id = snapshotId(decided.getSnapshot());
     SnapshotStatus status = status(decided.getStatus());
@@ -293,7 +293,7 @@ final class BankMessages {
     if (isComplete && states.size() < members.size()) {
       throw new MalformedException("a snapshot is marked as complete, but parts are missing");
     }
-    return new GlobalSnapshot<>(
+    return new SnapshotResult<>(
         id,
         id.initiator(),
         status,

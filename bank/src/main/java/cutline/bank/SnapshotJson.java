@@ -5,7 +5,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.Channel;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import java.math.BigInteger;
@@ -65,7 +65,7 @@ public record SnapshotJson(
   }
 
   private static SnapshotJson of(BankSnapshot of, @Nullable String bank) {
-    GlobalSnapshot<BranchState, Transfer> snapshot = of.snapshot();
+    SnapshotResult<BranchState, Transfer> snapshot = of.snapshot();
     SortedMap<String, Long> balances = new TreeMap<>();
     snapshot.states().forEach((name, state) -> balances.put(name, state.balance()));
     SnapshotId id = snapshot.id();
@@ -107,7 +107,7 @@ public record SnapshotJson(
           new Channel(each.from(), each.to()), each.amounts().stream().map(Transfer::new).toList());
     }
     return new BankSnapshot(
-        new GlobalSnapshot<>(parsed, parsed.initiator(), status, reason, states, money, markers),
+        new SnapshotResult<>(parsed, parsed.initiator(), status, reason, states, money, markers),
         expected,
         Instant.parse(startedAt),
         Duration.of(durationMicros, ChronoUnit.MICROS));

@@ -10,7 +10,7 @@ import cutline.bank.wire.Reply;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.SnapshotDecided;
 import cutline.bank.wire.Status;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.MalformedException;
@@ -74,7 +74,7 @@ final class SnapshotTaker {
 
     Parts parts = new Parts();
 
-    @Nullable GlobalSnapshot<BranchState, Transfer> snapshot;
+    @Nullable SnapshotResult<BranchState, Transfer> snapshot;
     Duration took = Duration.ZERO;
 
     SnapshotStatus status = SnapshotStatus.INCOMPLETE;
@@ -85,12 +85,12 @@ final class SnapshotTaker {
       throws InterruptedException {
     Instant startedAt = clock.instant();
     Initiator answers = initiate(initiator, progress);
-    GlobalSnapshot<BranchState, Transfer> snapshot = answers.snapshot;
+    SnapshotResult<BranchState, Transfer> snapshot = answers.snapshot;
     if (snapshot == null) {
       String what = answers.id == null ? "no answer from " : "no decision from ";
       String reason = answers.reason == null ? links.describe(what, initiator) : answers.reason;
       snapshot =
-          new GlobalSnapshot<>(
+          new SnapshotResult<>(
               answers.id, initiator, answers.status, reason, new TreeMap<>(), new TreeMap<>(), 0);
     } else if (snapshot.status() == SnapshotStatus.INCOMPLETE) {
       snapshot = blameSilent(snapshot);
@@ -194,8 +194,8 @@ final class SnapshotTaker {
    * markers from others. The returned snapshot's reason therefore names only branches that are gone
    * or have lost their state.
    */
-  private GlobalSnapshot<BranchState, Transfer> blameSilent(
-      GlobalSnapshot<BranchState, Transfer> snapshot) throws InterruptedException {
+  private SnapshotResult<BranchState, Transfer> blameSilent(
+      SnapshotResult<BranchState, Transfer> snapshot) throws InterruptedException {
     List<String> silent =
         links.ask(
             members,
@@ -204,7 +204,7 @@ final class SnapshotTaker {
             GRACE);
     return silent.isEmpty()
         ? snapshot
-        : new GlobalSnapshot<>(
+        : new SnapshotResult<>(
             snapshot.id(),
             snapshot.initiator(),
             snapshot.status(),

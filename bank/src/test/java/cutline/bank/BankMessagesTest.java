@@ -17,7 +17,7 @@ import cutline.bank.wire.RetrieveSnapshot;
 import cutline.bank.wire.ReturnSnapshot;
 import cutline.bank.wire.SnapshotDecided;
 import cutline.core.Channel;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
@@ -153,24 +153,24 @@ class BankMessagesTest {
   private static Decided<BranchState, Transfer> decided(
       SnapshotStatus status, @Nullable String reason) {
     return new Decided<>(
-        new GlobalSnapshot<>(ID, "A", status, reason, new TreeMap<>(), new TreeMap<>(), 0),
+        new SnapshotResult<>(ID, "A", status, reason, new TreeMap<>(), new TreeMap<>(), 0),
         Duration.ofMillis(5));
   }
 
-  private static GlobalSnapshot<BranchState, Transfer> whole(
+  private static SnapshotResult<BranchState, Transfer> whole(
       SnapshotStatus status, @Nullable String reason, int transfers) {
     SortedMap<String, BranchState> states = new TreeMap<>();
     states.put("A", new BranchState(812));
     states.put("B", new BranchState(0));
     SortedMap<Channel, List<Transfer>> channels = new TreeMap<>();
     channels.put(new Channel("B", "A"), transfers(transfers));
-    return new GlobalSnapshot<>(ID, "A", status, reason, states, channels, 4);
+    return new SnapshotResult<>(ID, "A", status, reason, states, channels, 4);
   }
 
   @ParameterizedTest
   @CsvSource({"3, 1", "100000, 6"})
   void aLargeSnapshotIsSentInParts(int transfers, int frames) throws MalformedException {
-    GlobalSnapshot<BranchState, Transfer> snapshot =
+    SnapshotResult<BranchState, Transfer> snapshot =
         whole(SnapshotStatus.INCOMPLETE, "no report from C", transfers);
     List<Reply> replies = BankMessages.decided("r", new Decided<>(snapshot, Duration.ZERO));
     assertThat(replies.size()).isEqualTo(frames);

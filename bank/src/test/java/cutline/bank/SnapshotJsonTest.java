@@ -6,7 +6,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.Channel;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import java.time.Duration;
@@ -42,7 +42,7 @@ class SnapshotJsonTest {
     balances.forEach((branch, balance) -> states.put(branch, new BranchState(balance)));
     return SnapshotJson.line(
         new BankSnapshot(
-            new GlobalSnapshot<>(id, initiator, status, reason, states, channels, markers),
+            new SnapshotResult<>(id, initiator, status, reason, states, channels, markers),
             expected,
             TEN_EIGHTEEN,
             Duration.ofNanos(4_873_999)));
@@ -177,7 +177,7 @@ class SnapshotJsonTest {
   void allTimesHaveTheSameFormat() {
     BankSnapshot snapshot =
         new BankSnapshot(
-            new GlobalSnapshot<>(
+            new SnapshotResult<>(
                 null,
                 "A",
                 SnapshotStatus.INCOMPLETE,

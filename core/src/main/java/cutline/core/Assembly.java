@@ -40,7 +40,7 @@ public final class Assembly<S, M> {
    *
    * @return the snapshot if this report has decided it, otherwise null
    */
-  public @Nullable GlobalSnapshot<S, M> report(Report<S, M> report) {
+  public @Nullable SnapshotResult<S, M> report(Report<S, M> report) {
     String process = report.process();
     Report<S, M> earlier = reports.get(process);
     if (earlier != null) {
@@ -63,15 +63,15 @@ public final class Assembly<S, M> {
    * Ends the snapshot as {@link SnapshotStatus#INCOMPLETE}. The reason names the members that
    * haven't reported.
    */
-  public GlobalSnapshot<S, M> deadlinePassed() {
+  public SnapshotResult<S, M> deadlinePassed() {
     return decide(SnapshotStatus.INCOMPLETE, "no report from " + String.join(", ", missing));
   }
 
-  public GlobalSnapshot<S, M> abort(String reason) {
+  public SnapshotResult<S, M> abort(String reason) {
     return decide(SnapshotStatus.ABORTED, reason);
   }
 
-  public GlobalSnapshot<S, M> decide(SnapshotStatus status, @Nullable String reason) {
+  public SnapshotResult<S, M> decide(SnapshotStatus status, @Nullable String reason) {
     SortedMap<String, S> states = new TreeMap<>();
     SortedMap<Channel, List<M>> channels = new TreeMap<>();
     int markers = 0;
@@ -86,6 +86,6 @@ public final class Assembly<S, M> {
         }
       }
     }
-    return new GlobalSnapshot<>(id, id.initiator(), status, reason, states, channels, markers);
+    return new SnapshotResult<>(id, id.initiator(), status, reason, states, channels, markers);
   }
 }

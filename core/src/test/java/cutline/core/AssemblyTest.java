@@ -28,7 +28,7 @@ class AssemblyTest {
     return part(process, state, Map.of());
   }
 
-  private GlobalSnapshot<Integer, String> decision(Report<Integer, String> lastReport) {
+  private SnapshotResult<Integer, String> decision(Report<Integer, String> lastReport) {
     return requireNonNull(assembly.report(lastReport));
   }
 
@@ -38,7 +38,7 @@ class AssemblyTest {
         .isNull();
     assertThat(assembly.report(part("C", 3, Map.of("A", List.of(), "B", List.of("m3"))))).isNull();
 
-    GlobalSnapshot<Integer, String> snapshot =
+    SnapshotResult<Integer, String> snapshot =
         decision(part("A", 1, Map.of("B", List.of(), "C", List.of())));
 
     TreeMap<String, Integer> states = new TreeMap<>(Map.of("A", 1, "B", 2, "C", 3));
@@ -47,7 +47,7 @@ class AssemblyTest {
             Map.of(
                 new Channel("A", "B"), List.of("m1", "m2"), new Channel("B", "C"), List.of("m3")));
     assertThat(snapshot)
-        .isEqualTo(new GlobalSnapshot<>(ID, "A", COMPLETE, null, states, channels, 6));
+        .isEqualTo(new SnapshotResult<>(ID, "A", COMPLETE, null, states, channels, 6));
   }
 
   @Test
@@ -62,7 +62,7 @@ class AssemblyTest {
     assembly.report(part("B", 2));
 
     assertThat(assembly.missing()).containsExactly("A", "C");
-    GlobalSnapshot<Integer, String> snapshot = assembly.deadlinePassed();
+    SnapshotResult<Integer, String> snapshot = assembly.deadlinePassed();
     assertThat(snapshot.status()).isEqualTo(INCOMPLETE);
     assertThat(snapshot.reason()).isEqualTo("no report from A, C");
     assertThat(snapshot.states()).containsExactly(Map.entry("B", 2));
@@ -72,7 +72,7 @@ class AssemblyTest {
   void failedReportAbortsWithItsReason() {
     assembly.report(part("B", 2));
 
-    GlobalSnapshot<Integer, String> snapshot = decision(new FailedReport<>(ID, "C", "C is full"));
+    SnapshotResult<Integer, String> snapshot = decision(new FailedReport<>(ID, "C", "C is full"));
 
     assertThat(snapshot.status()).isEqualTo(ABORTED);
     assertThat(snapshot.reason()).isEqualTo("C is full");
@@ -100,7 +100,7 @@ class AssemblyTest {
   void secondReportThatDiffersAborts() {
     assembly.report(part("B", 2));
 
-    GlobalSnapshot<Integer, String> snapshot = decision(part("B", 3));
+    SnapshotResult<Integer, String> snapshot = decision(part("B", 3));
 
     assertThat(snapshot.status()).isEqualTo(ABORTED);
     assertThat(snapshot.reason()).isEqualTo("B sent two different reports for snapshot A.1.1");
@@ -117,7 +117,7 @@ class AssemblyTest {
 
   @Test
   void abortedSnapshotHasTheReason() {
-    GlobalSnapshot<Integer, String> snapshot = assembly.abort("the bank is being restored");
+    SnapshotResult<Integer, String> snapshot = assembly.abort("the bank is being restored");
 
     assertThat(snapshot.status()).isEqualTo(ABORTED);
     assertThat(snapshot.reason()).isEqualTo("the bank is being restored");
@@ -144,8 +144,8 @@ class AssemblyTest {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  private static GlobalSnapshot<Integer, String> snapshot(
+  private static SnapshotResult<Integer, String> snapshot(
       SnapshotStatus status, @Nullable String reason) {
-    return new GlobalSnapshot<>(ID, "A", status, reason, new TreeMap<>(), new TreeMap<>(), 0);
+    return new SnapshotResult<>(ID, "A", status, reason, new TreeMap<>(), new TreeMap<>(), 0);
   }
 }

@@ -128,7 +128,7 @@ final class Branch implements Effects<Money> {
   void take(Report<Integer, Money> report) {
     Assembly<Integer, Money> assembly = assemblies.get(report.id());
     if (assembly != null) {
-      GlobalSnapshot<Integer, Money> snapshot = assembly.report(report);
+      SnapshotResult<Integer, Money> snapshot = assembly.report(report);
       if (snapshot != null) {
         decide(snapshot);
       }
@@ -152,7 +152,7 @@ final class Branch implements Effects<Money> {
         choices.below(2) == 0 ? assembly.deadlinePassed() : assembly.abort("aborted on request"));
   }
 
-  private void decide(GlobalSnapshot<Integer, Money> snapshot) {
+  private void decide(SnapshotResult<Integer, Money> snapshot) {
     SnapshotId id = requireNonNull(snapshot.id());
     witness.note(
         "%s is %s with %s and %s"

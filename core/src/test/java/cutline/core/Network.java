@@ -54,7 +54,7 @@ final class Network {
   private final List<Branch> branches = new ArrayList<>();
   private final SortedMap<Channel, Link> links = new TreeMap<>();
   private final List<ControlChannel> controlChannels = new ArrayList<>();
-  private final SortedMap<SnapshotId, GlobalSnapshot<Integer, Money>> decided = new TreeMap<>();
+  private final SortedMap<SnapshotId, SnapshotResult<Integer, Money>> decided = new TreeMap<>();
   private int messages;
   private int snapshots;
   private int aborts;
@@ -124,7 +124,7 @@ final class Network {
     return Collections.unmodifiableList(witness.trace());
   }
 
-  SortedMap<SnapshotId, GlobalSnapshot<Integer, Money>> decided() {
+  SortedMap<SnapshotId, SnapshotResult<Integer, Money>> decided() {
     return decided;
   }
 
@@ -228,7 +228,7 @@ final class Network {
     post(from, topology.index(report.id().initiator()), new ReportNotice(report));
   }
 
-  void decided(GlobalSnapshot<Integer, Money> snapshot, int initiator) {
+  void decided(SnapshotResult<Integer, Money> snapshot, int initiator) {
     SnapshotId id = requireNonNull(snapshot.id());
     decided.put(id, snapshot);
     if (snapshot.isComplete()) {

@@ -30,7 +30,7 @@ class RandomSchedulesTest {
   @ParameterizedTest
   @EnumSource
   void everyLawHolds(Channels channels) {
-    List<GlobalSnapshot<Integer, Money>> snapshots = new ArrayList<>();
+    List<SnapshotResult<Integer, Money>> snapshots = new ArrayList<>();
     int runs = 0;
     int concurrent = 0;
     for (long seed : seeds(1_500)) {
@@ -46,8 +46,8 @@ class RandomSchedulesTest {
   }
 
   /** Even a wrong algorithm would obey the laws if no money were in flight during snapshots. */
-  private static void assertNotTrivial(List<GlobalSnapshot<Integer, Money>> snapshots) {
-    long complete = snapshots.stream().filter(GlobalSnapshot::isComplete).count();
+  private static void assertNotTrivial(List<SnapshotResult<Integer, Money>> snapshots) {
+    long complete = snapshots.stream().filter(SnapshotResult::isComplete).count();
     long withMoneyInFlight =
         snapshots.stream()
             .filter(snapshot -> snapshot.isComplete() && !snapshot.channels().isEmpty())
@@ -61,7 +61,7 @@ class RandomSchedulesTest {
   @ParameterizedTest
   @EnumSource
   void everyLawHoldsAtTheLimits(Channels channels) {
-    List<GlobalSnapshot<Integer, Money>> snapshots = new ArrayList<>();
+    List<SnapshotResult<Integer, Money>> snapshots = new ArrayList<>();
     for (long seed : seeds(1_000)) {
       snapshots.addAll(Network.randomBounded(channels, seed).run().decided().values());
     }
@@ -70,12 +70,12 @@ class RandomSchedulesTest {
     }
   }
 
-  private static void assertLimitsWereReached(List<GlobalSnapshot<Integer, Money>> snapshots) {
-    assertThat(snapshots.stream().filter(GlobalSnapshot::isComplete).count())
+  private static void assertLimitsWereReached(List<SnapshotResult<Integer, Money>> snapshots) {
+    assertThat(snapshots.stream().filter(SnapshotResult::isComplete).count())
         .as("complete snapshots")
         .isGreaterThan(snapshots.size() / 3);
     for (String limit : List.of("already recording", "has recorded", "numbers ahead")) {
-      assertThat(snapshots.stream().map(GlobalSnapshot::reason).filter(Objects::nonNull))
+      assertThat(snapshots.stream().map(SnapshotResult::reason).filter(Objects::nonNull))
           .as("reasons why snapshots were abandoned")
           .anySatisfy(reason -> assertThat(reason).contains(limit));
     }

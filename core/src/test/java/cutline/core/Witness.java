@@ -72,7 +72,7 @@ final class Witness {
             .formatted(label, laws, sentence, String.join(System.lineSeparator() + "  ", last)));
   }
 
-  void check(GlobalSnapshot<Integer, Money> snapshot, int total) {
+  void check(SnapshotResult<Integer, Money> snapshot, int total) {
     Set<Law> laws = EnumSet.noneOf(Law.class);
     List<String> sentences = new ArrayList<>();
     checkMoney(snapshot, total, laws, sentences);
@@ -92,7 +92,7 @@ final class Witness {
   }
 
   private static void checkMoney(
-      GlobalSnapshot<Integer, Money> snapshot, int total, Set<Law> laws, List<String> sentences) {
+      SnapshotResult<Integer, Money> snapshot, int total, Set<Law> laws, List<String> sentences) {
     int balances = snapshot.states().values().stream().mapToInt(Integer::intValue).sum();
     int inFlight =
         snapshot.channels().values().stream().flatMap(List::stream).mapToInt(Money::amount).sum();

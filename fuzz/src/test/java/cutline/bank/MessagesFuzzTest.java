@@ -16,7 +16,7 @@ import cutline.bank.wire.Reply;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.SnapshotDecided;
 import cutline.bank.wire.WholeSnapshot;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.fuzz.Texts;
@@ -105,7 +105,7 @@ class MessagesFuzzTest {
       }
     });
     decodeOrReject(() -> {
-      GlobalSnapshot<BranchState, Transfer> snapshot =
+      SnapshotResult<BranchState, Transfer> snapshot =
           BankMessages.snapshot(DECIDED, bytes, Set.copyOf(BANK.names()));
       if (snapshot.channels().values().stream().mapToInt(List::size).sum() < 1_000) {
         SnapshotDecided again =

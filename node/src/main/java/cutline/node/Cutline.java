@@ -1,6 +1,6 @@
 package cutline.node;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.runtime.Application;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *     .system("warehouses").listen(7101).peers(Map.of("Genoa", "localhost:7102"))
  *     .store(Path.of("basel")).codec(Codecs.json(Stock.class, Parcel.class)).start()) {
  *   node.call((warehouse, sender) -> warehouse.ship("Genoa", parcel, sender)).join();
- *   GlobalSnapshot<Stock, Parcel> snapshot = node.snapshot(Duration.ofSeconds(30)).join();
+ *   SnapshotResult<Stock, Parcel> snapshot = node.snapshot(Duration.ofSeconds(30)).join();
  * }
  * }</pre>
  *
@@ -67,7 +67,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private final NodeDriver driver;
   private final Set<CompletableFuture<?>> promised = ConcurrentHashMap.newKeySet();
 
-  private final Map<String, CompletableFuture<GlobalSnapshot<S, M>>> snapshots =
+  private final Map<String, CompletableFuture<SnapshotResult<S, M>>> snapshots =
       new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
 
@@ -154,10 +154,10 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    * @return a future with the complete snapshot. If some nodes don't answer in time or the snapshot
    *     fails, the future fails with an exception whose message says why
    */
-  public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
+  public CompletableFuture<SnapshotResult<S, M>> snapshot(Duration timeout) {
     return promise(() -> {
       String request = UUID.randomUUID().toString();
-      CompletableFuture<GlobalSnapshot<S, M>> taken = new CompletableFuture<>();
+      CompletableFuture<SnapshotResult<S, M>> taken = new CompletableFuture<>();
       snapshots.put(request, taken);
       failWith(
           taken,
@@ -278,8 +278,8 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
 
     @Override
     public void decided(String request, Decided<S, M> decided) {
-      CompletableFuture<GlobalSnapshot<S, M>> future = snapshots.get(request);
-      GlobalSnapshot<S, M> snapshot = decided.snapshot();
+      CompletableFuture<SnapshotResult<S, M>> future = snapshots.get(request);
+      SnapshotResult<S, M> snapshot = decided.snapshot();
       if (snapshot.isComplete()) {
         lastSnapshot = System.nanoTime();
       }

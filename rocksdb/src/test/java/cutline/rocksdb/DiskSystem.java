@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.rocksdb.Account.Payment;
 import cutline.rocksdb.Account.State;
@@ -42,7 +42,7 @@ final class DiskSystem implements AutoCloseable {
   private final MemoryNetwork network = new MemoryNetwork();
   private final Map<String, Host> hosts = new LinkedHashMap<>();
   private final Map<String, String> requests = new LinkedHashMap<>();
-  private final Map<String, GlobalSnapshot<State, Payment>> decided = new LinkedHashMap<>();
+  private final Map<String, SnapshotResult<State, Payment>> decided = new LinkedHashMap<>();
   private long now;
   private int crashes;
 
@@ -117,7 +117,7 @@ final class DiskSystem implements AutoCloseable {
     audit(states, new TreeMap<>());
     assertThat(decided.keySet()).containsAll(requests.keySet());
     int inFlight = 0;
-    for (GlobalSnapshot<State, Payment> snapshot : decided.values()) {
+    for (SnapshotResult<State, Payment> snapshot : decided.values()) {
       assertThat(snapshot.isComplete()).as("%s: %s", snapshot.id(), snapshot.reason()).isTrue();
       audit(snapshot.states(), snapshot.channels());
       inFlight += snapshot.channels().isEmpty() ? 0 : 1;

@@ -3,7 +3,7 @@ package cutline.simulation;
 import cutline.bank.domain.Transfer;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
@@ -40,7 +40,7 @@ final class Oracle {
    */
   private final TracedState[] epochStart;
 
-  final List<GlobalSnapshot<TracedState, TracedTransfer>> complete;
+  final List<SnapshotResult<TracedState, TracedTransfer>> complete;
   private final Set<SnapshotId> toBeRestored;
   boolean areFailuresOver;
 

@@ -1,6 +1,6 @@
 package cutline.simulation;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import java.time.Duration;
@@ -129,7 +129,7 @@ final class SimulatedClient {
     world.started.add(id);
   }
 
-  void decided(String name, GlobalSnapshot<TracedState, TracedTransfer> snapshot) {
+  void decided(String name, SnapshotResult<TracedState, TracedTransfer> snapshot) {
     Request request = requests.get(name);
     if (request == null) {
       throw Law.SNAPSHOT_ENDS.broken(
@@ -151,7 +151,7 @@ final class SimulatedClient {
   }
 
   private void judge(
-      GlobalSnapshot<TracedState, TracedTransfer> snapshot, long took, long deadline) {
+      SnapshotResult<TracedState, TracedTransfer> snapshot, long took, long deadline) {
     switch (snapshot.status()) {
       case COMPLETE -> world.completed(snapshot);
       case INCOMPLETE -> {

@@ -1,7 +1,7 @@
 package cutline.simulation;
 
 import cutline.bank.domain.Bank;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
@@ -111,7 +111,7 @@ public final class SimulatedWorld {
     return decided.stream().anyMatch(warning::contains);
   }
 
-  void completed(GlobalSnapshot<TracedState, TracedTransfer> snapshot) {
+  void completed(SnapshotResult<TracedState, TracedTransfer> snapshot) {
     oracle.complete.add(snapshot);
     SnapshotCheck.check(oracle, snapshot, Objects.requireNonNull(snapshot.id()));
     inFlight += snapshot.channels().isEmpty() ? 0 : 1;

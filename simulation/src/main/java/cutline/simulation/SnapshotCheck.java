@@ -1,7 +1,7 @@
 package cutline.simulation;
 
 import cutline.core.Channel;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,18 +9,18 @@ import java.util.List;
 final class SnapshotCheck {
 
   private final Oracle oracle;
-  private final GlobalSnapshot<TracedState, TracedTransfer> snapshot;
+  private final SnapshotResult<TracedState, TracedTransfer> snapshot;
   private final SnapshotId id;
 
   private SnapshotCheck(
-      Oracle oracle, GlobalSnapshot<TracedState, TracedTransfer> snapshot, SnapshotId id) {
+      Oracle oracle, SnapshotResult<TracedState, TracedTransfer> snapshot, SnapshotId id) {
     this.oracle = oracle;
     this.snapshot = snapshot;
     this.id = id;
   }
 
   static void check(
-      Oracle oracle, GlobalSnapshot<TracedState, TracedTransfer> snapshot, SnapshotId id) {
+      Oracle oracle, SnapshotResult<TracedState, TracedTransfer> snapshot, SnapshotId id) {
     SnapshotCheck check = new SnapshotCheck(oracle, snapshot, id);
     for (int from = 0; from < oracle.topology.size(); from++) {
       for (int to : oracle.topology.outgoing(from)) {

@@ -8,7 +8,7 @@ import cutline.bank.domain.Bank;
 import cutline.bank.domain.Transfer;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
@@ -165,25 +165,25 @@ class LawsTest {
         oracle::atRest);
   }
 
-  private GlobalSnapshot<TracedState, TracedTransfer> snapshot(
+  private SnapshotResult<TracedState, TracedTransfer> snapshot(
       List<TracedState> moments, SortedMap<Channel, List<TracedTransfer>> channels) {
     SortedMap<String, TracedState> states = new TreeMap<>();
     for (int process = 0; process < moments.size(); process++) {
       states.put(topology.name(process), moments.get(process));
     }
-    return new GlobalSnapshot<>(
+    return new SnapshotResult<>(
         new SnapshotId("A", 1, 1), "A", SnapshotStatus.COMPLETE, null, states, channels, 2);
   }
 
-  private void check(GlobalSnapshot<TracedState, TracedTransfer> snapshot) {
+  private void check(SnapshotResult<TracedState, TracedTransfer> snapshot) {
     SnapshotCheck.check(oracle, snapshot, requireNonNull(snapshot.id()));
   }
 
   private void breakWithWrongTotal() {
-    GlobalSnapshot<TracedState, TracedTransfer> right =
+    SnapshotResult<TracedState, TracedTransfer> right =
         snapshot(List.of(oracle.first(0), oracle.first(1)), new TreeMap<>());
     check(right);
-    GlobalSnapshot<TracedState, TracedTransfer> wrong =
+    SnapshotResult<TracedState, TracedTransfer> wrong =
         snapshot(List.of(oracle.first(0), TracedState.first(2, 1, 2, 49)), new TreeMap<>());
     assertBroken(
         Law.SNAPSHOT_EXACT,

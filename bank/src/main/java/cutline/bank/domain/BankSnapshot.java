@@ -1,6 +1,6 @@
 package cutline.bank.domain;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * initiation to its decision.
  */
 public record BankSnapshot(
-    GlobalSnapshot<BranchState, Transfer> snapshot,
+    SnapshotResult<BranchState, Transfer> snapshot,
     long expected,
     Instant startedAt,
     Duration took) {
@@ -23,7 +23,7 @@ public record BankSnapshot(
   public static BankSnapshot none(
       String initiator, SnapshotStatus status, String reason, long expected, Instant startedAt) {
     return new BankSnapshot(
-        new GlobalSnapshot<>(null, initiator, status, reason, new TreeMap<>(), new TreeMap<>(), 0),
+        new SnapshotResult<>(null, initiator, status, reason, new TreeMap<>(), new TreeMap<>(), 0),
         expected,
         startedAt,
         Duration.ZERO);

@@ -4,7 +4,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.Channel;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class Archived {
     return new ArchivedSnapshot(
         bank,
         new BankSnapshot(
-            new GlobalSnapshot<>(id, initiator, SnapshotStatus.COMPLETE, null, states, channels, 6),
+            new SnapshotResult<>(id, initiator, SnapshotStatus.COMPLETE, null, states, channels, 6),
             1_000,
             Instant.parse("2026-11-20T10:18:00.123Z"),
             Duration.ofNanos(4_873_000)));

@@ -3,7 +3,7 @@ package cutline.bank.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Channel;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import java.math.BigInteger;
@@ -33,7 +33,7 @@ class BankSnapshotTest {
   private BankSnapshot snapshot(long expected, SnapshotStatus status) {
     String reason = status == SnapshotStatus.COMPLETE ? null : "no report from C";
     return new BankSnapshot(
-        new GlobalSnapshot<>(new SnapshotId("A", 1, 1), "A", status, reason, balances, channels, 2),
+        new SnapshotResult<>(new SnapshotId("A", 1, 1), "A", status, reason, balances, channels, 2),
         expected,
         Instant.EPOCH,
         Duration.ofMillis(1));

@@ -4,7 +4,7 @@ import cutline.bank.SnapshotJson;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class SnapshotText {
   }
 
   public static List<String> lines(BankSnapshot bankSnapshot) {
-    GlobalSnapshot<BranchState, Transfer> snapshot = bankSnapshot.snapshot();
+    SnapshotResult<BranchState, Transfer> snapshot = bankSnapshot.snapshot();
     if (!snapshot.isComplete()) {
       return List.of(incomplete(snapshot));
     }
@@ -56,7 +56,7 @@ public final class SnapshotText {
   }
 
   public static List<String> ofClients(BankSnapshot bankSnapshot) {
-    GlobalSnapshot<BranchState, Transfer> snapshot = bankSnapshot.snapshot();
+    SnapshotResult<BranchState, Transfer> snapshot = bankSnapshot.snapshot();
     if (!snapshot.isComplete()) {
       return List.of(incomplete(snapshot));
     }
@@ -84,7 +84,7 @@ public final class SnapshotText {
     return lines;
   }
 
-  private static String incomplete(GlobalSnapshot<BranchState, Transfer> snapshot) {
+  private static String incomplete(SnapshotResult<BranchState, Transfer> snapshot) {
     return "Snapshot %s%s: %s. No total."
         .formatted(
             snapshot.id() == null ? "" : snapshot.id() + "  ",

@@ -4,7 +4,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.Channel;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import java.time.Duration;
@@ -35,7 +35,7 @@ public final class Snapshots {
   public BankSnapshot complete(long expected, Duration took) {
     int markers = balances.size() * (balances.size() - 1);
     return new BankSnapshot(
-        new GlobalSnapshot<>(
+        new SnapshotResult<>(
             new SnapshotId("A", 1, 7),
             "A",
             SnapshotStatus.COMPLETE,
@@ -54,7 +54,7 @@ public final class Snapshots {
 
   public BankSnapshot without(SnapshotStatus status, String reason) {
     return new BankSnapshot(
-        new GlobalSnapshot<>(null, "A", status, reason, balances, channels, 0),
+        new SnapshotResult<>(null, "A", status, reason, balances, channels, 0),
         4_000,
         Instant.EPOCH,
         Duration.ZERO);

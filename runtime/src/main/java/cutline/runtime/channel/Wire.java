@@ -5,7 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import cutline.core.FailedReport;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.LocalSnapshot;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
@@ -142,7 +142,7 @@ public final class Wire {
     return new Marker(id(marker.getSnapshot()), marker.getMessagesBefore());
   }
 
-  public static Decision decision(SnapshotId id, GlobalSnapshot<?, ?> snapshot) {
+  public static Decision decision(SnapshotId id, SnapshotResult<?, ?> snapshot) {
     Decision.Builder decision =
         Decision.newBuilder()
             .setSnapshot(id(id))

@@ -1,7 +1,7 @@
 package cutline.runtime.snapshot;
 
 import cutline.core.Assembly;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.Report;
 import cutline.core.SnapshotId;
@@ -163,7 +163,7 @@ public final class Initiator<S, M> {
     journal.put(
         REPORT + id + " " + member + " " + part.getPart(),
         SavedReport.newBuilder().setProcess(member).setPart(part).build());
-    GlobalSnapshot<S, M> result = report == null ? null : snapshot.assembly().report(report);
+    SnapshotResult<S, M> result = report == null ? null : snapshot.assembly().report(report);
     if (result != null) {
       decide(id, result, now);
     }
@@ -206,7 +206,7 @@ public final class Initiator<S, M> {
    * either, because they are waiting for its marker. The reason therefore names only the offline
    * members, if there are any.
    */
-  private GlobalSnapshot<S, M> late(Assembly<S, M> assembly) {
+  private SnapshotResult<S, M> late(Assembly<S, M> assembly) {
     List<String> away =
         peers.list().stream()
             .filter(peer -> !peer.link.isConnected())
@@ -236,7 +236,7 @@ public final class Initiator<S, M> {
     }
   }
 
-  private void decide(SnapshotId id, GlobalSnapshot<S, M> result, long now) {
+  private void decide(SnapshotId id, SnapshotResult<S, M> result, long now) {
     Undecided<S, M> snapshot = undecided.remove(id);
     if (snapshot == null) {
       return;

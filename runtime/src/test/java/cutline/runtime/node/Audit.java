@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
 import cutline.runtime.node.Purse.Coins;
@@ -23,7 +23,7 @@ record Audit(Topology topology, long total) {
    * before the sender's cut, but not received before the receiver's cut. On a FIFO channel, they
    * must also be in order.
    */
-  void exact(GlobalSnapshot<State, Coins> snapshot) {
+  void exact(SnapshotResult<State, Coins> snapshot) {
     assertThat(snapshot.status())
         .as("snapshot %s (%s)", snapshot.id(), snapshot.reason())
         .isEqualTo(SnapshotStatus.COMPLETE);

@@ -2,7 +2,7 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Untrusted;
 import cutline.runtime.node.Purse.Coins;
@@ -26,7 +26,7 @@ class CrashAtEveryCommitTest {
   /** Messages are so large that a report that contains several of them must be split into parts. */
   private static final Mix TRAFFIC = new Mix(500, 0, 0, 0, 30_000);
 
-  private final List<GlobalSnapshot<State, Coins>> snapshots = new ArrayList<>();
+  private final List<SnapshotResult<State, Coins>> snapshots = new ArrayList<>();
   private int reportsInParts;
 
   private World history(Channels kind, long seed, String victim, Consumer<FragileStore> fate) {

@@ -2,7 +2,7 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.node.World.Mix;
@@ -22,7 +22,7 @@ class CrashAtEveryRestoreCommitTest {
 
   private static final Mix TRAFFIC = new Mix(500, 0, 0, 0, 0);
 
-  private final List<GlobalSnapshot<State, Coins>> snapshots = new ArrayList<>();
+  private final List<SnapshotResult<State, Coins>> snapshots = new ArrayList<>();
   private int undone;
 
   private int history(

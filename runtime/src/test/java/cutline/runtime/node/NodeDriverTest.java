@@ -3,7 +3,7 @@ package cutline.runtime.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.runtime.Application;
 import cutline.runtime.Decided;
@@ -87,7 +87,7 @@ class NodeDriverTest {
   private final Map<String, Spender> spenders = new LinkedHashMap<>();
   private final Map<String, Node<State, Coins>> nodes = new LinkedHashMap<>();
   private final List<NodeDriver> drivers = new ArrayList<>();
-  private final BlockingQueue<GlobalSnapshot<State, Coins>> decided = new LinkedBlockingQueue<>();
+  private final BlockingQueue<SnapshotResult<State, Coins>> decided = new LinkedBlockingQueue<>();
   private final List<String> halts = new CopyOnWriteArrayList<>();
 
   private final class Listener implements NodeListener<State, Coins> {
@@ -180,7 +180,7 @@ class NodeDriverTest {
       Node<State, Coins> node = node(topology.name(round % 3));
       String request = "request " + round;
       node.post(access -> access.initiate(request, TIMEOUT));
-      GlobalSnapshot<State, Coins> snapshot = decided.poll(20, TimeUnit.SECONDS);
+      SnapshotResult<State, Coins> snapshot = decided.poll(20, TimeUnit.SECONDS);
       assertThat(snapshot).isNotNull();
       audit.exact(snapshot);
       inFlight += snapshot.channels().isEmpty() ? 0 : 1;

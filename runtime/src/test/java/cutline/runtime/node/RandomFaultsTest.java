@@ -2,7 +2,7 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
@@ -89,7 +89,7 @@ class RandomFaultsTest {
   }
 
   private static void forAllSeeds(int last, LongFunction<World> worlds, Mix mix) {
-    List<GlobalSnapshot<State, Coins>> snapshots = new ArrayList<>();
+    List<SnapshotResult<State, Coins>> snapshots = new ArrayList<>();
     long[] seeds =
         ONLY_SEED == null ? LongStream.rangeClosed(1, last).toArray() : new long[] {ONLY_SEED};
     for (long seed : seeds) {
@@ -105,7 +105,7 @@ class RandomFaultsTest {
   }
 
   /** If few snapshots had messages in flight, the tests would prove little. */
-  private static void demandSubstance(List<GlobalSnapshot<State, Coins>> snapshots) {
+  private static void demandSubstance(List<SnapshotResult<State, Coins>> snapshots) {
     assertThat(snapshots).hasSizeGreaterThan(2 * SEEDS);
     long inFlight = snapshots.stream().filter(snapshot -> !snapshot.channels().isEmpty()).count();
     assertThat(inFlight)

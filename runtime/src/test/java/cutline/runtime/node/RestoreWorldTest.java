@@ -2,7 +2,7 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.node.Purse.Coins;
@@ -28,8 +28,8 @@ class RestoreWorldTest {
   private static final List<Channels> KINDS = List.of(Channels.values());
   private static final @Nullable Long ONLY_SEED = Long.getLong("cutline.seed");
 
-  private final List<GlobalSnapshot<State, Coins>> restored = new ArrayList<>();
-  private final List<GlobalSnapshot<State, Coins>> later = new ArrayList<>();
+  private final List<SnapshotResult<State, Coins>> restored = new ArrayList<>();
+  private final List<SnapshotResult<State, Coins>> later = new ArrayList<>();
   private int aborted;
   private int again;
 
@@ -102,7 +102,7 @@ class RestoreWorldTest {
     assertInFlight(later);
   }
 
-  private static void assertInFlight(List<GlobalSnapshot<State, Coins>> snapshots) {
+  private static void assertInFlight(List<SnapshotResult<State, Coins>> snapshots) {
     assertThat(snapshots.stream().filter(snapshot -> !snapshot.channels().isEmpty()).count())
         .as("snapshots with coins in flight, out of %d", snapshots.size())
         .isGreaterThan(snapshots.size() / 2);

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
@@ -41,7 +41,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     assertThat(a.told.decisions).isEmpty();
     a.after(123);
     c.says(report(3, FIRST, local(8, "A", "B")));
-    GlobalSnapshot<State, Coins> snapshot = onlyDecision();
+    SnapshotResult<State, Coins> snapshot = onlyDecision();
     assertThat(snapshot.id()).isEqualTo(FIRST);
     assertThat(snapshot.status()).isEqualTo(SnapshotStatus.COMPLETE);
     assertThat(snapshot.reason()).isNull();
@@ -81,7 +81,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     NodeUnderTest later = a.restarted(NodeUnderTest.config("A", 2));
     c = PlayedPeer.accepts(later, "C");
     c.says(hello(c.greeting().setSent(1)), report(2, FIRST, local(8, "A", "B")));
-    GlobalSnapshot<State, Coins> snapshot = later.told.decisionsOn("request").getFirst();
+    SnapshotResult<State, Coins> snapshot = later.told.decisionsOn("request").getFirst();
     assertThat(snapshot.isComplete()).isTrue();
     assertThat(snapshot.states().values())
         .extracting(State::balance)
@@ -97,7 +97,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     assertThat(a.told.decisions).isEmpty();
     assertThat(a.node.nextStep()).isEqualTo(TIMEOUT.toNanos());
     a.after(1);
-    GlobalSnapshot<State, Coins> snapshot = onlyDecision();
+    SnapshotResult<State, Coins> snapshot = onlyDecision();
     assertThat(snapshot.status()).isEqualTo(SnapshotStatus.INCOMPLETE);
     assertThat(snapshot.reason()).isEqualTo("no report from C");
     assertThat(snapshot.states().keySet()).containsExactly("B");
@@ -247,7 +247,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
   private static void assertAborted(NodeUnderTest node, PlayedPeer b, String reason) {
     assertThat(b.isClosed()).isFalse();
     assertThat(node.told.decisionsOn("request")).hasSize(1);
-    GlobalSnapshot<State, Coins> decided = node.told.decisionsOn("request").getFirst();
+    SnapshotResult<State, Coins> decided = node.told.decisionsOn("request").getFirst();
     assertThat(decided.status()).isEqualTo(SnapshotStatus.ABORTED);
     assertThat(decided.reason()).startsWith(reason);
   }

@@ -3,7 +3,7 @@ package cutline.runtime.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
@@ -40,7 +40,7 @@ abstract class SnapshotScene {
     return Report.newBuilder().setFailed(reason).build();
   }
 
-  GlobalSnapshot<State, Coins> onlyDecision() {
+  SnapshotResult<State, Coins> onlyDecision() {
     assertThat(a.told.decisions).hasSize(1);
     return a.told.decisions.getFirst().decided().snapshot();
   }

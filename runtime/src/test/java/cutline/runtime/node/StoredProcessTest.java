@@ -2,7 +2,7 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
@@ -21,7 +21,7 @@ class StoredProcessTest {
     World world = World.of(3, "A", "B", "C").run(30, TRAFFIC);
     world.request("B", "first");
     world.run(30, TRAFFIC).settle();
-    GlobalSnapshot<State, Coins> snapshot = world.complete().getFirst();
+    SnapshotResult<State, Coins> snapshot = world.complete().getFirst();
     SnapshotId id = Objects.requireNonNull(snapshot.id());
     assertThat(snapshot.channels()).isNotEmpty();
     FragileStore copy = world.host("A").store.copy();

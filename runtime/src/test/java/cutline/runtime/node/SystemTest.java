@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
@@ -28,7 +28,7 @@ class SystemTest {
     World world = World.of(1, "A");
     world.request("A", "request");
     world.runUntil(0);
-    List<GlobalSnapshot<State, Coins>> snapshots = world.audit();
+    List<SnapshotResult<State, Coins>> snapshots = world.audit();
     assertThat(snapshots.getFirst().channels()).isEmpty();
     assertThat(world.host("A").node().nextStep()).isEqualTo(Long.MAX_VALUE);
   }

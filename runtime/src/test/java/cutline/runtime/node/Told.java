@@ -1,6 +1,6 @@
 package cutline.runtime.node;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.runtime.Decided;
@@ -35,7 +35,7 @@ final class Told implements NodeListener<State, Coins> {
     return restoreEnds.stream().filter(end -> end.request().equals(request)).toList();
   }
 
-  List<GlobalSnapshot<State, Coins>> decisionsOn(String request) {
+  List<SnapshotResult<State, Coins>> decisionsOn(String request) {
     return decisions.stream()
         .filter(decision -> decision.request().equals(request))
         .map(decision -> decision.decided().snapshot())

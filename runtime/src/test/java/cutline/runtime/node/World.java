@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
@@ -159,7 +159,7 @@ final class World {
     }
   }
 
-  record Restore(String request, String coordinator, GlobalSnapshot<State, Coins> snapshot) {}
+  record Restore(String request, String coordinator, SnapshotResult<State, Coins> snapshot) {}
 
   final MemoryNetwork network = new MemoryNetwork();
   final Random random;
@@ -419,7 +419,7 @@ final class World {
     assertThat(saved.getEpochAttempt()).isEqualTo(known.getEpochAttempt());
     assertThat(saved.getRestored()).isEqualTo(known.getRestored());
     assertThat(host.store.count("replay")).isZero();
-    GlobalSnapshot<State, Coins> snapshot = restored(host.epoch);
+    SnapshotResult<State, Coins> snapshot = restored(host.epoch);
     Purse expected =
         new Purse(0, Purse.Habit.KEEP, from -> order(from, host.name) == ChannelOrder.FIFO);
     expected.restore(Objects.requireNonNull(snapshot.states().get(host.name)));
@@ -443,7 +443,7 @@ final class World {
     }
   }
 
-  GlobalSnapshot<State, Coins> restored(long epoch) {
+  SnapshotResult<State, Coins> restored(long epoch) {
     SavedProcess saved = Objects.requireNonNull(epochs.get(epoch));
     return restoreRequests.stream()
         .map(Restore::snapshot)
@@ -533,7 +533,7 @@ final class World {
   }
 
   private void restoreRecent(Host host) {
-    List<GlobalSnapshot<State, Coins>> complete = complete();
+    List<SnapshotResult<State, Coins>> complete = complete();
     if (!complete.isEmpty()) {
       int late = Math.max(0, complete.size() - 1 - random.nextInt(5));
       Duration timeout = random.nextInt(4) == 0 ? Duration.ofMillis(30) : LONG;
@@ -541,16 +541,16 @@ final class World {
     }
   }
 
-  List<GlobalSnapshot<State, Coins>> complete() {
+  List<SnapshotResult<State, Coins>> complete() {
     return hosts.values().stream()
         .flatMap(host -> host.told.decisions.stream())
         .map(decision -> decision.decided().snapshot())
-        .filter(GlobalSnapshot::isComplete)
+        .filter(SnapshotResult::isComplete)
         .toList();
   }
 
   Restore requestRestore(
-      String coordinator, GlobalSnapshot<State, Coins> snapshot, Duration timeout) {
+      String coordinator, SnapshotResult<State, Coins> snapshot, Duration timeout) {
     Restore wanted = new Restore("restore " + restoreRequests.size(), coordinator, snapshot);
     restoreRequests.add(wanted);
     host(coordinator).restore(wanted.request(), Objects.requireNonNull(snapshot.id()), timeout);
@@ -606,15 +606,15 @@ final class World {
     return this;
   }
 
-  List<GlobalSnapshot<State, Coins>> audit() {
+  List<SnapshotResult<State, Coins>> audit() {
     Audit audit = new Audit(topology, (long) SHARE * topology.size());
     audit.atRest(states());
-    List<GlobalSnapshot<State, Coins>> snapshots = new ArrayList<>();
+    List<SnapshotResult<State, Coins>> snapshots = new ArrayList<>();
     requests.forEach((request, name) -> {
-      List<GlobalSnapshot<State, Coins>> told = host(name).told.decisionsOn(request);
+      List<SnapshotResult<State, Coins>> told = host(name).told.decisionsOn(request);
       assertThat(told).as("decisions on %s", request).isNotEmpty();
       told.forEach(audit::exact);
-      assertThat(told.stream().map(GlobalSnapshot::id).distinct()).hasSize(1);
+      assertThat(told.stream().map(SnapshotResult::id).distinct()).hasSize(1);
       snapshots.add(told.getFirst());
     });
     return snapshots;

@@ -4,7 +4,7 @@ import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.Channel;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.simulation.bug.Bug;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,7 +55,7 @@ public record CourseScenario(String topology, String events, List<String> snapsh
       String events = events(names, channels, random);
       ScenarioTopology topology = ScenarioTopology.parse("topology", text.toString());
       Script script = Script.parse("events", events, topology);
-      List<GlobalSnapshot<BranchState, Transfer>> snapshots = run(topology, script, null);
+      List<SnapshotResult<BranchState, Transfer>> snapshots = run(topology, script, null);
       List<String> expected = texts(snapshots);
       if (snapshots.stream().allMatch(CourseScenario::isComparable)
           && showsAllMistakes(topology, script, expected)) {
@@ -105,7 +105,7 @@ public record CourseScenario(String topology, String events, List<String> snapsh
    * The test program compares all messages to one receiver in order, so messages from different
    * senders could be in either order.
    */
-  private static boolean isComparable(GlobalSnapshot<BranchState, Transfer> snapshot) {
+  private static boolean isComparable(SnapshotResult<BranchState, Transfer> snapshot) {
     Set<Channel> channels = snapshot.channels().keySet();
     return channels.stream().map(Channel::to).distinct().count() == channels.size();
   }
@@ -121,14 +121,14 @@ public record CourseScenario(String topology, String events, List<String> snapsh
     return true;
   }
 
-  private static List<GlobalSnapshot<BranchState, Transfer>> run(
+  private static List<SnapshotResult<BranchState, Transfer>> run(
       ScenarioTopology topology, Script script, @Nullable Bug bug) throws ConfigurationException {
     Script mistaken = new Script(script.steps(), bug);
     Delays delays = Delays.read(Delays.COS418);
     return ScenarioRun.changed("", topology, mistaken, delays, null, Changes.NONE).snapshots();
   }
 
-  private static List<String> texts(List<GlobalSnapshot<BranchState, Transfer>> snapshots) {
+  private static List<String> texts(List<SnapshotResult<BranchState, Transfer>> snapshots) {
     return IntStream.range(0, snapshots.size())
         .mapToObj(number -> SnapshotFile.text(number, snapshots.get(number)))
         .toList();

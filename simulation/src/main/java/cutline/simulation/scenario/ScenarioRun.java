@@ -7,7 +7,7 @@ import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.ChannelOrder;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.trace.Collector;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param outcome why the run did not end normally, or {@code null} if it did
  */
 public record ScenarioRun(
-    List<GlobalSnapshot<BranchState, Transfer>> snapshots,
+    List<SnapshotResult<BranchState, Transfer>> snapshots,
     EventLog log,
     Verification verification,
     List<LogCaption> captions,

@@ -2,14 +2,14 @@ package cutline.simulation.scenario;
 
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 
 /** Formats a snapshot as a {@code .snap} file (docs/formats.md). */
 public final class SnapshotFile {
 
   private SnapshotFile() {}
 
-  public static String text(int number, GlobalSnapshot<BranchState, Transfer> snapshot) {
+  public static String text(int number, SnapshotResult<BranchState, Transfer> snapshot) {
     StringBuilder text = new StringBuilder().append(number).append('\n');
     snapshot
         .states()

@@ -4,7 +4,7 @@ import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.Assembly;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
@@ -51,7 +51,7 @@ final class TickWorld {
   private final List<Outgoing> pending = new ArrayList<>();
   private final Map<SnapshotId, Assembly<BranchState, Transfer>> assemblies = new LinkedHashMap<>();
   private final Map<SnapshotId, Integer> numbers = new LinkedHashMap<>();
-  private final List<@Nullable GlobalSnapshot<BranchState, Transfer>> snapshots = new ArrayList<>();
+  private final List<@Nullable SnapshotResult<BranchState, Transfer>> snapshots = new ArrayList<>();
   private final List<SnapshotId> decided = new ArrayList<>();
   private final Set<String> resent = new HashSet<>();
   private boolean hasGivenUp;
@@ -212,7 +212,7 @@ final class TickWorld {
   void report(LocalSnapshot<BranchState, Transfer> part) {
     Assembly<BranchState, Transfer> assembly = assemblies.get(part.id());
     if (assembly != null) {
-      GlobalSnapshot<BranchState, Transfer> snapshot = assembly.report(part);
+      SnapshotResult<BranchState, Transfer> snapshot = assembly.report(part);
       if (snapshot != null) {
         assemblies.remove(part.id());
         snapshots.set(numbers.getOrDefault(part.id(), 0), snapshot);
@@ -246,7 +246,7 @@ final class TickWorld {
     observer.accept(new LocalEvent(process, now * MICROS, details));
   }
 
-  List<GlobalSnapshot<BranchState, Transfer>> snapshots() {
+  List<SnapshotResult<BranchState, Transfer>> snapshots() {
     return snapshots.stream().flatMap(snapshot -> Optional.ofNullable(snapshot).stream()).toList();
   }
 }

@@ -1,7 +1,7 @@
 package cutline.simulation.explore;
 
 import cutline.core.Channel;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -17,7 +17,7 @@ record Cut(Set<Money> sent, Set<Money> received) {
    * Checks that the recorded state of each channel consists of exactly the messages that were sent
    * before the sender's cut and received after the receiver's cut.
    */
-  static void check(GlobalSnapshot<Cut, Money> snapshot, boolean isFifo) {
+  static void check(SnapshotResult<Cut, Money> snapshot, boolean isFifo) {
     Set<Money> sent = new HashSet<>();
     Set<Money> received = new HashSet<>();
     for (Cut cut : snapshot.states().values()) {

@@ -1,6 +1,6 @@
 package cutline.simulation.explore;
 
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.simulation.bug.Bug;
 import cutline.simulation.explore.Entry.Sending;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class Explorer {
       int host,
       List<Sending> sent,
       List<Sending> back,
-      @Nullable GlobalSnapshot<Cut, Money> completed) {}
+      @Nullable SnapshotResult<Cut, Money> completed) {}
 
   private final SmallWorld world;
   private final Numbered<Host> hosts = new Numbered<>();

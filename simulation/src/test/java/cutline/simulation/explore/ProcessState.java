@@ -6,7 +6,7 @@ import cutline.core.Assembly;
 import cutline.core.Channel;
 import cutline.core.Effects;
 import cutline.core.FailedReport;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.Limits;
 import cutline.core.LocalSnapshot;
@@ -50,7 +50,7 @@ final class ProcessState implements Effects<Money> {
   private final List<Entry.Sending> sendings = new ArrayList<>();
 
   private final List<Report<Cut, Money>> ownReports = new ArrayList<>();
-  private @Nullable GlobalSnapshot<Cut, Money> completed;
+  private @Nullable SnapshotResult<Cut, Money> completed;
 
   private @Nullable List<Object> value;
   private int hash;
@@ -150,13 +150,13 @@ final class ProcessState implements Effects<Money> {
 
   private void reported(Report<Cut, Money> report) {
     Assembly<Cut, Money> assembly = assemblies.get(report.id());
-    GlobalSnapshot<Cut, Money> decision = assembly == null ? null : assembly.report(report);
+    SnapshotResult<Cut, Money> decision = assembly == null ? null : assembly.report(report);
     if (decision != null) {
       decided(decision);
     }
   }
 
-  private void decided(GlobalSnapshot<Cut, Money> decision) {
+  private void decided(SnapshotResult<Cut, Money> decision) {
     SnapshotId id = requireNonNull(decision.id());
     if (decision.status() == SnapshotStatus.ABORTED) {
       throw new Broken("%s is aborted: %s".formatted(id, decision.reason()));
@@ -271,7 +271,7 @@ final class ProcessState implements Effects<Money> {
   }
 
   /** Returns the snapshot that was completed by the step leading to this state, or {@code null}. */
-  @Nullable GlobalSnapshot<Cut, Money> completed() {
+  @Nullable SnapshotResult<Cut, Money> completed() {
     return completed;
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
-import cutline.core.GlobalSnapshot;
+import cutline.core.SnapshotResult;
 import cutline.trace.Verdict;
 import cutline.trace.Violation;
 import java.io.IOException;
@@ -131,7 +131,7 @@ class ScenariosTest {
   /** Correct snapshots would prove little if most channels were empty. */
   @Test
   void mostSnapshotsHaveMoneyInFlight() throws Exception {
-    List<GlobalSnapshot<BranchState, Transfer>> all = new ArrayList<>();
+    List<SnapshotResult<BranchState, Transfer>> all = new ArrayList<>();
     for (String name : scenarios()) {
       all.addAll(run(SCENARIOS, name).snapshots());
     }

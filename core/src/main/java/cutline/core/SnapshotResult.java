@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     left out
  * @param markers the number of markers received by the processes in {@code states}
  */
-public record GlobalSnapshot<S, M>(
+public record SnapshotResult<S, M>(
     @Nullable SnapshotId id,
     String initiator,
     SnapshotStatus status,
@@ -25,7 +25,7 @@ public record GlobalSnapshot<S, M>(
     SortedMap<Channel, List<M>> channels,
     int markers) {
 
-  public GlobalSnapshot {
+  public SnapshotResult {
     if ((status == SnapshotStatus.COMPLETE) != (reason == null)) {
       throw new IllegalArgumentException(
           "a snapshot has a reason if and only if it is not complete: "
