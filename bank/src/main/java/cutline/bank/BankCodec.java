@@ -1,10 +1,13 @@
 package cutline.bank;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.Untrusted;
+import java.io.IOException;
 
 public final class BankCodec implements MessageCodec<BranchState, Transfer> {
 
@@ -75,5 +78,46 @@ public final class BankCodec implements MessageCodec<BranchState, Transfer> {
       throw new MalformedException("a balance of $" + balance + " in a bank that holds $" + total);
     }
     return new BranchState(balance);
+  }
+
+  /** All of a branch's keyed state consists of arrays of numbers. They are encoded as varints. */
+  @Override
+  public <V> byte[] encodeValue(V value, Class<V> type) {
+    long[] numbers = (long[]) value;
+    int size = 0;
+    for (long number : numbers) {
+      size += CodedOutputStream.computeUInt64SizeNoTag(number);
+    }
+    byte[] bytes = new byte[size];
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    try {
+      for (long number : numbers) {
+        out.writeUInt64NoTag(number);
+      }
+    } catch (IOException e) {
+      throw new AssertionError("the array has the right size", e);
+    }
+    return bytes;
+  }
+
+  @Override
+  public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
+    int count = 0;
+    for (byte each : bytes) {
+      count += each >= 0 ? 1 : 0;
+    } // Only the last byte of a varint is not negative.
+    long[] numbers = new long[count];
+    CodedInputStream in = CodedInputStream.newInstance(bytes);
+    try {
+      for (int i = 0; i < count; i++) {
+        numbers[i] = in.readUInt64();
+      }
+      if (in.isAtEnd()) {
+        return type.cast(numbers);
+      }
+    } catch (IOException e) {
+      throw new MalformedException("not an array of numbers", e);
+    }
+    throw new MalformedException("an array of numbers that ends within a number");
   }
 }

@@ -26,9 +26,9 @@ import cutline.bank.wire.Status;
 import cutline.bank.wire.WholeSnapshot;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.SnapshotResult;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.Decided;
 import cutline.runtime.MalformedException;
@@ -157,7 +157,7 @@ final class BankMessages {
       }
       Ledger ledger = process.branch.ledger();
       if (ledger != null) {
-        Ledger.Entry entry = ledger.entry(peer.name());
+        Ledger.Entry entry = ledger.entry(peer.name(), access);
         reported.setLedger(
             LedgerEntry.newBuilder()
                 .setSent(entry.sent())
@@ -217,7 +217,7 @@ final class BankMessages {
         return "branch %d is %s in this bank and %s in yours".formatted(i + 1, actual, other);
       }
     }
-    return "this bank was created with a different number of accounts";
+    return "this bank was created with a different number of accounts, or from a different snapshot";
   }
 
   private static String line(List<cutline.bank.wire.Member> members, int index) {

@@ -154,7 +154,7 @@ public final class BankProcess implements AutoCloseable {
    * until {@code reader} returns.
    */
   public <T> CompletableFuture<T> accounts(Function<LongStream, T> reader) {
-    return node.call(_ -> reader.apply(branch.accounts()));
+    return node.call(access -> reader.apply(branch.accounts(access)));
   }
 
   public CompletableFuture<ProcessStatus> pause(boolean pause) {

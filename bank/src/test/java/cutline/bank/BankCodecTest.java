@@ -8,6 +8,7 @@ import cutline.bank.domain.Transfer;
 import cutline.runtime.MalformedException;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,5 +75,16 @@ class BankCodecTest {
     assertThatThrownBy(() -> CODEC.decodeState(HexFormat.of().parseHex(hex)))
         .isInstanceOf(MalformedException.class)
         .hasMessage(sentence);
+  }
+
+  @Test
+  void arraysOfNumbersCanBeReadBack() throws Exception {
+    BankCodec any = new BankCodec(1);
+    for (long[] numbers : new long[][] {{}, {0, 127, 128, 1L << 49, Long.MAX_VALUE, -1}}) {
+      assertThat(any.decodeValue(any.encodeValue(numbers, long[].class), long[].class))
+          .isEqualTo(numbers);
+    }
+    assertThatThrownBy(() -> any.decodeValue(new byte[] {1, -1}, long[].class))
+        .isInstanceOf(MalformedException.class);
   }
 }

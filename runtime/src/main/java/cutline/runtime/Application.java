@@ -22,8 +22,8 @@ public interface Application<S, M> {
   /**
    * Handles a message. All changes made in this call are committed together with the message's
    * receipt. If this method throws an exception, its changes are undone and the message is set
-   * aside: snapshots record the message as in flight, and it is delivered again when the process
-   * next starts.
+   * aside: snapshots record the message as in flight, and it is delivered again when you retry it
+   * or the process next starts.
    */
   void deliver(String from, M message, Sender<M> sender);
 
@@ -41,22 +41,14 @@ public interface Application<S, M> {
   }
 
   /**
-   * Returns the application's current state, except for its {@link #pages}. This method must be
-   * fast, because it is called for every message.
+   * Returns the application's current state, except for its {@linkplain Sender#keyedState keyed
+   * state}. This method must be fast, because it is called for every message.
    */
   S capture();
 
   /**
-   * Returns the part of the state that is too large for {@link #capture}. Must always return the
-   * same object.
-   */
-  default Pages pages() {
-    return Pages.NONE;
-  }
-
-  /**
-   * Replaces the application's state with an earlier result of {@link #capture}. Pages are restored
-   * separately, with {@link Pages#write}.
+   * Replaces the application's state with an earlier result of {@link #capture}. The process
+   * restores keyed state by itself.
    */
   void restore(S state);
 }

@@ -34,4 +34,22 @@ public interface MessageCodec<S, M> {
    * @throws MalformedException if the bytes aren't a valid state
    */
   S decodeState(byte[] bytes) throws MalformedException;
+
+  /**
+   * Encodes a value of {@linkplain Sender#keyedState keyed state}. The default throws an {@link
+   * UnsupportedOperationException}, which is enough for an application without keyed state.
+   */
+  default <V> byte[] encodeValue(V value, Class<V> type) {
+    throw new UnsupportedOperationException("for keyed state, the codec needs encodeValue");
+  }
+
+  /**
+   * Decodes a value of keyed state, which may come from an attacker. Must not return an object that
+   * it has returned before, unless the object is immutable.
+   *
+   * @throws MalformedException if the bytes aren't a valid value of this type
+   */
+  default <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
+    throw new UnsupportedOperationException("for keyed state, the codec needs decodeValue");
+  }
 }

@@ -1,8 +1,8 @@
 package cutline.simulation;
 
-import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

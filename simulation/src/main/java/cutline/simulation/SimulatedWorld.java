@@ -1,8 +1,8 @@
 package cutline.simulation;
 
 import cutline.bank.domain.Bank;
-import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package cutline.simulation;
 
 import cutline.core.Channel;
-import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import java.util.ArrayList;
 import java.util.List;
 

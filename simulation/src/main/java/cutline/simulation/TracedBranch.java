@@ -12,6 +12,7 @@ import cutline.runtime.Sender;
 import cutline.simulation.plan.Operation;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -201,8 +202,8 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
     }
 
     @Override
-    public void willChange(int page) {
-      real.willChange(page);
+    public <V> Map<String, V> keyedState(String name, Class<V> type) {
+      return real.keyedState(name, type);
     }
 
     @Override

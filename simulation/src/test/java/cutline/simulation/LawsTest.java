@@ -8,8 +8,8 @@ import cutline.bank.domain.Bank;
 import cutline.bank.domain.Transfer;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
 import cutline.runtime.Sender;
@@ -21,6 +21,7 @@ import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Planner;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -96,7 +97,9 @@ class LawsTest {
     }
 
     @Override
-    public void willChange(int page) {}
+    public <V> Map<String, V> keyedState(String name, Class<V> type) {
+      throw new AssertionError("there is no keyed state");
+    }
 
     @Override
     public void afterCommit(Runnable action) {}

@@ -2,8 +2,7 @@ package cutline.bank.domain;
 
 import cutline.core.ChannelOrder;
 import cutline.runtime.Application;
-import cutline.runtime.Pages;
-import cutline.runtime.SendRefusedException;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +68,7 @@ public final class Branch implements Application<BranchState, Transfer> {
     this.traffic = traffic;
     this.random = random;
     this.log = log;
-    this.ledger = keepsLedger ? new Ledger(others, accounts.count(), order) : null;
+    this.ledger = keepsLedger ? new Ledger(order) : null;
   }
 
   public void start(long now) {
@@ -111,8 +110,8 @@ public final class Branch implements Application<BranchState, Transfer> {
     return accounts.sum();
   }
 
-  public LongStream accounts() {
-    return accounts.all();
+  public LongStream accounts(Sender<?> sender) {
+    return accounts.all(sender);
   }
 
   public long sent() {
@@ -141,11 +140,11 @@ public final class Branch implements Application<BranchState, Transfer> {
     if (refusal.isPresent()) {
       return refusal;
     }
-    long number = ledger == null ? 0 : ledger.next(to);
+    long number = ledger == null ? 0 : ledger.next(to, sender);
     try {
       sender.send(to, new Transfer(amount, fromAccount, toAccount, number));
-    } catch (SendRefusedException e) {
-      return Optional.of(new TransferRefusal.NotNow(e.refusal()));
+    } catch (RefusedException e) {
+      return Optional.of(new TransferRefusal.NotNow(String.valueOf(e.getMessage())));
     }
     if (ledger != null) {
       ledger.sent(to, sender);
@@ -173,7 +172,7 @@ public final class Branch implements Application<BranchState, Transfer> {
     if (onlyToConnected && !sender.isConnected(to)) {
       return Optional.of(new TransferRefusal.NotConnected(to));
     }
-    long balance = accounts.balance(fromAccount);
+    long balance = accounts.balance(fromAccount, sender);
     return amount > balance
         ? Optional.of(new TransferRefusal.InsufficientFunds(balance, amount))
         : Optional.empty();
@@ -227,8 +226,8 @@ public final class Branch implements Application<BranchState, Transfer> {
   }
 
   private boolean transferAtRandom(Sender<Transfer> sender) {
-    int from = accountWithMoney();
-    long max = Math.min(accounts.balance(from), traffic.maxAmount());
+    int from = accountWithMoney(sender);
+    long max = Math.min(accounts.balance(from, sender), traffic.maxAmount());
     if (max < 1) {
       return false;
     }
@@ -257,9 +256,9 @@ public final class Branch implements Application<BranchState, Transfer> {
   }
 
   /** Returns a random account, preferably one with money. */
-  private int accountWithMoney() {
+  private int accountWithMoney(Sender<?> sender) {
     int account = randomAccount();
-    for (int i = 1; i < ATTEMPTS && accounts.balance(account) == 0; i++) {
+    for (int i = 1; i < ATTEMPTS && accounts.balance(account, sender) == 0; i++) {
       account = randomAccount();
     }
     return account;
@@ -273,11 +272,6 @@ public final class Branch implements Application<BranchState, Transfer> {
   @Override
   public BranchState capture() {
     return new BranchState(balance());
-  }
-
-  @Override
-  public Pages pages() {
-    return ledger == null ? accounts : new AllPages(accounts, ledger);
   }
 
   @Override

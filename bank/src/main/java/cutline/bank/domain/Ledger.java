@@ -1,23 +1,15 @@
 package cutline.bank.domain;
 
 import cutline.core.ChannelOrder;
-import cutline.runtime.Pages;
 import cutline.runtime.Sender;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
-import java.util.stream.LongStream;
+import java.util.Map;
 
 /**
  * Numbers and counts the transfers in each channel, independently of the runtime's own counts. By
  * comparing both ends of a channel, an audit finds a lost transfer even if another transfer was
  * applied twice in its place.
  */
-public final class Ledger implements Pages {
-
-  private static final int FIELDS = 4;
+public final class Ledger {
 
   /**
    * The maximum number of missing transfers to remember for each channel, in case they arrive late.
@@ -35,8 +27,6 @@ public final class Ledger implements Pages {
    */
   public record Entry(long sent, long applied, long missing, long repeated) {
 
-    private static final Entry NONE = new Entry(0, 0, 0, 0);
-
     private Entry withSent() {
       return new Entry(sent + 1, applied, missing, repeated);
     }
@@ -52,88 +42,46 @@ public final class Ledger implements Pages {
     }
   }
 
-  private final List<String> others;
-  private final int firstPage;
   private final boolean inOrder;
-  private final List<Entry> entries = new ArrayList<>();
 
-  /**
-   * For each entry, the numbers of missing transfers that may still arrive late. On FIFO channels,
-   * there are none.
-   */
-  private final List<NavigableSet<Long>> skipped = new ArrayList<>();
-
-  Ledger(List<String> others, int firstPage, ChannelOrder order) {
-    this.others = others;
-    this.firstPage = firstPage;
+  Ledger(ChannelOrder order) {
     this.inOrder = order == ChannelOrder.FIFO;
-    others.forEach(_ -> {
-      entries.add(Entry.NONE);
-      skipped.add(new TreeSet<>());
-    });
   }
 
-  public Entry entry(String other) {
-    return entries.get(others.indexOf(other));
+  public Entry entry(String other, Sender<?> sender) {
+    long[] fields = entries(sender).getOrDefault(other, new long[4]);
+    return new Entry(fields[0], fields[1], fields[2], fields[3]);
   }
 
-  long next(String other) {
-    return entry(other).sent() + 1;
+  long next(String other, Sender<?> sender) {
+    return entry(other, sender).sent() + 1;
   }
 
   void sent(String other, Sender<?> sender) {
-    int page = changing(other, sender);
-    entries.set(page, entries.get(page).withSent());
+    put(other, entry(other, sender).withSent(), sender);
   }
 
   void applied(String other, long number, Sender<?> sender) {
-    int page = changing(other, sender);
-    Entry before = entries.get(page);
-    NavigableSet<Long> awaited = skipped.get(page);
-    if (awaited.remove(number)) {
-      entries.set(page, before.withFound());
+    Entry before = entry(other, sender);
+    // The missing transfers that may still arrive late. On FIFO channels, there are none.
+    Map<String, long[]> awaited = sender.keyedState("awaited", long[].class);
+    if (awaited.remove(other + " " + number) != null) {
+      put(other, before.withFound(), sender);
       return;
     }
-    for (long left = before.applied() + 1;
-        !inOrder && left < number && awaited.size() < MAX_SKIPPED;
-        left++) {
-      awaited.add(left);
+    long room = inOrder ? 0 : MAX_SKIPPED - before.missing();
+    for (long left = before.applied() + 1; left < number && room > 0; left++, room--) {
+      awaited.put(other + " " + left, new long[0]);
     }
-    entries.set(page, before.withApplied(number));
+    put(other, before.withApplied(number), sender);
   }
 
-  private int changing(String other, Sender<?> sender) {
-    int page = others.indexOf(other);
-    sender.willChange(firstPage + page);
-    return page;
+  private static void put(String other, Entry entry, Sender<?> sender) {
+    entries(sender)
+        .put(other, new long[] {entry.sent(), entry.applied(), entry.missing(), entry.repeated()});
   }
 
-  @Override
-  public int count() {
-    return others.size();
-  }
-
-  @Override
-  public byte[] read(int page) {
-    Entry entry = entries.get(page);
-    return Longs.bytes(
-        LongStream.concat(
-                LongStream.of(entry.sent(), entry.applied(), entry.missing(), entry.repeated()),
-                skipped.get(page).stream().mapToLong(Long::longValue))
-            .toArray());
-  }
-
-  @Override
-  public void write(int page, byte[] content) {
-    if (content.length < FIELDS * Long.BYTES
-        || content.length > (FIELDS + (inOrder ? 0 : MAX_SKIPPED)) * Long.BYTES
-        || content.length % Long.BYTES != 0) {
-      throw new IllegalArgumentException(
-          "a ledger page can't have %d bytes".formatted(content.length));
-    }
-    long[] fields = Longs.of(content);
-    entries.set(page, new Entry(fields[0], fields[1], fields[2], fields[3]));
-    skipped.get(page).clear();
-    Arrays.stream(fields, FIELDS, fields.length).forEach(skipped.get(page)::add);
+  private static Map<String, long[]> entries(Sender<?> sender) {
+    return sender.keyedState("ledger", long[].class);
   }
 }

@@ -1,7 +1,5 @@
 package cutline.bank.domain;
 
-import cutline.runtime.SendRefusal;
-
 /** Why a transfer was refused. A refused transfer changes nothing. */
 public sealed interface TransferRefusal {
 
@@ -20,5 +18,5 @@ public sealed interface TransferRefusal {
    * The channel is full, a restore is in progress, or this process was started from an old copy of
    * its state.
    */
-  record NotNow(SendRefusal why) implements TransferRefusal {}
+  record NotNow(String reason) implements TransferRefusal {}
 }

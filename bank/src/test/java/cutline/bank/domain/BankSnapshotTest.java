@@ -3,8 +3,8 @@ package cutline.bank.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Channel;
-import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import java.math.BigInteger;
 import java.time.Duration;

@@ -1,11 +1,9 @@
 package cutline.bank.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.ChannelOrder;
 import java.time.Duration;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +29,7 @@ class LedgerTest {
   private Ledger.Entry entry(String other) {
     Ledger ledger = branch.ledger();
     assertThat(ledger).isNotNull();
-    return ledger == null ? new Ledger.Entry(-1, -1, -1, -1) : ledger.entry(other);
+    return ledger == null ? new Ledger.Entry(-1, -1, -1, -1) : ledger.entry(other, sender);
   }
 
   @Test
@@ -66,11 +64,7 @@ class LedgerTest {
     assertThat(entry("B")).isEqualTo(new Ledger.Entry(0, 5, 2, 0));
     deliver(4, 3);
     assertThat(entry("B")).isEqualTo(new Ledger.Entry(0, 5, 1, 1));
-    Branch again = branch(true, ChannelOrder.NON_FIFO);
-    for (int page = 0; page < branch.pages().count(); page++) {
-      again.pages().write(page, branch.pages().read(page));
-    }
-    branch = again;
+    branch = branch(true, ChannelOrder.NON_FIFO);
     deliver(2, 2, 6);
     assertThat(entry("B")).isEqualTo(new Ledger.Entry(0, 6, 0, 2));
   }
@@ -83,31 +77,11 @@ class LedgerTest {
   }
 
   @Test
-  void theLedgerIsSavedWithTheBranch() {
-    branch.transfer("B", 1, sender);
-    branch.transfer("C", 1, sender);
-    deliver(1, 3, 3);
-    assertThat(sender.changing).containsExactlyInAnyOrder(0, 1);
-    Branch again = branch(true, ChannelOrder.FIFO);
-    for (int page = 0; page < branch.pages().count(); page++) {
-      again.pages().write(page, branch.pages().read(page));
-    }
-    assertThat(again.ledger()).isNotNull();
-    assertThat(List.of(again.pages().read(0), again.pages().read(1)))
-        .usingRecursiveComparison()
-        .isEqualTo(List.of(branch.pages().read(0), branch.pages().read(1)));
-    again.transfer("B", 1, sender);
-    assertThat(sender.numbers.getLast()).isEqualTo(2);
-    assertThatThrownBy(() -> again.pages().write(0, new byte[31]))
-        .isInstanceOf(IllegalArgumentException.class);
-  }
-
-  @Test
-  void withoutALedgerThereAreNoNumbersOrPages() {
+  void withoutALedgerThereAreNoNumbersOrEntries() {
     Branch without = branch(false, ChannelOrder.FIFO);
     without.transfer("B", 1, sender);
     assertThat(sender.numbers.getLast()).isZero();
-    assertThat(without.pages().count()).isZero();
+    assertThat(sender.keyed).isEmpty();
     assertThat(without.ledger()).isNull();
   }
 }

@@ -1,8 +1,6 @@
 package cutline.bank.domain;
 
-import cutline.core.Channel;
-import cutline.runtime.SendRefusal;
-import cutline.runtime.SendRefusedException;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +21,7 @@ final class RecordingSender implements Sender<Transfer> {
   final List<Sent> sent = new ArrayList<>();
   final List<Long> numbers = new ArrayList<>();
   final Set<String> full = new TreeSet<>();
-  final Set<Integer> changing = new TreeSet<>();
+  final Map<String, Map<String, ?>> keyed = new TreeMap<>();
   final Set<String> away = new TreeSet<>();
   final Map<String, Integer> unacknowledged = new TreeMap<>();
   private final List<Runnable> actions = new ArrayList<>();
@@ -31,15 +29,16 @@ final class RecordingSender implements Sender<Transfer> {
   @Override
   public void send(String to, Transfer transfer) {
     if (full.contains(to)) {
-      throw new SendRefusedException(new SendRefusal.ChannelFull(new Channel("A", to), 65_536));
+      throw new RefusedException("the channel is full");
     }
     sent.add(new Sent(to, transfer.amount(), transfer.fromAccount(), transfer.toAccount()));
     numbers.add(transfer.number());
   }
 
   @Override
-  public void willChange(int page) {
-    changing.add(page);
+  @SuppressWarnings("unchecked") // Each name is used with only one type.
+  public <V> Map<String, V> keyedState(String name, Class<V> type) {
+    return (Map<String, V>) keyed.computeIfAbsent(name, _ -> new TreeMap<>());
   }
 
   @Override

@@ -12,7 +12,6 @@ import cutline.cli.snapshots.Archivist;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.text.SnapshotText;
 import cutline.cli.text.TextTable;
-import cutline.runtime.SendRefusal;
 import cutline.runtime.Untrusted;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -194,12 +193,7 @@ final class ClientPrompt {
       case TransferRefusal.InsufficientFunds funds ->
           "Client %s has only $%,d, not $%,d"
               .formatted(process.name(), funds.balance(), funds.amount());
-      case TransferRefusal.NotNow(SendRefusal.ChannelFull full) ->
-          "Client %s can't keep up: %,d messages to it are in flight; try again later"
-              .formatted(full.channel().to(), full.unacknowledged());
-      case TransferRefusal.NotNow(SendRefusal.Restoring restoring) ->
-          "the bank is restoring snapshot %s; try again later".formatted(restoring.snapshot());
-      case TransferRefusal.NotNow(SendRefusal.Outdated outdated) -> outdated.toString();
+      case TransferRefusal.NotNow(String reason) -> reason;
     };
   }
 

@@ -83,6 +83,13 @@ public final class Journal {
         });
   }
 
+  /** Returns whether the store contains this key. Uncommitted changes don't count. */
+  public boolean contains(String wanted) throws Store.StoreException {
+    boolean[] found = {false};
+    scan(wanted, (key, value) -> found[0] |= key.equals(wanted));
+    return found[0];
+  }
+
   public static String padded(long number, int digits) {
     String text = Long.toString(number);
     return "0".repeat(digits - text.length()) + text;

@@ -5,10 +5,10 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import cutline.core.FailedReport;
-import cutline.core.SnapshotResult;
 import cutline.core.LocalSnapshot;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
@@ -241,7 +241,10 @@ public final class Wire {
     for (int from : topology.incoming(topology.index(process))) {
       incoming.add(topology.name(from));
     }
-    if (!reported.equals(incoming)) {
+    // A process that takes over from another can inherit messages from itself.
+    Set<String> others = new TreeSet<>(reported);
+    others.remove(process);
+    if (!others.equals(incoming)) {
       throw new MalformedException("it must contain exactly the channels from " + incoming);
     }
   }

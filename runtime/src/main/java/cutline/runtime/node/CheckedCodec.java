@@ -2,6 +2,7 @@ package cutline.runtime.node;
 
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
+import cutline.runtime.snapshot.Immutable;
 import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,11 +14,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
+  private final MessageCodec<S, M> codec;
   private final boolean isProven;
   private final Format<S> states;
   private final Format<M> messages;
 
+  /** The state that was encoded last, if it is immutable; otherwise {@code null}. */
+  private @Nullable S lastState;
+
+  private byte[] lastEncoded = {};
+
   CheckedCodec(MessageCodec<S, M> codec) {
+    this.codec = codec;
     isProven = codec.isProven();
     states = new Format<>("a state", codec::encodeState, codec::decodeState);
     messages = new Format<>("a message", codec::encodeMessage, codec::decodeMessage);
@@ -40,12 +48,36 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public byte[] encodeState(S state) {
-    return isProven ? states.encoder.apply(state) : states.encode(state);
+    if (isProven) {
+      return states.encoder.apply(state);
+    }
+    if (lastState == null || !Immutable.isSame(lastState, state)) {
+      lastEncoded = states.encode(state);
+      lastState = Immutable.is(state) ? state : null;
+    }
+    return lastEncoded;
   }
 
   @Override
   public S decodeState(byte[] bytes) throws MalformedException {
     return states.decode(bytes);
+  }
+
+  @Override
+  public <V> byte[] encodeValue(V value, Class<V> type) {
+    return isProven ? codec.encodeValue(value, type) : values(type).encode(value);
+  }
+
+  @Override
+  public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
+    return values(type).decode(bytes);
+  }
+
+  private <V> Format<V> values(Class<V> type) {
+    return new Format<>(
+        "a value",
+        value -> codec.encodeValue(value, type),
+        bytes -> codec.decodeValue(bytes, type));
   }
 
   private interface Decoder<T> {

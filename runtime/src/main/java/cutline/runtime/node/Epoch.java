@@ -14,6 +14,7 @@ import cutline.runtime.channel.Session;
 import cutline.runtime.channel.Wire;
 import cutline.runtime.snapshot.EventReporter;
 import cutline.runtime.snapshot.Initiator;
+import cutline.runtime.snapshot.KeyedTransfers;
 import cutline.runtime.snapshot.Restores;
 import cutline.runtime.snapshot.Snapshots;
 import cutline.runtime.wire.Entry;
@@ -30,6 +31,7 @@ final class Epoch<S, M> {
   public final Snapshots<S, M> snapshots;
   public final Initiator<S, M> initiator;
   public final Restores restores;
+  final KeyedTransfers transfers;
   final Handshakes handshakes;
 
   private boolean begun;
@@ -49,6 +51,7 @@ final class Epoch<S, M> {
     snapshots = new Snapshots<>(context, peers, events);
     initiator = new Initiator<>(context, local, peers, snapshots);
     restores = new Restores(context, local, peers, snapshots, initiator);
+    transfers = new KeyedTransfers(context, peers, snapshots);
     handshakes = new Handshakes(context, local, nonce, peers, restores, halt, !isFirst);
     events.load();
     peers.load(snapshots.machine(), now);
@@ -72,13 +75,15 @@ final class Epoch<S, M> {
     initiator.expire(now);
     snapshots.expire(now);
     restores.at(now);
+    transfers.at(now);
     handshakes.settle(now);
   }
 
   public long nextStep(long now) {
     return Math.min(
         Math.min(initiator.nextAction(), Math.min(snapshots.nextAction(), restores.deadline())),
-        Math.min(handshakes.nextAction(now), peers.nextAction()));
+        Math.min(
+            handshakes.nextAction(now), Math.min(peers.nextAction(), transfers.nextAction(now))));
   }
 
   /**
@@ -185,6 +190,8 @@ final class Epoch<S, M> {
       case RESTORE_PREPARE -> restores.prepareArrived(peer, entry.getRestorePrepare(), now);
       case RESTORE_VOTE -> restores.voteArrived(peer, entry.getRestoreVote());
       case RESTORE_ABORT -> restores.abortArrived(peer, entry.getRestoreAbort());
+      case KEYED_REQUEST -> transfers.requestArrived(peer, entry.getKeyedRequest());
+      case KEYED_PIECE -> transfers.pieceArrived(peer, entry.getKeyedPiece());
       case CONTENT_NOT_SET -> throw new MalformedException("an entry without content");
     }
   }

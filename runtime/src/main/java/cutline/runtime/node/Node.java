@@ -246,6 +246,7 @@ public final class Node<S, M> {
     }
     epoch.restores.follow(before.restores, decision);
     epoch.events.follow(before.events);
+    before.transfers.failAll("snapshot %s was restored meanwhile".formatted(attempt.snapshot()));
     for (Peer peer : before.peers) {
       before.peers.disconnect(peer);
       peer.link.leave();
@@ -259,13 +260,6 @@ public final class Node<S, M> {
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */
   public long nextStep() {
     return Math.min(nextTick(), epoch.nextStep(now));
-  }
-
-  /** Throws an error if a page has changed without a call to {@code willChange}. */
-  void inspect() {
-    if (!isHalted()) {
-      epoch.snapshots.calls().inspectPages();
-    }
   }
 
   /** Stops this node for good. Uncommitted changes are lost, and nothing more is sent. */

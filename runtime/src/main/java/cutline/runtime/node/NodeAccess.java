@@ -1,5 +1,6 @@
 package cutline.runtime.node;
 
+import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
@@ -9,15 +10,22 @@ import cutline.runtime.NodeListener;
 import cutline.runtime.OpenSnapshot;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.ProcessEvent;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
+import cutline.runtime.SetAsideMessage;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Wire;
+import cutline.runtime.snapshot.Undelivered;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +114,61 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return epoch.get().snapshots.part(id);
   }
 
+  /**
+   * Fetches the keyed state that all processes had in a complete snapshot.
+   *
+   * @param timeout how long to wait for all processes, from zero to one day
+   * @param result completed on the node's thread with an encoded {@code KeyedEntries} message for
+   *     each process, or with a {@link RefusedException}
+   * @throws RefusedException if this snapshot or too many others are already being fetched
+   */
+  public void fetchKeyedState(
+      SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, ByteString>> result) {
+    epoch.get().transfers.begin(id, timeout, settle(timeout), result);
+  }
+
+  /** Returns the complete snapshots that this process can restore, sorted by id. */
+  public List<SnapshotId> restorable() {
+    return epoch.get().snapshots.restorable();
+  }
+
+  /** Returns the messages that the application hasn't accepted, oldest first. */
+  public List<SetAsideMessage<M>> setAside() {
+    return epoch.get().snapshots.undelivered().list();
+  }
+
+  /**
+   * Delivers a message that was set aside.
+   *
+   * @throws RefusedException if there is no such message, or the delivery fails again
+   */
+  public void retry(String id) {
+    release(undelivered -> undelivered.retry(id));
+  }
+
+  /**
+   * Deletes a message that was set aside.
+   *
+   * @throws RefusedException if there is no such message
+   */
+  public void drop(String id) {
+    release(undelivered -> undelivered.drop(id));
+  }
+
+  /** Runs an action that removes a message from those set aside and returns its sender. */
+  private void release(Function<Undelivered<M>, String> action) {
+    Epoch<S, M> now = epoch.get();
+    Undelivered<M> undelivered = now.snapshots.undelivered();
+    now.snapshots.calls().settle();
+    String from = action.apply(undelivered);
+    now.snapshots.calls().settle();
+    if (undelivered.count(from) == Undelivered.MAX_PER_PEER - 1
+        && !from.equals(now.context.name())) {
+      // This process has ignored the peer's latest entries. A new connection sends them again.
+      now.peers.disconnect(now.peers.get(from));
+    }
+  }
+
   /** Returns the snapshots whose results this process doesn't know yet. */
   public List<OpenSnapshot> openSnapshots() {
     Epoch<S, M> now = epoch.get();
@@ -185,8 +248,8 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   @Override
-  public void willChange(int page) {
-    epoch.get().snapshots.calls().willChange(page);
+  public <V> Map<String, V> keyedState(String name, Class<V> type) {
+    return epoch.get().snapshots.calls().keyedState(name, type);
   }
 
   @Override

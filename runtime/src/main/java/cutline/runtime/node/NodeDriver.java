@@ -114,14 +114,6 @@ public final class NodeDriver implements AutoCloseable {
     turn();
   }
 
-  private void inspect() {
-    try {
-      node.inspect();
-    } catch (Throwable e) {
-      halt(e);
-    }
-  }
-
   /**
    * Stops running the node. Waits for the current step to end, unless this method is called from
    * within the step.
@@ -132,7 +124,7 @@ public final class NodeDriver implements AutoCloseable {
     try {
       if (!node.isNodeThread()) {
         // Waits even if this thread is interrupted, because the caller is about to close the store.
-        CompletableFuture.runAsync(this::inspect, executor).join();
+        CompletableFuture.runAsync(() -> {}, executor).join();
       }
     } catch (RejectedExecutionException e) {
       // The executor has been shut down, so no step can be running.

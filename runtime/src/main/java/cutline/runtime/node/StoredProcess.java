@@ -1,5 +1,6 @@
 package cutline.runtime.node;
 
+import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
 import cutline.runtime.channel.Journal;
@@ -7,15 +8,19 @@ import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Wire;
+import cutline.runtime.saved.SavedInFlight;
+import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.saved.SavedTopology;
 import cutline.runtime.snapshot.Calls;
-import cutline.runtime.snapshot.PagedState;
+import cutline.runtime.snapshot.KeyedState;
 import cutline.runtime.snapshot.Recorder;
 import cutline.runtime.snapshot.Restores;
 import cutline.runtime.snapshot.Snapshots;
 import cutline.runtime.snapshot.Undelivered;
+import cutline.runtime.wire.ChannelState;
+import cutline.runtime.wire.ProcessPart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,9 +107,51 @@ public record StoredProcess(
   /** Returns whether a snapshot is COMPLETE and the store still contains this process's part. */
   public static boolean canRestore(Store store, SnapshotId snapshot) throws Store.StoreException {
     Journal journal = new Journal(store);
-    List<String> results = new ArrayList<>();
-    journal.scan(Recorder.key(snapshot, Recorder.RESULT), (key, value) -> results.add(key));
-    return !results.isEmpty() && PagedState.isKept(journal, snapshot);
+    return journal.contains(Recorder.key(snapshot, Recorder.RESULT))
+        && (!journal.contains(Recorder.key(snapshot, Recorder.KEYED))
+            || new KeyedState(journal).load().hasCut(snapshot));
+  }
+
+  /** Returns the name of the system that a store belongs to; empty if the store is new. */
+  public static Optional<String> systemOf(Store store) throws Store.StoreException {
+    Journal journal = new Journal(store);
+    return journal.contains(LocalProcess.PROCESS)
+        ? Optional.of(process(journal).getSystem())
+        : Optional.empty();
+  }
+
+  /**
+   * Fills a new store with a process's part of a snapshot, in one commit. When the process starts,
+   * it delivers the messages that were in flight. All channels in the system must be FIFO.
+   *
+   * @param part has no {@code local} field if the process wasn't in the snapshot
+   * @throws IllegalArgumentException if an entry of the keyed state is invalid
+   */
+  public static void create(Store store, String system, ProcessPart part)
+      throws Store.StoreException {
+    Journal journal = new Journal(store);
+    journal.put(
+        LocalProcess.PROCESS,
+        SavedProcess.newBuilder()
+            .setSystem(system)
+            .setName(part.getProcess())
+            .setIncarnation(1)
+            .build());
+    if (part.hasLocal()) {
+      journal.put(Calls.STATE, part.getLocal().getState().toByteArray());
+    }
+    SavedInFlight.Builder inFlight = SavedInFlight.newBuilder();
+    for (ChannelState channel : part.getLocal().getChannelsList()) {
+      for (ByteString message : channel.getMessagesList()) {
+        inFlight.addMessages(
+            SavedMessage.newBuilder().setFrom(channel.getFrom()).setMessage(message));
+      }
+    }
+    if (inFlight.getMessagesCount() > 0) {
+      journal.put(Undelivered.REPLAY, inFlight.build());
+    }
+    part.getEntriesList().forEach(new KeyedState(journal)::add);
+    journal.commit();
   }
 
   /**
@@ -161,12 +208,12 @@ public record StoredProcess(
         (key, value) -> {
           switch (key.substring(part.length())) {
             case Recorder.STATE -> journal.put(Calls.STATE, value);
-            case Recorder.RESULT -> {}
+            case Recorder.RESULT, Recorder.KEYED -> {}
             case String chunk -> journal.put(Undelivered.REPLAY + " " + chunk, value);
           }
         });
     journal.put(part + Recorder.RESULT, new byte[0]);
-    PagedState.restore(journal, snapshot);
+    new KeyedState(journal).load().restore(snapshot, journal.contains(part + Recorder.KEYED));
     SavedProcess process = process(journal);
     List<String> requests = new ArrayList<>(process.getRestoreRequestsList());
     if (!request.isEmpty()) {

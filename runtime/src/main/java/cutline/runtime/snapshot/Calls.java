@@ -6,8 +6,7 @@ import cutline.core.SnapshotMachine;
 import cutline.runtime.Application;
 import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
-import cutline.runtime.SendRefusal;
-import cutline.runtime.SendRefusedException;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Store;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Journal;
@@ -38,7 +37,8 @@ public final class Calls<S, M> {
   private final PeerSet peers;
   private final SnapshotMachine<M> machine;
   private final EventReporter<S, M> events;
-  private final PagedState pages;
+  private final KeyedState keyed;
+  private final KeyedMaps maps;
   private final Map<String, Peer> receivers = new HashMap<>();
 
   private byte @Nullable [] saved;
@@ -69,14 +69,15 @@ public final class Calls<S, M> {
       PeerSet peers,
       SnapshotMachine<M> machine,
       EventReporter<S, M> events,
-      PagedState pages) {
+      KeyedState keyed) {
     this.context = context;
     this.journal = context.journal();
     this.application = context.application();
     this.peers = peers;
     this.machine = machine;
     this.events = events;
-    this.pages = pages;
+    this.keyed = keyed;
+    this.maps = new KeyedMaps(keyed, context.codec());
     for (int receiver : context.topology().outgoing(context.self())) {
       receivers.put(context.topology().name(receiver), peers.get(receiver));
     }
@@ -119,21 +120,29 @@ public final class Calls<S, M> {
 
   private @Nullable Exception attempt(Action action) {
     mark();
+    Thread outer = maps.caller;
+    maps.caller = Thread.currentThread();
     try {
       action.run();
-      requireReadable();
+      keep();
       return null;
     } catch (Exception e) {
       undo();
       return e;
+    } finally {
+      maps.caller = outer;
     }
   }
 
-  /** Checks that the state can be decoded, because otherwise the process couldn't start again. */
-  private void requireReadable() {
-    if (!context.codec().isProven()) {
-      encoded = context.codec().encodeState(application.capture());
-    }
+  /**
+   * Accepts the current call's changes, but only if they can be decoded. Otherwise, the process
+   * couldn't start again.
+   */
+  private void keep() {
+    byte[] current =
+        context.codec().isProven() ? encoded : context.codec().encodeState(application.capture());
+    maps.apply();
+    encoded = current;
   }
 
   /**
@@ -141,7 +150,7 @@ public final class Calls<S, M> {
    * called before a snapshot records the changes.
    */
   public void settle() {
-    requireReadable();
+    keep();
     mark();
   }
 
@@ -154,7 +163,6 @@ public final class Calls<S, M> {
     }
     actions = context.afterCommit().size();
     reported = events.count();
-    pages.settle();
   }
 
   private void undo() {
@@ -169,7 +177,7 @@ public final class Calls<S, M> {
     if (earlier != null) {
       application.restore(earlier);
     }
-    pages.undo();
+    maps.discard();
   }
 
   private S decoded(byte[] bytes) {
@@ -187,21 +195,21 @@ public final class Calls<S, M> {
       saved = current;
       journal.put(STATE, current);
     }
-    return pages.save() || isChanged;
+    return keyed.save() || isChanged;
   }
 
   public void load() throws Store.StoreException {
     journal.scan(STATE, (key, value) -> application.restore(context.codec().decodeState(value)));
-    pages.load();
-    requireReadable();
+    keyed.load();
+    keep();
   }
 
   public void send(String to, M message) {
     Peer peer = receiver(to);
     // A reply is never refused, because the message that it answers has already been accepted.
-    SendRefusal refusal = delivers ? null : refusal(peer);
+    String refusal = delivers ? null : refusal(peer);
     if (refusal != null) {
-      throw new SendRefusedException(refusal);
+      throw new RefusedException(refusal);
     }
     byte[] encoded = Wire.requireFit(context.codec().encodeMessage(message));
     List<SnapshotId> carried = machine.messageSent(peer.index);
@@ -215,17 +223,20 @@ public final class Calls<S, M> {
     }
   }
 
-  private @Nullable SendRefusal refusal(Peer peer) {
+  private @Nullable String refusal(Peer peer) {
     if (peers.outdatedReason() != null) {
-      return new SendRefusal.Outdated(peers.outdatedReason());
+      return "this process was started from an old copy of its state: " + peers.outdatedReason();
     }
     if (peers.restoring() != null) {
-      return new SendRefusal.Restoring(peers.restoring());
+      return Restores.inProgress(peers.restoring());
     }
     return peer.outbox.hasRoomForMessage()
         ? null
-        : new SendRefusal.ChannelFull(
-            new Channel(context.name(), peer.name), peer.outbox.count(Outbox.Kind.MESSAGE));
+        : "channel %s is full: %s has not acknowledged %d messages"
+            .formatted(
+                new Channel(context.name(), peer.name),
+                peer.name,
+                peer.outbox.count(Outbox.Kind.MESSAGE));
   }
 
   private Peer receiver(String to) {
@@ -240,11 +251,7 @@ public final class Calls<S, M> {
     return receiver(to).outbox.unacknowledged();
   }
 
-  public void willChange(int page) {
-    pages.willChange(page);
-  }
-
-  public void inspectPages() {
-    pages.inspectAll();
+  public <V> Map<String, V> keyedState(String name, Class<V> type) {
+    return maps.map(name, type);
   }
 }

@@ -93,6 +93,10 @@ public final class EventReporter<S, M> {
     }
   }
 
+  long incarnation() {
+    return local.incarnation();
+  }
+
   public String id(long entry) {
     return local.epoch() + "." + entry;
   }

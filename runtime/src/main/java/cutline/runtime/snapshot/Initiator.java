@@ -1,15 +1,14 @@
 package cutline.runtime.snapshot;
 
 import cutline.core.Assembly;
-import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.Report;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.Decided;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Parts;
-import cutline.runtime.SendRefusal;
 import cutline.runtime.Store;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Journal;
@@ -97,7 +96,7 @@ public final class Initiator<S, M> {
       return new Initiation.Started(earlier.id());
     }
     if (peers.restoring() != null) {
-      return new Initiation.Busy(new SendRefusal.Restoring(peers.restoring()).toString());
+      return new Initiation.Busy(Restores.inProgress(peers.restoring()));
     }
     String reason = snapshots.undelivered().stopReason();
     if (reason != null) {

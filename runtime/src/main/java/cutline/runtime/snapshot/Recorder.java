@@ -33,6 +33,9 @@ public final class Recorder<S, M> {
   public static final String STATE = "state";
   public static final String RESULT = "result";
 
+  /** Marks a part whose cut had entries in {@link KeyedState}. */
+  public static final String KEYED = "keyed";
+
   /**
    * For each initiator, the parts of this many COMPLETE snapshots are kept, and at most as many
    * parts of other decided snapshots.
@@ -61,6 +64,7 @@ public final class Recorder<S, M> {
     boolean isComplete;
     boolean isDecided;
     boolean isResult;
+    boolean hasEntries;
 
     /**
      * Whether this process can't decode one of the messages in flight. The message is still
@@ -96,10 +100,25 @@ public final class Recorder<S, M> {
     return PART + id + " " + what;
   }
 
-  public void begin(SnapshotId id, S state) {
+  public void begin(SnapshotId id, S state, boolean hasEntries) {
     byte[] encoded = context.codec().encodeState(state);
     journal.put(key(id, STATE), encoded);
-    parts.put(id, part(id, context.codec().isProven() ? state : copy(encoded)));
+    Part<S, M> part = part(id, context.codec().isProven() ? state : copy(encoded));
+    parts.put(id, part);
+    if (hasEntries) {
+      part.hasEntries = true;
+      journal.put(key(id, KEYED), new byte[0]);
+    }
+  }
+
+  /** Returns whether this process still has its part, and had no keyed state at the cut. */
+  boolean hadNoEntries(SnapshotId id) {
+    Part<S, M> part = parts.get(id);
+    return part != null && !part.hasEntries;
+  }
+
+  List<SnapshotId> ids() {
+    return parts.keySet().stream().sorted().toList();
   }
 
   /** Copies the state, because the application may later change the object that it returned. */
@@ -242,6 +261,10 @@ public final class Recorder<S, M> {
           }
           if (key.endsWith(" " + RESULT)) {
             part.isResult = true;
+            return;
+          }
+          if (key.endsWith(" " + KEYED)) {
+            part.hasEntries = true;
             return;
           }
           part.chunks++;

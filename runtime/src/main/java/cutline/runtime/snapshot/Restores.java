@@ -2,7 +2,6 @@ package cutline.runtime.snapshot;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
-import cutline.runtime.SendRefusal;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Context;
@@ -125,6 +124,10 @@ public final class Restores {
     }
   }
 
+  static String inProgress(SnapshotId snapshot) {
+    return "a restore of snapshot " + snapshot + " is in progress";
+  }
+
   private static @Nullable Attempt attempt(State state) {
     return switch (state) {
       case State.Idle unused -> null;
@@ -181,7 +184,7 @@ public final class Restores {
               && ((state instanceof State.Coordinating mine && mine.request().equals(request))
                   || (state instanceof State.Decided decided && decided.request().equals(request)))
           ? Optional.empty()
-          : Optional.of(new SendRefusal.Restoring(running.snapshot()).toString());
+          : Optional.of(inProgress(running.snapshot()));
     }
     if (snapshots.isUndecided(snapshot)) {
       become(new State.Wanted(request, snapshot, timeout, deadline));
@@ -339,7 +342,7 @@ public final class Restores {
       context.afterCommit(() -> context.listener().restoring(peer.name, snapshot));
       initiator.abortAll(snapshot, now);
       if (before instanceof State.Wanted wanted) {
-        ended(wanted.request(), new SendRefusal.Restoring(snapshot).toString());
+        ended(wanted.request(), inProgress(snapshot));
       }
     }
     peer.outbox.append(

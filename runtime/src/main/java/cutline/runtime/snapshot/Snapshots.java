@@ -23,6 +23,7 @@ import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedRecording;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
+import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.wire.Report;
 import cutline.runtime.wire.ReportPart;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public final class Snapshots<S, M> implements Effects<M> {
   private final Journal journal;
   private final PeerSet peers;
   private final EventReporter<S, M> events;
-  private final PagedState pages;
+  private final KeyedState keyed;
   private final SnapshotMachine<M> machine;
   private final Calls<S, M> calls;
   private final Recorder<S, M> recorder;
@@ -84,16 +85,16 @@ public final class Snapshots<S, M> implements Effects<M> {
     this.journal = context.journal();
     this.peers = peers;
     this.events = events;
-    this.pages = new PagedState(context.journal(), context.application().pages());
+    this.keyed = new KeyedState(context.journal());
     this.machine =
         new SnapshotMachine<>(
             context.topology(),
             context.self(),
             context.config().limits(),
             context.listener().effects(this));
-    this.calls = new Calls<>(context, peers, machine, events, pages);
+    this.calls = new Calls<>(context, peers, machine, events, keyed);
     this.recorder = new Recorder<>(context);
-    this.undelivered = new Undelivered<>(context);
+    this.undelivered = new Undelivered<>(context, calls, events);
   }
 
   public SnapshotMachine<M> machine() {
@@ -109,7 +110,7 @@ public final class Snapshots<S, M> implements Effects<M> {
    * before anything else happens.
    */
   public void begin() {
-    undelivered.deliver(calls, events);
+    undelivered.deliver();
   }
 
   @SuppressWarnings("NullAway")
@@ -242,12 +243,28 @@ public final class Snapshots<S, M> implements Effects<M> {
   }
 
   public boolean isKept(SnapshotId id) {
-    return pages.isKept(id);
+    return keyed.hasCut(id) || recorder.hadNoEntries(id);
+  }
+
+  public List<SnapshotId> restorable() {
+    return recorder.ids().stream()
+        .filter(id -> isResult(id) && isKept(id) && part(id).isPresent())
+        .toList();
+  }
+
+  KeyedPiece.Builder piece(SnapshotId id, String after) throws Store.StoreException {
+    KeyedPiece.Builder piece = keyed.piece(id, after);
+    if (piece != null) {
+      return piece;
+    }
+    boolean wasEmpty = !keyed.wasEverCut() || recorder.hadNoEntries(id);
+    return KeyedPiece.newBuilder()
+        .setFailed(wasEmpty ? "" : "too many later snapshots have been taken");
   }
 
   void pin(@Nullable SnapshotId id) {
     recorder.pin(id);
-    pages.pin(id);
+    keyed.pin(id);
   }
 
   List<ReportPart> takeOwnReports() {
@@ -259,8 +276,7 @@ public final class Snapshots<S, M> implements Effects<M> {
   @Override
   public void recordState(SnapshotId id) {
     S state = context.application().capture();
-    recorder.begin(id, state);
-    pages.begin(id);
+    recorder.begin(id, state, keyed.cut(id));
     changedRecordings.add(id);
     ProcessEvent.Cause cause =
         carried.contains(id) ? new ProcessEvent.Cause(sender, events.id(entry.getNumber())) : null;

@@ -2,13 +2,17 @@ package cutline.runtime.snapshot;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
+import cutline.runtime.RefusedException;
+import cutline.runtime.SetAsideMessage;
 import cutline.runtime.Store;
+import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Journal;
 import cutline.runtime.channel.Wire;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +31,7 @@ public final class Undelivered<M> {
    * If this many messages from a peer are set aside, the process accepts no more messages from that
    * peer.
    */
-  static final int MAX_PER_PEER = 1_000;
+  public static final int MAX_PER_PEER = 1_000;
 
   /** Maximum length of {@link Letter#inFlight}. Older snapshots are dropped from the list. */
   private static final int MAX_IN_FLIGHT = 16;
@@ -43,12 +47,25 @@ public final class Undelivered<M> {
   record Letter<M>(
       @Nullable M message, SavedMessage saved, long entry, List<SnapshotId> inFlight) {}
 
+  private record Held<M>(long place, Letter<M> letter, String reason) {}
+
   private final Context<?, M> context;
   private final Journal journal;
-  private List<Letter<M>> letters = new ArrayList<>();
+  private final Calls<?, M> calls;
+  private final EventReporter<?, M> events;
+
+  /** The messages found in the store, until {@link #deliver} has tried to deliver them. */
+  private final List<Letter<M>> loaded = new ArrayList<>();
+
+  /** The messages that are set aside, by id and oldest first. */
+  private final Map<String, Held<M>> held = new LinkedHashMap<>();
+
+  private long lastPlace;
   private final Map<String, Integer> counts = new TreeMap<>();
 
-  Undelivered(Context<?, M> context) {
+  Undelivered(Context<?, M> context, Calls<?, M> calls, EventReporter<?, M> events) {
+    this.calls = calls;
+    this.events = events;
     this.context = context;
     this.journal = context.journal();
   }
@@ -58,10 +75,11 @@ public final class Undelivered<M> {
    * fault; otherwise, the application is.
    */
   void add(Letter<M> letter, Exception reason) {
-    letters.add(letter);
-    save(letters.size(), letter);
+    long place = ++lastPlace;
+    held.put(events.incarnation() + "." + place, new Held<>(place, letter, text(reason)));
+    save(place, letter);
     String from = letter.saved().getFrom();
-    String sentence = "a message from %s is set aside until this process restarts".formatted(from);
+    String sentence = "a message from %s is set aside".formatted(from);
     if (reason instanceof MalformedException) {
       context.warn(sentence + ": " + reason.getMessage());
     } else {
@@ -93,19 +111,17 @@ public final class Undelivered<M> {
   }
 
   private String stopped(String peer) {
-    return "%1$s accepts nothing more from %2$s until %1$s restarts, because it has set aside %3$,d messages"
+    return "%1$s accepts nothing more from %2$s, because it has set aside %3$,d messages"
         .formatted(context.name(), peer, count(peer));
   }
 
-  private void save(int place, Letter<M> letter) {
+  private void save(long place, Letter<M> letter) {
     SavedMessage saved =
         letter.saved().toBuilder()
             .setEntry(letter.entry())
             .addAllInFlight(letter.inFlight().stream().map(Wire::id).toList())
             .build();
-    journal.put(
-        REPLAY + " " + Journal.padded(place, 9),
-        SavedInFlight.newBuilder().addMessages(saved).build());
+    journal.put(key(place), SavedInFlight.newBuilder().addMessages(saved).build());
   }
 
   public void load() throws Store.StoreException {
@@ -118,7 +134,7 @@ public final class Undelivered<M> {
             for (cutline.runtime.wire.SnapshotId id : saved.getInFlightList()) {
               inFlight.add(Wire.id(id));
             }
-            letters.add(
+            loaded.add(
                 new Letter<>(
                     null,
                     saved.toBuilder().clearEntry().clearInFlight().build(),
@@ -129,37 +145,101 @@ public final class Undelivered<M> {
   }
 
   /** Tries again to deliver all messages. Called when the process has started or been restored. */
-  public void deliver(Calls<?, M> calls, EventReporter<?, M> events) {
-    List<Letter<M>> again = letters;
-    if (again.isEmpty()) {
-      return;
+  public void deliver() {
+    if (!loaded.isEmpty()) {
+      journal.deletePrefix(REPLAY);
     }
-    letters = new ArrayList<>();
-    journal.deletePrefix(REPLAY);
-    for (Letter<M> letter : again) {
-      String from = letter.saved().getFrom();
+    for (Letter<M> letter : loaded) {
       try {
         M message = context.codec().decodeMessage(letter.saved().getMessage().toByteArray());
-        Exception failure = calls.deliver(from, message);
+        Letter<M> decoded =
+            new Letter<>(message, letter.saved(), letter.entry(), letter.inFlight());
+        Exception failure = deliver(decoded, message);
         if (failure != null) {
-          add(new Letter<>(message, letter.saved(), letter.entry(), letter.inFlight()), failure);
-        } else if (letter.entry() > 0) {
-          events.received(from, letter.entry(), message, letter.inFlight());
+          add(decoded, failure);
         }
       } catch (MalformedException e) {
         add(letter, e);
       }
     }
+    loaded.clear();
+  }
+
+  private @Nullable Exception deliver(Letter<M> letter, M message) {
+    String from = letter.saved().getFrom();
+    Exception failure = calls.deliver(from, message);
+    if (failure == null && letter.entry() > 0) {
+      events.received(from, letter.entry(), message, letter.inFlight());
+    }
+    return failure;
+  }
+
+  public List<SetAsideMessage<M>> list() {
+    List<SetAsideMessage<M>> all = new ArrayList<>();
+    held.forEach((id, each) ->
+        all.add(
+            new SetAsideMessage<>(
+                id, each.letter().saved().getFrom(), decoded(each.letter()), each.reason())));
+    return all;
+  }
+
+  /** Returns a new copy of the message; {@code null} if the message can't be decoded. */
+  private @Nullable M decoded(Letter<M> letter) {
+    try {
+      return context.codec().decodeMessage(letter.saved().getMessage().toByteArray());
+    } catch (MalformedException e) {
+      return null;
+    }
+  }
+
+  /** Delivers a message that is set aside, and returns its sender. */
+  public String retry(String id) {
+    Held<M> found = find(id);
+    M message = decoded(found.letter());
+    Exception failure = message == null ? null : deliver(found.letter(), message);
+    if (message == null || failure != null) {
+      String reason = failure == null ? found.reason() : text(failure);
+      held.put(id, new Held<>(found.place(), found.letter(), reason));
+      throw new RefusedException("message %s stays set aside: %s".formatted(id, reason));
+    }
+    return drop(id);
+  }
+
+  /** Deletes a message that is set aside, and returns its sender. */
+  public String drop(String id) {
+    Held<M> found = find(id);
+    held.remove(id);
+    journal.delete(key(found.place()));
+    String from = found.letter().saved().getFrom();
+    counts.merge(from, -1, Integer::sum);
+    return from;
+  }
+
+  private Held<M> find(String id) {
+    Held<M> found = held.get(id);
+    if (found == null) {
+      throw new RefusedException("no message with the id %s is set aside".formatted(id));
+    }
+    return found;
+  }
+
+  private static String text(Exception reason) {
+    return Untrusted.line(
+        reason instanceof MalformedException ? "" + reason.getMessage() : reason.toString());
+  }
+
+  private static String key(long place) {
+    return REPLAY + " " + Journal.padded(place, 19);
   }
 
   public void record(SnapshotId id, Recorder<?, M> recorder) {
-    for (int place = 1; place <= letters.size(); place++) {
-      Letter<M> letter = letters.get(place - 1);
+    for (Held<M> each : held.values()) {
+      Letter<M> letter = each.letter();
       letter.inFlight().add(id);
       if (letter.inFlight().size() > MAX_IN_FLIGHT) {
         letter.inFlight().removeFirst();
       }
-      save(place, letter);
+      save(each.place(), letter);
       recorder.record(id, letter.message(), letter.saved());
     }
   }

@@ -2,6 +2,8 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Untrusted;
@@ -10,9 +12,18 @@ import cutline.runtime.node.Purse.State;
 import cutline.runtime.node.World.Channels;
 import cutline.runtime.node.World.Mix;
 import cutline.runtime.saved.SavedProcess;
+import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -65,6 +76,65 @@ class CrashAtEveryCommitTest {
     assertThat(reportsInParts)
         .as("snapshots with a report in several parts, out of %d", snapshots.size())
         .isGreaterThan(snapshots.size() / 8);
+  }
+
+  /** Keeps an entry for each of the last four messages from each sender. */
+  private static final Purse.Habit RECEIPTS =
+      (_, from, coins, sender) -> {
+        Map<String, String> receipts = sender.keyedState("receipts", String.class);
+        receipts.put(from + coins.number(), " ".repeat(20_000));
+        receipts.remove(from + (coins.number() - 4));
+      };
+
+  private static Set<String> receipts(State state) {
+    Set<String> keys = new TreeSet<>();
+    state
+        .received()
+        .forEach((from, last) -> {
+          for (long number = Math.max(1, last - 3); number <= last; number++) {
+            keys.add("receipts " + from + number);
+          }
+        });
+    return keys;
+  }
+
+  /** B crashes while it changes its keyed state, records it, or sends it to A in several pieces. */
+  @Test
+  void keyedStateMatchesTheSnapshot() throws Exception {
+    int commits = keyedHistory(_ -> {});
+
+    for (int commit = 1; commit <= commits; commit++) {
+      int at = commit;
+      keyedHistory(store -> store.crashBefore(at));
+      keyedHistory(store -> store.crashAfter(at));
+    }
+    assertThat(snapshots).anyMatch(snapshot -> !snapshot.channels().isEmpty());
+  }
+
+  private int keyedHistory(Consumer<FragileStore> fate) throws Exception {
+    World world =
+        new World(2, World.complete("A", "B", "C"), new PurseCodec(0), RECEIPTS, config -> config);
+    Mix payments = new Mix(500, 0, 0, 0, 0);
+    fate.accept(world.host("B").store);
+    world.run(60, payments).settle().run(20, payments);
+    world.host("B").pay("A", 1, 0);
+    world.request("A", "first");
+    SnapshotResult<State, Coins> snapshot = world.run(60, payments).settle().audit().getFirst();
+    snapshots.add(snapshot);
+    SnapshotId id = Objects.requireNonNull(snapshot.id());
+    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    world.host("A").post(access -> access.fetchKeyedState(id, World.LONG, fetched));
+    world.run(60, payments).settle();
+    assertThat(fetched).isCompleted();
+    for (String name : List.of("A", "B", "C")) {
+      assertThat(KeyedEntries.parseFrom(fetched.join().get(name)).getEntriesList())
+          .extracting(KeyedEntry::getKey)
+          .containsExactlyElementsOf(receipts(Objects.requireNonNull(snapshot.states().get(name))));
+      Set<String> stored = new TreeSet<>();
+      world.host(name).store.scan("keyed ", (key, _) -> stored.add(key.substring(6)));
+      assertThat(stored).isEqualTo(receipts(world.host(name).state()));
+    }
+    return world.host("B").store.commits();
   }
 
   private static void assertRuns(World world, String victim, long incarnation)

@@ -172,8 +172,7 @@ class FailingApplicationTest {
     c.says(coins(1, 1, 5));
     assertThat(a.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE + 5);
     assertThat(b.acknowledgements()).endsWith(1L);
-    assertThat(a.told.failures)
-        .containsExactly("a message from B is set aside until this process restarts: $13");
+    assertThat(a.told.failures).containsExactly("a message from B is set aside: $13");
     SnapshotId id = new SnapshotId("B", 1, 1);
     b.says(marker(2, id, 1));
     c.says(marker(2, id, 1));
@@ -204,9 +203,7 @@ class FailingApplicationTest {
     c.says(marker(1, id, 0));
     assertThat(b.isClosed()).isFalse();
     assertThat(b.acknowledgements()).endsWith(3L);
-    assertThat(a.told.warnings)
-        .containsExactly(
-            "a message from B is set aside until this process restarts: too many coins");
+    assertThat(a.told.warnings).containsExactly("a message from B is set aside: too many coins");
     assertThat(a.access().peers().getFirst().messagesSetAside()).isOne();
     assertThat(a.access().part(id).orElseThrow().channels().get("B"))
         .extracting(Coins::amount)
@@ -294,8 +291,7 @@ class FailingApplicationTest {
     for (int number = 1; number <= 1_003; number++) {
       b.says(coins(number, number, UNLUCKY));
     }
-    String stopped =
-        "A accepts nothing more from B until A restarts, because it has set aside 1,000 messages";
+    String stopped = "A accepts nothing more from B, because it has set aside 1,000 messages";
     assertThat(a.told.warnings).containsExactly(stopped);
     assertThat(b.acknowledgements()).endsWith(1_000L);
     assertThat(b.isClosed()).isFalse();
@@ -311,6 +307,18 @@ class FailingApplicationTest {
     b.says(PlayedPeer.hello(b.greeting().setSent(1_003))).says(coins(1_001, 1_001, UNLUCKY));
     assertThat(mended.purse.capture().balance())
         .isEqualTo(NodeUnderTest.SHARE + 5 + 1_001 * UNLUCKY);
+  }
+
+  @Test
+  void droppingAMessageMakesRoomForTheOnesThatWereIgnored() {
+    NodeUnderTest a = node(new FragileStore(), superstition);
+    PlayedPeer b = PlayedPeer.connected(a, "B");
+    for (int number = 1; number <= 1_001; number++) {
+      b.says(coins(number, 1, UNLUCKY));
+    }
+    a.act(() -> a.access().drop(a.access().setAside().getFirst().id()));
+    assertThat(b.isClosed()).as("B must connect again and resend its last message").isTrue();
+    assertThat(a.store.count("replay")).isEqualTo(999);
   }
 
   /**

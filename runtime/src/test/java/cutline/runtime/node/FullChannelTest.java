@@ -3,11 +3,9 @@ package cutline.runtime.node;
 import static cutline.runtime.node.PlayedPeer.acknowledgement;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.core.Channel;
 import cutline.core.Initiation;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
-import cutline.runtime.SendRefusal;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.wire.Entry;
@@ -36,8 +34,8 @@ class FullChannelTest {
   void aFullChannelRefusesMessagesAndChangesNothing() {
     fill();
     Purse.State before = a.purse.capture();
-    Optional<SendRefusal> refusal = a.pay("B", 1);
-    assertThat(refusal).contains(new SendRefusal.ChannelFull(new Channel("A", "B"), MAX_MESSAGES));
+    Optional<String> refusal = a.pay("B", 1);
+
     assertThat(refusal.orElseThrow())
         .hasToString("channel A→B is full: B has not acknowledged 65536 messages");
     assertThat(a.purse.capture()).isEqualTo(before);

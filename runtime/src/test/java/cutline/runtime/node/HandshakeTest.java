@@ -7,7 +7,6 @@ import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.runtime.PeerStatus;
-import cutline.runtime.SendRefusal;
 import cutline.runtime.channel.Cursor;
 import cutline.runtime.channel.Digest;
 import cutline.runtime.channel.Link;
@@ -312,8 +311,6 @@ class HandshakeTest {
       assertThat(a(hello).refusalHeard().map(Refusal::getCode)).contains(Code.LOG_MISMATCH);
       assertThat(c.isClosed()).isTrue();
       assertThat(b.pay("C", 5).orElseThrow())
-          .isInstanceOf(SendRefusal.Outdated.class)
-          .asString()
           .startsWith("this process was started from an old copy of its state: ");
       b.step().after(Link.MAX_REDIAL_DELAY);
       c = PlayedPeer.accepts(b, "C");

@@ -8,7 +8,6 @@ import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessObserver;
-import cutline.runtime.SendRefusal;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.channel.Peer;
@@ -127,8 +126,8 @@ final class NodeUnderTest {
     return step();
   }
 
-  Optional<SendRefusal> pay(String to, int amount) {
-    List<Optional<SendRefusal>> result = new ArrayList<>();
+  Optional<String> pay(String to, int amount) {
+    List<Optional<String>> result = new ArrayList<>();
     act(() -> result.add(purse.pay(to, amount, 0, access())));
     return result.getFirst();
   }

@@ -1,8 +1,7 @@
 package cutline.runtime.node;
 
 import cutline.runtime.Application;
-import cutline.runtime.SendRefusal;
-import cutline.runtime.SendRefusedException;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import java.util.Collections;
 import java.util.List;
@@ -76,12 +75,12 @@ final class Purse implements Application<Purse.State, Purse.Coins> {
     this.state = new State(balance, new TreeMap<>(), new TreeMap<>());
   }
 
-  Optional<SendRefusal> pay(String to, int amount, int padding, Sender<Coins> sender) {
+  Optional<String> pay(String to, int amount, int padding, Sender<Coins> sender) {
     long number = state.sentTo(to) + 1;
     try {
       sender.send(to, new Coins(number, amount, padding));
-    } catch (SendRefusedException e) {
-      return Optional.of(e.refusal());
+    } catch (RefusedException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
     }
     state =
         new State(

@@ -112,4 +112,14 @@ record PurseCodec(int statePadding) implements MessageCodec<State, Coins> {
     }
     return early;
   }
+
+  @Override
+  public <V> byte[] encodeValue(V value, Class<V> type) {
+    return String.valueOf(value).getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public <V> V decodeValue(byte[] bytes, Class<V> type) {
+    return type.cast(new String(bytes, StandardCharsets.UTF_8));
+  }
 }

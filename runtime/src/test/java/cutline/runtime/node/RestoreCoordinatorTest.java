@@ -15,7 +15,6 @@ import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
-import cutline.runtime.SendRefusal;
 import cutline.runtime.Sender;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.Wire;
@@ -328,7 +327,7 @@ class RestoreCoordinatorTest extends RestoreScene {
   @Test
   void nothingIsSentAndNoSnapshotStartsBeforeTheDecision() {
     a.restore("back", FIRST, TIMEOUT);
-    assertThat(a.pay("B", 5)).hasValue(new SendRefusal.Restoring(FIRST));
+    assertThat(a.pay("B", 5)).hasValue(IN_PROGRESS);
     assertThat(balance()).isEqualTo(1_005);
     assertThat(a.initiate("second", TIMEOUT)).isEqualTo(new Initiation.Busy(IN_PROGRESS));
     assertThat(a.initiate("first", TIMEOUT)).isEqualTo(new Initiation.Started(FIRST));

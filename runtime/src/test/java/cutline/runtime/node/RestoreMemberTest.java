@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.runtime.PeerStatus;
-import cutline.runtime.SendRefusal;
 import cutline.runtime.channel.Link;
 import cutline.runtime.wire.Hello;
 import org.junit.jupiter.api.Test;
@@ -26,7 +25,7 @@ class RestoreMemberTest extends RestoreScene {
     prepared();
     assertThat(a.told.coordinators).containsExactly("B " + FIRST);
     assertThat(a.access().restoring()).hasValue(FIRST);
-    assertThat(a.pay("C", 5)).hasValue(new SendRefusal.Restoring(FIRST));
+    assertThat(a.pay("C", 5)).hasValue(IN_PROGRESS);
     assertThat(a.initiate("second", TIMEOUT)).isEqualTo(new Initiation.Busy(IN_PROGRESS));
     assertThat(a.restore("mine", FIRST, TIMEOUT)).hasValue(IN_PROGRESS);
     a.after(TIMEOUT);
@@ -102,7 +101,7 @@ class RestoreMemberTest extends RestoreScene {
     prepared();
     NodeUnderTest later = a.restarted(NodeUnderTest.config("A", 2));
     assertThat(later.access().restoring()).hasValue(FIRST);
-    assertThat(later.pay("C", 5)).hasValue(new SendRefusal.Restoring(FIRST));
+    assertThat(later.pay("C", 5)).hasValue(IN_PROGRESS);
     c = PlayedPeer.accepts(later, "C");
     c.says(helloOf(c, 1, OF_B));
     assertThat(later.access().epoch()).isOne();

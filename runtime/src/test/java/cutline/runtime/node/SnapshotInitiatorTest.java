@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
-import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
 import cutline.runtime.Decided;

@@ -3,8 +3,8 @@ package cutline.runtime.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.wire.ChannelState;

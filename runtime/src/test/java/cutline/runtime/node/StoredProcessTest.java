@@ -2,8 +2,8 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.core.SnapshotResult;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.node.World.Mix;

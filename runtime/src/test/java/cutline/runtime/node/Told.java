@@ -1,8 +1,8 @@
 package cutline.runtime.node;
 
-import cutline.core.SnapshotResult;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.runtime.Decided;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeListener;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
-import cutline.core.SnapshotResult;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
@@ -70,7 +70,9 @@ final class World {
         }
 
         @Override
-        public void willChange(int page) {}
+        public <V> Map<String, V> keyedState(String name, Class<V> type) {
+          throw new AssertionError("there is no keyed state");
+        }
 
         @Override
         public void afterCommit(Runnable action) {}

@@ -1,0 +1,108 @@
+package cutline.runtime.snapshot;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes values that can't change, so that they needn't be encoded again to find out whether
+ * they have changed. If in doubt, a value counts as mutable.
+ */
+public final class Immutable {
+
+  private static final Set<Class<?>> SCALARS =
+      new HashSet<>(
+          List.of(
+              String.class,
+              Boolean.class,
+              Character.class,
+              Byte.class,
+              Short.class,
+              Integer.class,
+              Long.class,
+              Float.class,
+              Double.class,
+              BigInteger.class,
+              BigDecimal.class,
+              UUID.class));
+
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          return Stream.of(type.getDeclaredFields())
+              .filter(field -> !Modifier.isStatic(field.getModifiers()))
+              .toList();
+        }
+      };
+
+  private Immutable() {}
+
+  /** Returns whether neither the value nor anything that it refers to can change. */
+  public static boolean is(@Nullable Object value) {
+    return switch (value) {
+      case null -> true;
+      case Record record ->
+          FIELDS.get(record.getClass()).stream()
+              .allMatch(field -> field.trySetAccessible() && is(read(field, record)));
+      case Collection<?> all -> isFrozen(all) && all.stream().allMatch(Immutable::is);
+      case Map<?, ?> map ->
+          isFrozen(map)
+              && map.entrySet().stream().allMatch(each -> is(each.getKey()) && is(each.getValue()));
+      case Enum<?> unused -> true;
+      default ->
+          SCALARS.contains(value.getClass())
+              || value.getClass().getPackageName().equals("java.time");
+    };
+  }
+
+  /**
+   * Returns whether a value has the same content as an immutable value. Records are compared field
+   * by field, because a record's own {@code equals} may ignore some fields.
+   */
+  @SuppressWarnings("ReferenceEquality") // Comparing references is only a shortcut.
+  public static boolean isSame(@Nullable Object immutable, @Nullable Object value) {
+    if (immutable == value) {
+      return true;
+    }
+    if (immutable == null || value == null || !immutable.getClass().equals(value.getClass())) {
+      return false;
+    }
+    if (immutable instanceof List<?> one && value instanceof List<?> other) {
+      return one.size() == other.size()
+          && IntStream.range(0, one.size()).allMatch(i -> isSame(one.get(i), other.get(i)));
+    }
+    if (immutable instanceof Map<?, ?> one && value instanceof Map<?, ?> other) {
+      return one.size() == other.size()
+          && one.entrySet().stream()
+              .allMatch(each -> isSame(each.getValue(), other.get(each.getKey())));
+    }
+    return immutable instanceof Record
+        ? FIELDS.get(value.getClass()).stream()
+            .allMatch(field -> isSame(read(field, immutable), read(field, value)))
+        : immutable.equals(value);
+  }
+
+  /** Returns whether a collection was created by a method such as {@link List#copyOf}. */
+  private static boolean isFrozen(Object collection) {
+    return collection.getClass().getName().startsWith("java.util.ImmutableCollections$");
+  }
+
+  private static @Nullable Object read(Field field, Object record) {
+    try {
+      return field.get(record);
+    } catch (IllegalAccessException e) {
+      throw new AssertionError("the fields of an immutable record are accessible", e);
+    }
+  }
+}

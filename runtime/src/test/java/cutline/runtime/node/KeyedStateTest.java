@@ -1,0 +1,262 @@
+package cutline.runtime.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import cutline.core.Initiation;
+import cutline.core.SnapshotId;
+import cutline.runtime.Application;
+import cutline.runtime.Batch;
+import cutline.runtime.MessageCodec;
+import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeListener;
+import cutline.runtime.Sender;
+import cutline.runtime.Store;
+import cutline.runtime.wire.KeyedEntries;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KeyedStateTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final FragileStore store = new FragileStore();
+  private final Texts codec = new Texts();
+  private Node<String, String> node = start();
+  private int requests;
+
+  /** An application that has only keyed state, and a codec that counts what it encodes. */
+  private static final class Texts
+      implements Application<String, String>, MessageCodec<String, String> {
+    int encodings;
+
+    @Override
+    public void deliver(String from, String message, Sender<String> sender) {}
+
+    @Override
+    public String capture() {
+      return "state";
+    }
+
+    @Override
+    public void restore(String state) {}
+
+    @Override
+    public byte[] encodeMessage(String message) {
+      encodings++;
+      return message.getBytes(UTF_8);
+    }
+
+    @Override
+    public String decodeMessage(byte[] bytes) {
+      return new String(bytes, UTF_8);
+    }
+
+    @Override
+    public byte[] encodeState(String state) {
+      return encodeMessage(state);
+    }
+
+    @Override
+    public String decodeState(byte[] bytes) {
+      return decodeMessage(bytes);
+    }
+
+    @Override
+    public <V> byte[] encodeValue(V value, Class<V> type) {
+      return encodeMessage(String.valueOf(value));
+    }
+
+    @Override
+    public <V> V decodeValue(byte[] bytes, Class<V> type) {
+      String text = decodeMessage(bytes);
+      return type.cast(type == String.class ? text : mutable(text));
+    }
+
+    private static StringBuilder mutable(String text) {
+      return new StringBuilder(text);
+    }
+  }
+
+  private Node<String, String> start() {
+    NodeConfig config = NodeConfig.of("book", "A", World.complete("A"), () -> 1);
+    try {
+      return new Node<>(config, codec, codec, store, (_, _) -> {}, new NodeListener<>() {}, 0);
+    } catch (Store.StoreException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+  }
+
+  private <T> T call(Function<NodeAccess<String, String>, T> action) {
+    CompletableFuture<T> result = node.call(action);
+    node.step(0);
+    return result.join();
+  }
+
+  private void change(Consumer<Map<String, String>> action) {
+    call(access -> {
+      action.accept(access.keyedState("book", String.class));
+      return true;
+    });
+  }
+
+  private SortedMap<String, String> entries() {
+    return call(access -> new TreeMap<>(access.keyedState("book", String.class)));
+  }
+
+  private SnapshotId snapshot() {
+    return ((Initiation.Started) call(access -> access.initiate("" + ++requests, TIMEOUT))).id();
+  }
+
+  private void restore(SnapshotId id) {
+    var refusal = call(access -> access.restore("" + ++requests, id, TIMEOUT));
+    assertThat(refusal).isEmpty();
+  }
+
+  /** Fetches the entries of a snapshot, and runs an action after each piece. */
+  private SortedMap<String, String> fetch(SnapshotId id, Runnable meanwhile) throws Exception {
+    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    node.post(access -> access.fetchKeyedState(id, TIMEOUT, fetched));
+    while (!fetched.isDone()) {
+      meanwhile.run();
+    }
+    SortedMap<String, String> entries = new TreeMap<>();
+    KeyedEntries.parseFrom(fetched.join().getOrDefault("A", ByteString.EMPTY))
+        .getEntriesList()
+        .forEach(each -> entries.put(each.getKey().substring(5), each.getValue().toStringUtf8()));
+    return entries;
+  }
+
+  private static void edit(Map<String, String> map, long seed) {
+    Random random = new Random(seed);
+    for (int edits = random.nextInt(6); edits >= 0; edits--) {
+      String key = "k".repeat(random.nextInt(30));
+      switch (random.nextInt(12)) {
+        case 0 -> map.keySet().removeIf(each -> each.length() % 7 == 0);
+        case 1 -> map.replaceAll((_, value) -> value + map.size());
+        case 2, 3 -> map.remove(key);
+        // The values are so large that a snapshot needs several pieces.
+        default -> map.put(key, random.nextInt() + " ".repeat(6_000));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void behavesLikeAMapThroughFailuresCrashesAndRestores(long seed) throws Exception {
+    Random random = new Random(seed);
+    SortedMap<String, String> model = new TreeMap<>();
+    Map<SnapshotId, SortedMap<String, String>> cuts = new LinkedHashMap<>();
+    Runnable edit =
+        () -> {
+          long edits = random.nextLong();
+          change(map -> edit(map, edits));
+          edit(model, edits);
+        };
+    cuts.put(snapshot(), new TreeMap<>());
+    for (int turn = 0; turn < 300; turn++) {
+      List<SnapshotId> restorable = call(NodeAccess::restorable);
+      SnapshotId any = restorable.get(random.nextInt(restorable.size()));
+      switch (random.nextInt(10)) {
+        case 0 -> node = start();
+        case 1, 2 -> cuts.put(snapshot(), new TreeMap<>(model));
+        case 3 -> assertThat(fetch(any, edit)).isEqualTo(cuts.get(any));
+        case 4 -> {
+          restore(any);
+          model.clear();
+          model.putAll(cuts.getOrDefault(any, model));
+        }
+        case 5 -> {
+          assertThatThrownBy(() ->
+                  change(map -> {
+                    edit(map, random.nextLong());
+                    throw new IllegalStateException("planned");
+                  }))
+              .hasRootCauseMessage("planned");
+        }
+        default -> edit.run();
+      }
+      assertThat(entries()).isEqualTo(model);
+    }
+    assertThat(store.count("cut ")).isEqualTo(16);
+    assertThat(store.count("old 0000000000000000001")).isZero();
+  }
+
+  @Test
+  void aValueThatIsModifiedAfterGetOrPutIsSaved() {
+    call(access -> {
+      StringBuilder value = Texts.mutable("put");
+      access.keyedState("book", StringBuilder.class).put("a", value);
+      return value.append(", modified");
+    });
+    call(access ->
+        access.keyedState("book", StringBuilder.class).values().iterator().next().append("!"));
+    node = start();
+    assertThat(entries()).containsEntry("a", "put, modified!");
+  }
+
+  @Test
+  void readingEncodesAndWritesNothing() {
+    change(map -> map.put("a", "1"));
+    int commits = store.commits();
+    codec.encodings = 0;
+    assertThat(entries()).hasSize(1);
+    assertThat(codec.encodings).isZero();
+    assertThat(store.commits()).isEqualTo(commits);
+  }
+
+  @Test
+  void mapsAreSeparateAndUsableOnlyDuringACall() {
+    change(map -> map.put("", "1"));
+    Map<String, String> kept = call(access -> access.keyedState("book2", String.class));
+    assertThatThrownBy(() -> kept.put("a", "1")).hasMessageContaining("only during the call");
+    call(_ -> kept.merge("a", "2", String::concat));
+    assertThat(entries()).containsOnlyKeys("");
+  }
+
+  @Test
+  void anEntryThatCannotBeStoredFailsTheWholeCall() {
+    for (String[] entry :
+        new String[][] {{"\ud800", ""}, {"k".repeat(512), ""}, {"z", " ".repeat(60_000)}}) {
+      assertThatThrownBy(() -> change(map -> map.putAll(Map.of("a", "1", entry[0], entry[1]))))
+          .hasCauseInstanceOf(IllegalArgumentException.class);
+    }
+    assertThat(entries()).isEmpty();
+  }
+
+  @Test
+  void onlyTheLatestCutsCanBeRestoredOrFetched() {
+    change(map -> map.put("a", "1"));
+    List<SnapshotId> ids = new ArrayList<>();
+    while (ids.size() < 17) {
+      ids.add(snapshot());
+    }
+    List<SnapshotId> restorable = call(NodeAccess::restorable);
+    assertThat(restorable).isEqualTo(ids.subList(1, 17));
+    assertThatThrownBy(() -> fetch(ids.getFirst(), () -> node.step(0)))
+        .hasRootCauseMessage(
+            "A can't send its keyed state: too many later snapshots have been taken");
+  }
+
+  @Test
+  void aStoreWithPagesIsRefused() throws Exception {
+    Batch earlier = new Batch();
+    earlier.put("page 000000000", new byte[] {1});
+    store.commit(earlier);
+    assertThatThrownBy(this::start).hasMessageStartingWith("it was written by an earlier version");
+  }
+}
