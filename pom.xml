@@ -659,7 +659,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- Builds the release: ./mvnw -Prelease -Dmaven.test.skip verify; the command is in cli/target. -->
+      <!-- Builds the release: ./mvnw -Prelease -Dmaven.test.skip verify; the command is in cli/target.
+           With `install`, also installs the libraries' sources and Javadoc. -->
       <id>release</id>
       <build>
         <plugins>

@@ -1,82 +1,108 @@
-import cutline.core.SnapshotResult;
 import cutline.node.Codecs;
 import cutline.node.Cutline;
+import cutline.node.GlobalSnapshot;
+import cutline.node.NodeBuilder;
 import cutline.runtime.Application;
+import cutline.runtime.MessageCodec;
 import cutline.runtime.Sender;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 
 /** A warehouse that ships parcels to other warehouses. */
-public final class Warehouse implements Application<Warehouse.Stock, Warehouse.Parcel> {
+public final class Warehouse implements Application<Warehouse.Status, Warehouse.Parcel> {
 
-  /** The state of a warehouse, which snapshots record. */
-  public record Stock(int crates) {}
+  /** The small part of a warehouse's state. The stock is in keyed state. */
+  public record Status(boolean isStocked) {}
 
   /** The message that one warehouse sends to another. */
-  public record Parcel(int crates) {}
+  public record Parcel(String article, int crates) {}
 
-  static final Map<String, String> ALL =
-      Map.of("Basel", "localhost:7101", "Genoa", "localhost:7102", "Lyon", "localhost:7103");
+  static final MessageCodec<Status, Parcel> CODEC = Codecs.json(Status.class, Parcel.class);
+  static final Map<String, Integer> PORTS =
+      Map.of("Basel", 7101, "Genoa", 7102, "Lyon", 7103, "Porto", 7104);
 
-  private int crates = 100;
+  private boolean isStocked;
 
-  String ship(String to, Parcel parcel, Sender<Parcel> sender) {
-    crates -= parcel.crates();
-    if (crates < 0) {
-      throw new IllegalStateException("not enough crates"); // Rolls back the whole call.
+  private static Map<String, Integer> stock(Sender<Parcel> sender) {
+    return sender.keyedState("stock", Integer.class);
+  }
+
+  void stockOnce(Sender<Parcel> sender) {
+    if (!isStocked) {
+      isStocked = true;
+      stock(sender).merge("tea", 300, Integer::sum);
     }
-    sender.send(to, parcel);
-    return crates + " crates are left";
+  }
+
+  void ship(String to, Parcel parcel, Sender<Parcel> sender) {
+    if (stock(sender).getOrDefault(parcel.article(), 0) >= parcel.crates()) {
+      stock(sender).merge(parcel.article(), -parcel.crates(), Integer::sum);
+      sender.send(to, parcel);
+    }
   }
 
   @Override
   public void deliver(String from, Parcel parcel, Sender<Parcel> sender) {
-    crates += parcel.crates();
+    stock(sender).merge(parcel.article(), parcel.crates(), Integer::sum);
   }
 
   @Override
-  public Stock capture() {
-    return new Stock(crates);
+  public Status capture() {
+    return new Status(isStocked);
   }
 
   @Override
-  public void restore(Stock stock) {
-    crates = stock.crates();
+  public void restore(Status status) {
+    isStocked = status.isStocked();
   }
 
-  static Cutline<Stock, Parcel, Warehouse> start(String name, Path data) throws Exception {
-    return Cutline.node(name, new Warehouse())
-        .system("warehouses")
-        .peers(ALL)
-        .store(data)
-        .codec(Codecs.json(Stock.class, Parcel.class))
-        .start();
+  static NodeBuilder<Status, Parcel, Warehouse> node(String name, List<String> members) {
+    Map<String, String> peers = new HashMap<>();
+    members.forEach(member -> peers.put(member, "localhost:" + PORTS.get(member)));
+    return Cutline.node(name, new Warehouse()).system("warehouses").peers(peers).codec(CODEC);
   }
 
-  static int count(SnapshotResult<Stock, Parcel> snapshot) {
-    int stored = snapshot.states().values().stream().mapToInt(Stock::crates).sum();
-    int shipped =
+  static int count(GlobalSnapshot<Status, Parcel> snapshot) {
+    int crates =
         snapshot.channels().values().stream().flatMap(List::stream).mapToInt(Parcel::crates).sum();
-    return stored + shipped;
+    for (String name : snapshot.states().keySet()) {
+      for (int stored : snapshot.keyedState(name, "stock", Integer.class).values()) {
+        crates += stored;
+      }
+    }
+    return crates;
   }
 
+  /** Takes this warehouse's name, all names, and optionally a saved snapshot to start from. */
   public static void main(String[] arguments) throws Exception {
     String name = arguments[0];
-    try (var node = start(name, Path.of("data", name))) {
-      while (true) {
-        for (String to : ALL.keySet()) {
-          if (!to.equals(name)) {
-            node.call((warehouse, sender) -> warehouse.ship(to, new Parcel(1), sender));
+    List<String> members = List.of(arguments[1].split(","));
+    var builder = node(name, members).store(Path.of("data", name));
+    if (arguments.length > 2) {
+      builder.from(Path.of(arguments[2]));
+    }
+    try (var node = builder.start()) {
+      if (name.equals("Basel")) {
+        node.run(Warehouse::stockOnce).join();
+      }
+      while (!node.ended().isDone()) {
+        try {
+          node.awaitPeers(Duration.ofSeconds(10)).join();
+          for (String to : members) {
+            if (!to.equals(name)) {
+              node.run((warehouse, sender) -> warehouse.ship(to, new Parcel("tea", 1), sender));
+            }
           }
+          var snapshot = node.snapshot(Duration.ofSeconds(5)).join();
+          snapshot.save(Path.of("backups", name + ".snapshot"));
+          System.out.println(snapshot.states().keySet() + " have " + count(snapshot) + " crates");
+        } catch (CompletionException e) {
+          System.out.println(e.getCause().getMessage());
         }
-        node.snapshot(Duration.ofSeconds(1))
-            .thenAccept(all -> System.out.println(all.states() + ", crates: " + count(all)))
-            .exceptionally(error -> {
-              System.out.println(error.getMessage());
-              return null;
-            });
         Thread.sleep(1_000);
       }
     }

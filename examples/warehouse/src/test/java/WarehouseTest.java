@@ -1,13 +1,13 @@
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.core.SnapshotResult;
+import cutline.node.GlobalSnapshot;
 import cutline.node.Cutline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -22,21 +22,22 @@ class WarehouseTest {
 
   @TempDir private Path data;
 
-  private final Map<String, Cutline<Warehouse.Stock, Warehouse.Parcel, Warehouse>> nodes =
+  private final Map<String, Cutline<Warehouse.Status, Warehouse.Parcel, Warehouse>> nodes =
       new HashMap<>();
 
   private void start(String name) throws Exception {
-    nodes.put(name, Warehouse.start(name, data.resolve(name)));
+    List<String> members = List.of("Basel", "Genoa", "Lyon");
+    nodes.put(name, Warehouse.node(name, members).store(data.resolve(name)).start());
   }
 
   @AfterEach
   void stop() {
     nodes.values().forEach(Cutline::close);
+    nodes.clear();
   }
 
-  private SnapshotResult<Warehouse.Stock, Warehouse.Parcel> snapshot(String by) {
-    SnapshotResult<Warehouse.Stock, Warehouse.Parcel> snapshot =
-        nodes.get(by).snapshot(TIMEOUT).join();
+  private GlobalSnapshot<Warehouse.Status, Warehouse.Parcel> snapshot(String by) {
+    var snapshot = nodes.get(by).snapshot(TIMEOUT).join();
     assertThat(Warehouse.count(snapshot)).isEqualTo(300);
     return snapshot;
   }
@@ -44,16 +45,16 @@ class WarehouseTest {
   private void ship(String from, String to) {
     nodes
         .get(from)
-        .call((warehouse, sender) -> warehouse.ship(to, new Warehouse.Parcel(1), sender))
-        .exceptionally(Throwable::getMessage);
+        .run((warehouse, sender) -> warehouse.ship(to, new Warehouse.Parcel("tea", 1), sender));
   }
 
   @Test
   void noCrateIsLost() throws Exception {
-    for (String name : Warehouse.ALL.keySet()) {
+    for (String name : List.of("Basel", "Genoa", "Lyon")) {
       start(name);
     }
-    SnapshotResult<Warehouse.Stock, Warehouse.Parcel> first;
+    nodes.get("Basel").run(Warehouse::stockOnce).join();
+    GlobalSnapshot<Warehouse.Status, Warehouse.Parcel> first;
     do {
       for (int i = 0; i < 50; i++) {
         ship("Basel", "Genoa");
@@ -62,14 +63,22 @@ class WarehouseTest {
       }
       first = snapshot("Lyon");
     } while (first.channels().isEmpty());
-
     nodes.get("Genoa").close();
     ship("Basel", "Genoa");
     start("Genoa");
     snapshot("Genoa");
+    nodes.get("Basel").awaitPeers(TIMEOUT).join();
+    nodes.get("Basel").restore(first.id()).join();
+    snapshot("Basel");
 
-    nodes.get("Basel").restore(Objects.requireNonNull(first.id())).join();
-    assertThat(snapshot("Basel").states().keySet()).isEqualTo(Warehouse.ALL.keySet());
+    Path saved = data.resolve("saved");
+    first.save(saved);
+    stop();
+    List<String> four = List.of("Basel", "Genoa", "Lyon", "Porto");
+    for (String name : four) {
+      nodes.put(name, Warehouse.node(name, four).from(saved).start());
+    }
+    assertThat(snapshot("Porto").states()).containsOnlyKeys(four);
   }
 
   @Test

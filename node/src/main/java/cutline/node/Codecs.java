@@ -49,6 +49,9 @@ public final class Codecs {
                     .addAbstractTypeMapping(Queue.class, ArrayDeque.class)
                     .addAbstractTypeMapping(Deque.class, ArrayDeque.class))
             .build();
+    // A value of keyed state that was read without one of its fields could be saved without it.
+    JsonMapper strict =
+        mapper.rebuild().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
     return new MessageCodec<>() {
       @Override
       public byte[] encodeMessage(M value) {
@@ -68,6 +71,16 @@ public final class Codecs {
       @Override
       public S decodeState(byte[] bytes) throws MalformedException {
         return read(mapper, bytes, state);
+      }
+
+      @Override
+      public <V> byte[] encodeValue(V value, Class<V> type) {
+        return mapper.writeValueAsBytes(value);
+      }
+
+      @Override
+      public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
+        return read(strict, bytes, type);
       }
     };
   }

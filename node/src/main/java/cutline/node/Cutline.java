@@ -1,17 +1,21 @@
 package cutline.node;
 
-import cutline.core.SnapshotResult;
+import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.runtime.Application;
 import cutline.runtime.Decided;
 import cutline.runtime.HaltCause;
+import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.PeerStatus;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
+import cutline.runtime.SetAsideMessage;
 import cutline.runtime.Store;
 import cutline.runtime.Ticker;
 import cutline.runtime.node.Endpoint;
@@ -24,14 +28,21 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,16 +54,21 @@ import org.jspecify.annotations.Nullable;
  * try (var node = Cutline.node("Basel", new Warehouse())
  *     .system("warehouses").listen(7101).peers(Map.of("Genoa", "localhost:7102"))
  *     .store(Path.of("basel")).codec(Codecs.json(Stock.class, Parcel.class)).start()) {
- *   node.call((warehouse, sender) -> warehouse.ship("Genoa", parcel, sender)).join();
- *   SnapshotResult<Stock, Parcel> snapshot = node.snapshot(Duration.ofSeconds(30)).join();
+ *   node.run((warehouse, sender) -> warehouse.ship("Genoa", parcel, sender)).join();
+ *   GlobalSnapshot<Stock, Parcel> snapshot = node.snapshot(Duration.ofSeconds(30)).join();
  * }
  * }</pre>
  *
  * <p>All methods are thread-safe, but the application itself must not call them.
  *
+ * <p>If a future fails with an {@link OutcomeUnknownException}, the request may or may not have
+ * taken effect. After any other failure, nothing has changed: either the node has thrown a {@link
+ * RefusedException}, or your own code has thrown an exception.
+ *
  * @param <S> the type of the application's state
  * @param <M> the type of the application's messages
  */
+@SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
 public final class Cutline<S, M, A extends Application<S, M>> implements AutoCloseable {
 
   static final System.Logger LOG = System.getLogger("cutline.node");
@@ -65,7 +81,15 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private final Network network;
   private final Node<S, M> node;
   private final NodeDriver driver;
-  private final Set<CompletableFuture<?>> promised = ConcurrentHashMap.newKeySet();
+  private final MessageCodec<S, M> codec;
+  private final Set<String> others;
+
+  /** The pending futures, each with the exception that it fails with if the node stops. */
+  private final Map<CompletableFuture<?>, Function<String, RuntimeException>> promised =
+      new ConcurrentHashMap<>();
+
+  private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
+      ConcurrentHashMap.newKeySet();
 
   private final Map<String, CompletableFuture<SnapshotResult<S, M>>> snapshots =
       new ConcurrentHashMap<>();
@@ -106,6 +130,9 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
     this.name = config.name();
     this.application = application;
     this.store = store;
+    this.codec = codec;
+    this.others = new TreeSet<>(config.topology().names());
+    others.remove(name);
     this.network = network;
     Ticker ticker = sinceEpoch();
     node =
@@ -140,22 +167,62 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    * @param action may change the application and send messages, but must not block
    * @return a future with the action's result, which completes once all effects of the action are
    *     durable. If the action throws an exception, its changes are undone and the future fails
-   *     with the same exception. If the node stops first, the future fails, and the action has
-   *     taken effect either completely or not at all
+   *     with the same exception. If the node stops first, the future fails with an {@link
+   *     OutcomeUnknownException}
    */
   public <T> CompletableFuture<T> call(BiFunction<A, Sender<M>, T> action) {
-    return promise(() -> node.call(access -> action.apply(application, access)));
+    return change(() -> node.call(access -> action.apply(application, access)));
+  }
+
+  /** Like {@link #call}, for an action without a result. */
+  public CompletableFuture<@Nullable Void> run(BiConsumer<A, Sender<M>> action) {
+    return apply(access -> action.accept(application, access));
   }
 
   /**
-   * Takes a snapshot of all nodes in the system, including the messages in flight.
+   * Waits until this node is connected to all other nodes. You don't have to wait before you send
+   * messages, but snapshots and restores need all nodes.
    *
-   * @param timeout how long to wait for all nodes, from zero to one day
-   * @return a future with the complete snapshot. If some nodes don't answer in time or the snapshot
-   *     fails, the future fails with an exception whose message says why
+   * @return a future that fails with a {@link RefusedException} naming the missing nodes if the
+   *     timeout expires
    */
-  public CompletableFuture<SnapshotResult<S, M>> snapshot(Duration timeout) {
-    return promise(() -> {
+  public CompletableFuture<@Nullable Void> awaitPeers(Duration timeout) {
+    return query(() -> {
+      CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
+      awaitingPeers.add(ready);
+      peersChanged();
+      return ready
+          .orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
+          .whenComplete((result, failure) -> awaitingPeers.remove(ready))
+          .exceptionally(late -> {
+            List<String> missing =
+                others.stream().filter(peer -> !connected.contains(peer)).toList();
+            if (!missing.isEmpty()) {
+              throw new RefusedException(
+                  "%s is not connected to %s".formatted(name, String.join(", ", missing)));
+            }
+            return null;
+          });
+    });
+  }
+
+  private void peersChanged() {
+    if (connected.containsAll(others)) {
+      awaitingPeers.forEach(ready -> ready.complete(null));
+    }
+  }
+
+  /**
+   * Takes a snapshot of all nodes in the system, including their keyed state and the messages in
+   * flight.
+   *
+   * @param timeout how long to wait for all nodes, from zero to one day. Once they have answered,
+   *     their keyed state may take as long again to arrive
+   * @return a future with the complete snapshot. If some nodes don't answer in time or the snapshot
+   *     fails, the future fails with a {@link RefusedException} that says why
+   */
+  public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
+    return query(() -> {
       String request = UUID.randomUUID().toString();
       CompletableFuture<SnapshotResult<S, M>> taken = new CompletableFuture<>();
       snapshots.put(request, taken);
@@ -165,8 +232,43 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
               access.initiate(request, timeout) instanceof Initiation.Busy busy
                   ? Optional.of(busy.reason())
                   : Optional.empty()));
-      return taken.whenComplete((result, failure) -> snapshots.remove(request));
+      return taken
+          .whenComplete((result, failure) -> snapshots.remove(request))
+          .thenCompose(result -> withKeyedState(result, timeout));
     });
+  }
+
+  private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
+      SnapshotResult<S, M> result, Duration timeout) {
+    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    failWith(
+        fetched,
+        node.call(access -> {
+          access.fetchKeyedState(Objects.requireNonNull(result.id()), timeout, fetched);
+          return Optional.empty();
+        }));
+    return fetched.thenApplyAsync(keyed -> assemble(result, keyed)); // Not on the node's thread.
+  }
+
+  private GlobalSnapshot<S, M> assemble(
+      SnapshotResult<S, M> result, Map<String, ByteString> keyed) {
+    try {
+      GlobalSnapshot<S, M> snapshot = GlobalSnapshot.of(result, keyed, codec);
+      lastSnapshot = System.nanoTime();
+      return snapshot;
+    } catch (MalformedException e) {
+      throw new RefusedException("no snapshot: some keyed state is invalid: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Returns the snapshots that this node can {@link #restore}, sorted by initiator and then from
+   * oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If it has
+   * keyed state, it keeps only the complete ones among the last 16 snapshots of all initiators
+   * together.
+   */
+  public CompletableFuture<List<SnapshotId>> restorable() {
+    return query(() -> node.call(NodeAccess::restorable));
   }
 
   /**
@@ -175,12 +277,12 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    * send messages only from {@link Application#deliver}. If this node stops in the meantime, the
    * other nodes wait until it is running again.
    *
-   * @param snapshot one of its initiator's last 16 complete snapshots
+   * @param snapshot one of the snapshots that {@link #restorable} returns
    * @return a future that completes after the restore. If the snapshot can't be restored, nothing
-   *     changes, and the future fails with an exception whose message says why
+   *     changes, and the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<@Nullable Void> restore(SnapshotId snapshot) {
-    return promise(() -> {
+    return change(() -> {
       String request = UUID.randomUUID().toString();
       CompletableFuture<@Nullable Void> restored = new CompletableFuture<>();
       restores.put(request, restored);
@@ -198,7 +300,58 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
 
   /** Returns the other nodes, sorted by name, with their connections and message counts. */
   public CompletableFuture<List<PeerStatus>> peers() {
-    return promise(() -> node.call(NodeAccess::peers));
+    return query(() -> node.call(NodeAccess::peers));
+  }
+
+  /** Returns the messages that the application hasn't accepted, oldest first. */
+  public CompletableFuture<List<SetAsideMessage<M>>> setAside() {
+    return query(() -> node.call(NodeAccess::setAside));
+  }
+
+  /**
+   * Delivers a message that was set aside.
+   *
+   * @param id the message's {@link SetAsideMessage#id}
+   * @return a future that fails with a {@link RefusedException} if there is no such message, or if
+   *     the delivery fails again
+   */
+  public CompletableFuture<@Nullable Void> retry(String id) {
+    return apply(access -> access.retry(id));
+  }
+
+  /**
+   * Deletes a message that was set aside. It is never delivered, and later snapshots don't contain
+   * it.
+   *
+   * @param id the message's {@link SetAsideMessage#id}
+   * @return a future that fails with a {@link RefusedException} if there is no such message
+   */
+  public CompletableFuture<@Nullable Void> drop(String id) {
+    return apply(access -> access.drop(id));
+  }
+
+  private CompletableFuture<@Nullable Void> apply(Consumer<NodeAccess<S, M>> action) {
+    return change(() -> {
+      CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+      failWith(
+          done,
+          node.call(access -> {
+            action.accept(access);
+            access.afterCommit(() -> done.complete(null));
+            return Optional.empty();
+          }));
+      return done;
+    });
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> change(
+      Supplier<CompletableFuture<T>> made) {
+    return promise(made, OutcomeUnknownException::new);
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> query(
+      Supplier<CompletableFuture<T>> made) {
+    return promise(made, RefusedException::new);
   }
 
   private static void failWith(
@@ -214,21 +367,24 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   }
 
   private static void fail(CompletableFuture<?> future, String reason) {
-    future.completeExceptionally(new IllegalStateException(reason));
+    future.completeExceptionally(new RefusedException(reason));
   }
 
   /**
    * Returns a future whose callbacks run outside the node's thread, so that they can't block it.
    */
-  @SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
   private <T extends @Nullable Object> CompletableFuture<T> promise(
-      Supplier<CompletableFuture<T>> made) {
+      Supplier<CompletableFuture<T>> made, Function<String, RuntimeException> ifStopped) {
     if (node.isNodeThread()) {
       throw new IllegalStateException(
           "an application must not call its own node: use the sender instead, and never block");
     }
+    String earlier = end;
+    if (earlier != null) {
+      return CompletableFuture.failedFuture(new RefusedException(earlier));
+    }
     CompletableFuture<T> promise = new CompletableFuture<>();
-    promised.add(promise);
+    promised.put(promise, ifStopped);
     var unusedRemoval = promise.whenComplete((result, failure) -> promised.remove(promise));
     var unused =
         made.get()
@@ -236,12 +392,15 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
               if (failure == null) {
                 promise.complete(value);
               } else {
-                promise.completeExceptionally(failure);
+                promise.completeExceptionally(
+                    failure instanceof CompletionException && failure.getCause() != null
+                        ? failure.getCause()
+                        : failure);
               }
             });
     String reason = end;
     if (reason != null) {
-      fail(promise, reason);
+      promise.completeExceptionally(ifStopped.apply(reason));
     }
     return promise;
   }
@@ -259,7 +418,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
     end = reason;
     var unused = ended.completeAsync(() -> reason); // Callbacks must not run on the node's thread.
     connected.clear();
-    promised.forEach(each -> fail(each, reason));
+    promised.forEach((each, ifStopped) -> each.completeExceptionally(ifStopped.apply(reason)));
   }
 
   /**
@@ -280,9 +439,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
     public void decided(String request, Decided<S, M> decided) {
       CompletableFuture<SnapshotResult<S, M>> future = snapshots.get(request);
       SnapshotResult<S, M> snapshot = decided.snapshot();
-      if (snapshot.isComplete()) {
-        lastSnapshot = System.nanoTime();
-      }
+
       if (future != null && snapshot.isComplete()) {
         future.complete(snapshot);
       } else if (future != null) {
@@ -313,6 +470,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
     @Override
     public void connected(String peer) {
       connected.add(peer);
+      peersChanged();
       LOG.log(Level.INFO, "{0} is connected to {1}", name, peer);
     }
 

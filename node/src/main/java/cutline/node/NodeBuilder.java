@@ -35,6 +35,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   private int port = -1;
   private @Nullable String host;
   private @Nullable Path directory;
+  private @Nullable Path snapshot;
   private @Nullable Credentials credentials;
   private @Nullable MessageCodec<S, M> codec;
 
@@ -70,8 +71,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Sets the names and addresses ({@code host:port}) of all nodes in the system. The set of names
-   * must never change. If you include this node, you can leave out {@link #listen(int)}.
+   * Sets the names and addresses ({@code host:port}) of all nodes in the system. To change the set
+   * of names, start a new system {@link #from} a snapshot. If you include this node, you can leave
+   * out {@link #listen(int)}.
    *
    * @throws IllegalArgumentException if an address doesn't have the form {@code host:port}
    */
@@ -101,6 +103,24 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
+   * Starts a new system from a file written by {@link GlobalSnapshot#save}. All nodes in the new
+   * system need the same file, the same {@link #peers} and a new directory. They refuse connections
+   * from all other nodes, including those in the old system.
+   *
+   * <p>This node starts with its state and keyed state from the snapshot, and receives the messages
+   * that were in flight to it. If the node isn't in the snapshot, it starts with the application's
+   * initial state. Every process in the snapshot must be one of the peers; see {@link
+   * GlobalSnapshot#without}.
+   *
+   * <p>The snapshot is applied only at the first start. Later starts resume from the directory,
+   * with or without this setting.
+   */
+  public NodeBuilder<S, M, A> from(Path savedSnapshot) {
+    snapshot = savedSnapshot;
+    return this;
+  }
+
+  /**
    * Makes this node and its peers prove their identity to each other with certificates. All nodes
    * in the system need this setting.
    *
@@ -124,8 +144,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   /**
    * Starts the node, or resumes it if it has run before.
    *
-   * @throws IOException if the stored state can't be read or the port is taken; the message says
-   *     why
+   * @throws IOException if the stored state or the snapshot can't be used, or the port is taken;
+   *     the message says why
    * @throws IllegalStateException if a required setting is missing; the message says which
    */
   public Cutline<S, M, A> start() throws IOException {
@@ -140,7 +160,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     }
     TreeSet<String> names = new TreeSet<>(peers.keySet());
     names.add(name);
-    NodeConfig config = NodeConfig.of(system, name, Topology.complete(names, ChannelOrder.FIFO));
+    Topology topology = Topology.complete(names, ChannelOrder.FIFO);
+    Origin origin = snapshot == null ? null : Origin.read(snapshot, chosen, system, name, names);
     InetSocketAddress address = address();
     TcpNetwork network = network();
     try {
@@ -152,7 +173,12 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
               ? new MemoryStore()
               : RocksDbStore.open(directory, line -> Cutline.LOG.log(Level.WARNING, line));
       try {
+        String fullName = origin == null ? Origin.resume(store, system) : origin.applyOnce(store);
+        NodeConfig config = NodeConfig.of(fullName, name, topology);
         return new Cutline<>(config, application, chosen, store, network, peers, address);
+      } catch (Store.StoreException e) {
+        store.close();
+        throw new IOException("%s can't use %s: %s".formatted(name, directory, e.getMessage()), e);
       } catch (Throwable e) {
         store.close();
         throw e;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.core.SnapshotId;
 import cutline.runtime.Application;
 import cutline.runtime.MessageCodec;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -13,12 +14,12 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -183,7 +184,7 @@ class CutlineTest {
   void changesRightAfterARestoreAreSavedEvenIfTheStateIsEmpty() throws Exception {
     try (var node = tank(false)) {
       add(node, 20);
-      SnapshotId full = Objects.requireNonNull(node.snapshot(TIMEOUT).join().id());
+      SnapshotId full = node.snapshot(TIMEOUT).join().id();
       node.call((tank, _) -> tank.drains().getAndSet(true)).join();
       node.restore(full).join();
       while (add(node, 0) > 0) {}
@@ -198,6 +199,16 @@ class CutlineTest {
     try (var node = counter().peers(Map.of("B", "localhost:1")).start()) {
       assertThatThrownBy(() -> node.snapshot(Duration.ofMillis(10)).join())
           .hasRootCauseMessage("no snapshot: no report from B");
+    }
+  }
+
+  @Test
+  void manySnapshotsCanRunAtOnce() throws Exception {
+    try (var node = counter().start()) {
+      Stream.generate(() -> node.snapshot(TIMEOUT))
+          .limit(40)
+          .toList()
+          .forEach(snapshot -> assertThat(snapshot.join().states()).containsOnlyKeys("A"));
     }
   }
 
@@ -217,6 +228,18 @@ class CutlineTest {
       node.call((counter, _) -> counter.add(1)).join();
     }
     assertThatThrownBy(waits::join).hasRootCauseMessage("A is closed");
+  }
+
+  @Test
+  void aCallIsUncertainOnlyIfTheNodeStopsWhileItIsPending() throws Exception {
+    try (var node = counter().start()) {
+      CompletableFuture<?> pending =
+          node.run((_, _) -> {
+            throw new AssertionError("planned");
+          });
+      assertThatThrownBy(pending::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+      assertThatThrownBy(node.run((_, _) -> {})::join).hasCauseInstanceOf(RefusedException.class);
+    }
   }
 
   @Test

@@ -1,0 +1,267 @@
+package cutline.node;
+
+import com.google.protobuf.ByteString;
+import cutline.core.Channel;
+import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
+import cutline.runtime.MalformedException;
+import cutline.runtime.MessageCodec;
+import cutline.runtime.Untrusted;
+import cutline.runtime.wire.ChannelState;
+import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedEntry;
+import cutline.runtime.wire.LocalSnapshot;
+import cutline.runtime.wire.ProcessPart;
+import cutline.runtime.wire.SnapshotFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+
+/**
+ * A consistent snapshot of a whole system: the state and keyed state of every process, and the
+ * messages in flight. A snapshot is immutable. To start a new system from it, {@link #save} it and
+ * pass the file to {@link NodeBuilder#from}.
+ *
+ * @param <S> the type of the application's state
+ * @param <M> the type of the application's messages
+ */
+public final class GlobalSnapshot<S, M> {
+
+  private final SnapshotId id;
+  private final MessageCodec<S, M> codec;
+  private final SortedMap<String, S> states;
+  private final SortedMap<Channel, List<M>> channels;
+
+  /** For each process, the encoded values by the name of their map, a space, and their key. */
+  private final SortedMap<String, SortedMap<String, ByteString>> entries;
+
+  private GlobalSnapshot(
+      SnapshotId id,
+      MessageCodec<S, M> codec,
+      SortedMap<String, S> states,
+      SortedMap<Channel, List<M>> channels,
+      SortedMap<String, SortedMap<String, ByteString>> entries) {
+    this.id = id;
+    this.codec = codec;
+    this.states = Collections.unmodifiableSortedMap(states);
+    SortedMap<Channel, List<M>> copies = new TreeMap<>(channels);
+    copies.replaceAll((channel, messages) -> List.copyOf(messages));
+    this.channels = Collections.unmodifiableSortedMap(copies);
+    this.entries = entries;
+  }
+
+  static <S, M> GlobalSnapshot<S, M> of(
+      SnapshotResult<S, M> result, Map<String, ByteString> keyed, MessageCodec<S, M> codec)
+      throws MalformedException {
+    SortedMap<String, SortedMap<String, ByteString>> entries = new TreeMap<>();
+    for (Map.Entry<String, ByteString> each : keyed.entrySet()) {
+      KeyedEntries parsed = Untrusted.parse(KeyedEntries.parser(), each.getValue().toByteArray());
+      entries.put(each.getKey(), byKey(parsed.getEntriesList()));
+    }
+    SnapshotId id = Objects.requireNonNull(result.id());
+    return new GlobalSnapshot<>(id, codec, result.states(), result.channels(), entries);
+  }
+
+  private static SortedMap<String, ByteString> byKey(List<KeyedEntry> entries) {
+    SortedMap<String, ByteString> values = new TreeMap<>();
+    entries.forEach(entry -> values.put(entry.getKey(), entry.getValue()));
+    return values;
+  }
+
+  /** Returns the id that {@link Cutline#restore} needs. */
+  public SnapshotId id() {
+    return id;
+  }
+
+  /** Returns the state of each process, by name. */
+  public SortedMap<String, S> states() {
+    return states;
+  }
+
+  /** Returns the messages in flight on each channel, in order. Empty channels are left out. */
+  public SortedMap<Channel, List<M>> channels() {
+    return channels;
+  }
+
+  /**
+   * Returns a copy of one of a process's maps, which is empty if the process never used the name.
+   *
+   * @throws IllegalArgumentException if there is no such process, or a value isn't of this type
+   */
+  public <V> SortedMap<String, V> keyedState(String process, String name, Class<V> type) {
+    SortedMap<String, V> values = new TreeMap<>();
+    for (Map.Entry<String, ByteString> entry : named(entriesOf(process), name).entrySet()) {
+      try {
+        V value = codec.decodeValue(entry.getValue().toByteArray(), type);
+        values.put(entry.getKey().substring(name.length() + 1), value);
+      } catch (MalformedException e) {
+        throw new IllegalArgumentException(
+            "the entry '%s' of %s can't be read: %s"
+                .formatted(Untrusted.line(entry.getKey()), process, e.getMessage()),
+            e);
+      }
+    }
+    return values;
+  }
+
+  private SortedMap<String, ByteString> entriesOf(String process) {
+    SortedMap<String, ByteString> found = entries.get(process);
+    if (found == null) {
+      throw new IllegalArgumentException(process + " is not one of " + states.keySet());
+    }
+    return found;
+  }
+
+  private static SortedMap<String, ByteString> named(
+      SortedMap<String, ByteString> entries, String name) {
+    return entries.subMap(name + " ", name + "!"); // '!' is the character after the space.
+  }
+
+  /**
+   * Returns a snapshot in which one of a process's maps is replaced with these values.
+   *
+   * @throws IllegalArgumentException if there is no such process
+   */
+  public <V> GlobalSnapshot<S, M> withKeyedState(
+      String process, String name, Class<V> type, Map<String, V> values) {
+    SortedMap<String, ByteString> own = new TreeMap<>(entriesOf(process));
+    named(own, name).clear();
+    values.forEach((key, value) ->
+        own.put(name + " " + key, ByteString.copyFrom(codec.encodeValue(value, type))));
+    SortedMap<String, SortedMap<String, ByteString>> all = new TreeMap<>(entries);
+    all.put(process, own);
+    return new GlobalSnapshot<>(id, codec, states, channels, all);
+  }
+
+  /**
+   * Returns a snapshot in which a process has left, and another has taken over its state, its keyed
+   * state and its messages. The heir receives the messages that were in flight to the leaving
+   * process, and counts as the sender of those that were in flight from it. So the heir may receive
+   * messages from itself.
+   *
+   * @param merge combines the heir's state (the first argument) with that of the leaving process
+   * @throws IllegalArgumentException if these aren't two processes in this snapshot, or if both
+   *     have the same key in a map; combine such entries first, with {@link #withKeyedState}
+   */
+  public GlobalSnapshot<S, M> without(String leaving, String heir, BinaryOperator<S> merge) {
+    if (leaving.equals(heir)) {
+      throw new IllegalArgumentException(leaving + " can't be its own heir");
+    }
+    SortedMap<String, ByteString> inherited = new TreeMap<>(entriesOf(heir));
+    for (Map.Entry<String, ByteString> entry : entriesOf(leaving).entrySet()) {
+      if (inherited.put(entry.getKey(), entry.getValue()) != null) {
+        throw new IllegalArgumentException(
+            "%s and %s both have the entry '%s': combine their entries first, with withKeyedState"
+                .formatted(leaving, heir, entry.getKey()));
+      }
+    }
+    SortedMap<String, SortedMap<String, ByteString>> newEntries = new TreeMap<>(entries);
+    newEntries.remove(leaving);
+    newEntries.put(heir, inherited);
+    SortedMap<String, S> newStates = new TreeMap<>(states);
+    S merged = merge.apply(newStates.get(heir), newStates.remove(leaving));
+    newStates.put(heir, Objects.requireNonNull(merged, "the merged state can't be null"));
+    Function<String, String> renamed = name -> name.equals(leaving) ? heir : name;
+    SortedMap<Channel, List<M>> newChannels = new TreeMap<>();
+    channels.forEach((old, messages) ->
+        newChannels
+            .computeIfAbsent(
+                new Channel(renamed.apply(old.from()), renamed.apply(old.to())),
+                unused -> new ArrayList<>())
+            .addAll(messages));
+    return new GlobalSnapshot<>(id, codec, newStates, newChannels, newEntries);
+  }
+
+  /**
+   * Returns a snapshot in a new format, with each state and message converted. Keyed state keeps
+   * its encoding. If its format changes too, read each map from this snapshot, and pass the
+   * converted values to the new snapshot's {@link #withKeyedState}.
+   */
+  public <T, N> GlobalSnapshot<T, N> convert(
+      MessageCodec<T, N> newCodec, Function<S, T> newState, Function<M, N> newMessage) {
+    SortedMap<String, T> newStates = new TreeMap<>();
+    states.forEach((process, state) -> newStates.put(process, newState.apply(state)));
+    SortedMap<Channel, List<N>> newChannels = new TreeMap<>();
+    channels.forEach((channel, messages) ->
+        newChannels.put(channel, messages.stream().map(newMessage).toList()));
+    return new GlobalSnapshot<>(id, newCodec, newStates, newChannels, entries);
+  }
+
+  /**
+   * Writes this snapshot to a file, and waits until the file is on disk. An existing file is
+   * replaced atomically, so a crash leaves either the old or the new snapshot.
+   */
+  public void save(Path file) throws IOException {
+    SnapshotFile.Builder content = SnapshotFile.newBuilder().setSnapshot(id.toString());
+    states.forEach((process, state) -> content.addParts(encode(process, state)));
+    SnapshotFiles.write(file, content.build());
+  }
+
+  private ProcessPart encode(String process, S state) {
+    ProcessPart.Builder part = ProcessPart.newBuilder().setProcess(process);
+    LocalSnapshot.Builder local =
+        part.getLocalBuilder().setState(ByteString.copyFrom(codec.encodeState(state)));
+    channels.forEach((channel, messages) -> {
+      if (channel.to().equals(process)) {
+        ChannelState.Builder saved = local.addChannelsBuilder().setFrom(channel.from());
+        messages.forEach(each -> saved.addMessages(ByteString.copyFrom(codec.encodeMessage(each))));
+      }
+    });
+    entriesOf(process)
+        .forEach(
+            (key, value) -> part.addEntries(KeyedEntry.newBuilder().setKey(key).setValue(value)));
+    return part.build();
+  }
+
+  /**
+   * Reads a file that was written by {@link #save}.
+   *
+   * @throws IOException if the file is missing or damaged, or the codec can't decode its states and
+   *     messages; the message says which
+   */
+  public static <S, M> GlobalSnapshot<S, M> load(Path file, MessageCodec<S, M> codec)
+      throws IOException {
+    return decode(file, SnapshotFiles.read(file), codec);
+  }
+
+  static <S, M> GlobalSnapshot<S, M> decode(
+      Path file, SnapshotFile content, MessageCodec<S, M> codec) throws IOException {
+    SortedMap<String, S> states = new TreeMap<>();
+    SortedMap<Channel, List<M>> channels = new TreeMap<>();
+    SortedMap<String, SortedMap<String, ByteString>> entries = new TreeMap<>();
+    try {
+      for (ProcessPart part : content.getPartsList()) {
+        states.put(part.getProcess(), codec.decodeState(part.getLocal().getState().toByteArray()));
+        entries.put(part.getProcess(), byKey(part.getEntriesList()));
+        for (ChannelState channel : part.getLocal().getChannelsList()) {
+          List<M> messages = new ArrayList<>();
+          for (ByteString message : channel.getMessagesList()) {
+            messages.add(codec.decodeMessage(message.toByteArray()));
+          }
+          channels.put(new Channel(channel.getFrom(), part.getProcess()), messages);
+        }
+      }
+      SnapshotId id = SnapshotId.parse(content.getSnapshot());
+      return new GlobalSnapshot<>(id, codec, states, channels, entries);
+    } catch (MalformedException | IllegalArgumentException e) {
+      throw new IOException(
+          ("%s can't be read with this codec (%s): load it with the codec that saved it, and use"
+                  + " GlobalSnapshot.convert")
+              .formatted(file, e.getMessage()),
+          e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "snapshot %s: %s, in flight: %s".formatted(id, states, channels);
+  }
+}

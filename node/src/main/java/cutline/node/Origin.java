@@ -1,0 +1,71 @@
+package cutline.node;
+
+import cutline.runtime.MessageCodec;
+import cutline.runtime.Store;
+import cutline.runtime.node.StoredProcess;
+import cutline.runtime.wire.ProcessPart;
+import cutline.runtime.wire.SnapshotFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedSet;
+
+/**
+ * The saved snapshot that a new system starts from. The system's name includes a digest of the
+ * snapshot and the members. Processes with a different origin therefore belong to a different
+ * system, and refuse each other's connections and directories.
+ *
+ * @param part the part of the snapshot that this process starts with
+ */
+record Origin(Path file, String system, ProcessPart part) {
+
+  private static final String FROM = " from snapshot ";
+
+  static Origin read(
+      Path file, MessageCodec<?, ?> codec, String system, String name, SortedSet<String> members)
+      throws IOException {
+    SnapshotFile content = SnapshotFiles.read(file);
+    GlobalSnapshot<?, ?> snapshot = GlobalSnapshot.decode(file, content, codec);
+    List<String> gone =
+        snapshot.states().keySet().stream().filter(each -> !members.contains(each)).toList();
+    if (!gone.isEmpty()) {
+      throw new IOException(
+          ("%s contains the state of %s, which would be lost: add it to the peers, or hand it to"
+                  + " another process with GlobalSnapshot.without")
+              .formatted(file, String.join(", ", gone)));
+    }
+    byte[] names = String.join("\n", members).getBytes(StandardCharsets.UTF_8);
+    String digest =
+        HexFormat.of().formatHex(SnapshotFiles.digest(content.toByteArray(), names), 0, 8);
+    return new Origin(
+        file,
+        "%s%s%s (%s)".formatted(system, FROM, snapshot.id(), digest),
+        content.getPartsList().stream()
+            .filter(part -> part.getProcess().equals(name))
+            .findFirst()
+            .orElse(ProcessPart.newBuilder().setProcess(name).build()));
+  }
+
+  /** Fills the store if it is new, and returns the full name of the system. */
+  String applyOnce(Store store) throws Store.StoreException {
+    String stored = StoredProcess.systemOf(store).orElse(null);
+    if (stored == null) {
+      StoredProcess.create(store, system, part);
+    } else if (!stored.equals(system)) {
+      throw new Store.StoreException(
+          ("it belongs to the system %s, but %s and these peers would start the system %s: use a"
+                  + " new directory, or leave out the snapshot to resume the existing system")
+              .formatted(stored, file, system));
+    }
+    return system;
+  }
+
+  /** Returns the full name of the system, including the origin that the store remembers. */
+  static String resume(Store store, String system) throws Store.StoreException {
+    return StoredProcess.systemOf(store)
+        .filter(all -> all.startsWith(system + FROM))
+        .orElse(system);
+  }
+}

@@ -1,0 +1,12 @@
+package cutline.node;
+
+/**
+ * Thrown if a node stopped before it could confirm a change. The change has taken effect either
+ * completely or not at all. Restart the node and look at its state before you try again.
+ */
+public final class OutcomeUnknownException extends RuntimeException {
+
+  OutcomeUnknownException(String reason) {
+    super(reason);
+  }
+}

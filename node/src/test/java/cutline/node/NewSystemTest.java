@@ -1,0 +1,207 @@
+package cutline.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import cutline.core.Channel;
+import cutline.runtime.Application;
+import cutline.runtime.MessageCodec;
+import cutline.runtime.RefusedException;
+import cutline.runtime.Sender;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each test starts with a saved snapshot of A and B, in which $7 is in flight from A to B. */
+@Timeout(120)
+class NewSystemTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final MessageCodec<Long, Long> CODEC = Codecs.json(Long.class, Long.class);
+
+  /** Holds cash in its state, and savings in keyed state. */
+  static final class Till implements Application<Long, Long> {
+    long cash;
+    boolean isClosed;
+
+    @Override
+    public void deliver(String from, Long dollars, Sender<Long> sender) {
+      cash += dollars;
+      if (isClosed) {
+        throw new IllegalStateException("the till is closed");
+      }
+    }
+
+    @Override
+    public Long capture() {
+      return cash;
+    }
+
+    @Override
+    public void restore(Long earlier) {
+      cash = earlier;
+    }
+  }
+
+  @TempDir private Path data;
+  private final Map<String, String> addresses = new HashMap<>();
+  private final List<Cutline<Long, Long, Till>> running = new ArrayList<>();
+  private Cutline<Long, Long, Till> a;
+  private Cutline<Long, Long, Till> b;
+  private GlobalSnapshot<Long, Long> saved;
+  private Path file;
+
+  private NodeBuilder<Long, Long, Till> builder(String name, Till till, String members) {
+    Map<String, String> peers = new TreeMap<>(addresses);
+    peers.keySet().removeIf(peer -> !members.contains(peer));
+    return Cutline.node(name, till).peers(peers).codec(CODEC);
+  }
+
+  private NodeBuilder<Long, Long, Till> fresh(String name, String members) {
+    return builder(name, new Till(), members).store(data.resolve("new-" + name));
+  }
+
+  private Cutline<Long, Long, Till> start(NodeBuilder<Long, Long, Till> node) throws IOException {
+    running.add(node.start());
+    return running.getLast();
+  }
+
+  @BeforeEach
+  void saveASnapshot() throws IOException {
+    try (var one = new ServerSocket(0);
+        var two = new ServerSocket(0);
+        var three = new ServerSocket(0)) {
+      Map.of("A", one, "B", two, "C", three)
+          .forEach((name, free) -> addresses.put(name, "localhost:" + free.getLocalPort()));
+    }
+    b = start(builder("B", new Till(), "AB"));
+    a = start(builder("A", new Till(), "AB"));
+    a.awaitPeers(TIMEOUT).join();
+    b.run(
+            (till, sender) -> {
+              till.isClosed = true;
+              till.cash = 20;
+              sender.keyedState("savings", Long.class).putAll(Map.of("Ann", 1L, "Bob", 2L));
+            })
+        .join();
+    a.run(
+            (till, sender) -> {
+              till.cash = 10;
+              sender.keyedState("savings", Long.class).put("Ann", 4L);
+              sender.send("B", 7L);
+            })
+        .join();
+    saved = b.snapshot(TIMEOUT).join();
+    assertThat(saved.channels()).isEqualTo(Map.of(new Channel("A", "B"), List.of(7L)));
+    file = data.resolve("saved");
+    saved.save(file);
+  }
+
+  @AfterEach
+  void stop() {
+    running.forEach(Cutline::close);
+    running.clear();
+  }
+
+  @Test
+  void aMemberJoinsAndRestartsDoNotApplyTheSnapshotAgain() throws IOException {
+    stop();
+    start(fresh("C", "ABC").from(file));
+    start(fresh("B", "ABC").from(file));
+    start(fresh("A", "ABC").from(file)).run((till, _) -> till.cash += 100).join();
+    stop();
+    start(fresh("C", "ABC").from(file));
+    start(fresh("B", "ABC").from(file));
+    var now = start(fresh("A", "ABC")).snapshot(TIMEOUT).join();
+    assertThat(now.states()).isEqualTo(Map.of("A", 110L, "B", 27L, "C", 0L));
+    assertThat(now.channels()).isEmpty();
+    assertThat(now.keyedState("B", "savings", Long.class)).isEqualTo(Map.of("Ann", 1L, "Bob", 2L));
+  }
+
+  @Test
+  void aMemberLeavesOnlyIfAnHeirTakesEverything() throws IOException {
+    stop();
+    assertThatThrownBy(() -> start(fresh("A", "A").from(file)))
+        .hasMessageContaining("contains the state of B, which would be lost");
+    assertThatThrownBy(() -> saved.without("B", "A", Long::sum))
+        .hasMessageStartingWith("B and A both have the entry 'savings Ann'");
+    saved
+        .withKeyedState("A", "savings", Long.class, Map.of("Ann", 5L))
+        .withKeyedState("B", "savings", Long.class, Map.of("Bob", 2L))
+        .without("B", "A", Long::sum)
+        .save(file);
+    Till closed = new Till();
+    closed.isClosed = true;
+    var heir = start(builder("A", closed, "A").from(file));
+    var now = heir.snapshot(TIMEOUT).join();
+    assertThat(now.states()).isEqualTo(Map.of("A", 30L));
+    assertThat(now.channels()).isEqualTo(Map.of(new Channel("A", "A"), List.of(7L)));
+    assertThat(now.keyedState("A", "savings", Long.class)).isEqualTo(Map.of("Ann", 5L, "Bob", 2L));
+  }
+
+  @Test
+  void processesWithDifferentOriginsStayApart() throws IOException {
+    a.close();
+    var newA = start(fresh("A", "AB").from(file));
+    Duration brief = Duration.ofMillis(300);
+    assertThatThrownBy(newA.awaitPeers(brief)::join).hasRootCauseMessage("A is not connected to B");
+    b.close();
+    Path other = data.resolve("other");
+    saved.withKeyedState("A", "savings", Long.class, Map.of()).save(other);
+    start(fresh("B", "AB").from(other));
+    assertThatThrownBy(newA.awaitPeers(Duration.ofMillis(1_500))::join)
+        .hasCauseInstanceOf(RefusedException.class);
+    stop();
+    assertThatThrownBy(() -> start(fresh("B", "AB").from(file)))
+        .hasMessageContaining("use a new directory");
+  }
+
+  record Cash(long dollars) {}
+
+  @Test
+  void aSnapshotCanBeConvertedToANewFormat() throws IOException {
+    MessageCodec<Cash, Cash> newer = Codecs.json(Cash.class, Cash.class);
+    assertThatThrownBy(() -> GlobalSnapshot.load(file, newer)).hasMessageContaining("convert");
+    GlobalSnapshot.load(file, CODEC).convert(newer, Cash::new, Cash::new).save(file);
+    var converted = GlobalSnapshot.load(file, newer);
+    assertThat(converted.states()).containsEntry("B", new Cash(20));
+    assertThat(converted.channels().values()).containsExactly(List.of(new Cash(7)));
+    assertThat(converted.keyedState("A", "savings", Long.class)).containsEntry("Ann", 4L);
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length - 1]++;
+    Files.write(file, bytes);
+    assertThatThrownBy(() -> GlobalSnapshot.load(file, newer)).hasMessageContaining("is damaged");
+  }
+
+  @Test
+  void messagesThatAreSetAsideCanBeRetriedOrDropped() {
+    a.run((_, sender) -> sender.send("B", 9L)).join();
+    a.snapshot(TIMEOUT).join();
+    var aside = b.setAside().join();
+    assertThat(aside).extracting(each -> each.from() + each.message()).containsExactly("A7", "A9");
+    String first = aside.getFirst().id();
+    assertThatThrownBy(b.retry(first)::join)
+        .hasCauseInstanceOf(RefusedException.class)
+        .hasMessageContaining("the till is closed");
+    b.run((till, _) -> till.isClosed = false).join();
+    b.retry(first).join();
+    assertThatThrownBy(b.retry(first)::join).hasMessageContaining("no message with the id");
+    b.drop(aside.getLast().id()).join();
+    var now = b.snapshot(TIMEOUT).join();
+    assertThat(now.states()).containsEntry("B", 27L);
+    assertThat(now.channels()).isEmpty();
+    assertThat(b.restorable().join()).contains(saved.id(), now.id());
+  }
+}
