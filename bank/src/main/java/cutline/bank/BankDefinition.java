@@ -2,9 +2,11 @@ package cutline.bank;
 
 import cutline.bank.config.Member;
 import cutline.bank.domain.Bank;
+import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.Traffic;
 import cutline.bank.wire.InitBranch;
 import cutline.core.ChannelOrder;
+import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
 import java.nio.charset.StandardCharsets;
@@ -15,13 +17,18 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
  * A bank and the addresses of its members. {@code members} and {@code bank} must list the same
- * names in the same order.
+ * names in the same order. {@code origin} names the snapshot that the bank was started from; empty
+ * if there is none.
  */
-public record BankDefinition(List<Member> members, Bank bank, Traffic traffic, ChannelOrder order) {
+public record BankDefinition(
+    List<Member> members, Bank bank, Traffic traffic, ChannelOrder order, String origin) {
 
   public BankDefinition {
     require(members);
@@ -40,17 +47,81 @@ public record BankDefinition(List<Member> members, Bank bank, Traffic traffic, C
     require(members);
     List<Long> shares = Bank.shares(total, members.size());
     return new BankDefinition(
-        members, bank(Bank.Founding.DEALT, members, shares, accounts), traffic, ChannelOrder.FIFO);
+        members,
+        bank(Bank.Founding.DEALT, members, shares, accounts),
+        traffic,
+        ChannelOrder.FIFO,
+        "");
   }
 
   public static BankDefinition joined(List<Member> members, List<Long> balances, Traffic traffic) {
     require(members);
     return new BankDefinition(
-        members, bank(Bank.Founding.JOINED, members, balances, 1), traffic, ChannelOrder.FIFO);
+        members, bank(Bank.Founding.JOINED, members, balances, 1), traffic, ChannelOrder.FIFO, "");
   }
 
   public BankDefinition withOrder(ChannelOrder promised) {
-    return new BankDefinition(members, bank, traffic, promised);
+    return new BankDefinition(members, bank, traffic, promised, origin);
+  }
+
+  /**
+   * Returns a new bank whose branches start with their money from a snapshot of another bank,
+   * including the money in flight to them. A branch that isn't in the snapshot starts with $0.
+   *
+   * @param otherBank the id of the bank that the snapshot was taken of
+   * @param saved a complete and consistent snapshot
+   * @param heirs for each branch that leaves, the branch that gets its money
+   * @throws IllegalArgumentException if money would be lost or created; the message says why
+   */
+  public BankDefinition from(String otherBank, BankSnapshot saved, Map<String, String> heirs) {
+    SnapshotId id = Objects.requireNonNull(saved.snapshot().id());
+    if (saved.expected() != total()) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT, "snapshot %s holds $%,d, not $%,d", id, saved.expected(), total()));
+    }
+    Map<String, Long> money = new TreeMap<>();
+    saved.snapshot().states().forEach((name, state) -> money.put(name, state.balance()));
+    saved
+        .snapshot()
+        .channels()
+        .forEach((channel, transfers) ->
+            money.merge(channel.to(), BankSnapshot.sum(transfers).longValueExact(), Long::sum));
+    heirs.forEach((leaving, heir) -> {
+      if (names().contains(leaving) || !money.containsKey(leaving)) {
+        throw new IllegalArgumentException(
+            "%s can't have an heir: only a branch that is in the snapshot but not in the new bank can"
+                .formatted(leaving));
+      }
+      if (!names().contains(heir)) {
+        throw new IllegalArgumentException(
+            "the heir %s is not one of the new branches %s".formatted(heir, names()));
+      }
+      money.merge(heir, Objects.requireNonNull(money.remove(leaving)), Long::sum);
+    });
+    money.forEach((name, dollars) -> {
+      if (!names().contains(name)) {
+        throw new IllegalArgumentException(
+            String.format(
+                Locale.ROOT,
+                "%1$s has $%2$,d in snapshot %3$s, but is not in the new bank: name the branch that gets this money, as in ./controller --heir %1$s=%4$s",
+                name,
+                dollars,
+                id,
+                names().getFirst()));
+      }
+    });
+    return from(
+        otherBank + "-" + id, names().stream().map(name -> money.getOrDefault(name, 0L)).toList());
+  }
+
+  private BankDefinition from(String snapshot, List<Long> balances) {
+    return new BankDefinition(
+        members,
+        bank(bank.founding(), members, balances, bank.accounts()),
+        traffic,
+        order,
+        snapshot);
   }
 
   private static Bank bank(
@@ -89,6 +160,9 @@ public record BankDefinition(List<Member> members, Bank bank, Traffic traffic, C
             text.append("%s %s %d\n".formatted(member.name(), member.host(), member.port())));
         if (bank.accounts() > 1) {
           text.append(bank.accounts()).append(" accounts\n");
+        }
+        if (!origin.isEmpty()) {
+          text.append("from %s %s\n".formatted(origin, bank.openingBalances().values()));
         }
       }
       case JOINED -> {
@@ -134,6 +208,7 @@ public record BankDefinition(List<Member> members, Bank bank, Traffic traffic, C
             .setYou(you)
             .setTotal(total())
             .setAccounts(bank.accounts())
+            .setOrigin(origin)
             .setTraffic(BankMessages.traffic(traffic))
             .setNonFifo(BankMessages.isNonFifo(order));
     for (Member member : members) {
@@ -157,6 +232,9 @@ public record BankDefinition(List<Member> members, Bank bank, Traffic traffic, C
                   request.getAccounts() == 0 ? 1 : request.getAccounts(),
                   BankMessages.traffic(request.getTraffic()))
               .withOrder(BankMessages.order(request.getNonFifo()));
+      if (!request.getOrigin().isEmpty()) {
+        bank = bank.from(request.getOrigin(), shares(request));
+      }
       bank.check(request);
       return bank;
     } catch (IllegalArgumentException e) {
@@ -168,11 +246,15 @@ public record BankDefinition(List<Member> members, Bank bank, Traffic traffic, C
     if (!names().contains(request.getYou())) {
       throw new MalformedException(request.getYou() + " is not one of the branches");
     }
-    List<Long> shares =
-        request.getMembersList().stream().map(cutline.bank.wire.Member::getShare).toList();
-    if (!request.getBank().equals(id()) || !shares.equals(Bank.shares(total(), members.size()))) {
+    if (!request.getBank().equals(id())
+        || request.getTotal() != total()
+        || !shares(request).equals(List.copyOf(bank.openingBalances().values()))) {
       throw new MalformedException(
           "the bank's id or shares don't match the bank's total and branches");
     }
+  }
+
+  private static List<Long> shares(InitBranch request) {
+    return request.getMembersList().stream().map(cutline.bank.wire.Member::getShare).toList();
   }
 }

@@ -5,14 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.UnknownFieldSet;
 import cutline.bank.config.Member;
+import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Rhythm;
 import cutline.bank.domain.Traffic;
+import cutline.bank.domain.Transfer;
 import cutline.bank.wire.InitBranch;
+import cutline.core.Channel;
 import cutline.core.ChannelOrder;
+import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
+import cutline.core.SnapshotStatus;
 import cutline.runtime.MalformedException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,6 +45,47 @@ class BankDefinitionTest {
           new Member("Ü", "café.example", 65_535),
           new Member("C", "::1", 1));
   static final BankDefinition BANK = BankDefinition.dealt(4_001, MEMBERS, TRAFFIC);
+
+  /** A snapshot of the branches A and X, with $1 in flight to X. */
+  private static BankSnapshot snapshot(long number) {
+    SnapshotResult<BranchState, Transfer> result =
+        new SnapshotResult<>(
+            new SnapshotId("A", 1, number),
+            "A",
+            SnapshotStatus.COMPLETE,
+            null,
+            new TreeMap<>(Map.of("A", new BranchState(3_000), "X", new BranchState(1_000))),
+            new TreeMap<>(Map.of(new Channel("A", "X"), List.of(new Transfer(1)))),
+            2);
+    return new BankSnapshot(result, 4_001, Instant.EPOCH, Duration.ZERO);
+  }
+
+  @Test
+  void aBankFromASnapshotHasTheSameTotalAndANewId() throws Exception {
+    BankDefinition next = BANK.from("old", snapshot(1), Map.of("X", "C"));
+    assertThat(next.bank().openingBalances()).isEqualTo(Map.of("A", 3_000L, "Ü", 0L, "C", 1_001L));
+    assertThat(BankDefinition.of(next.initBranch("C"))).isEqualTo(next);
+    assertThat(
+            List.of(
+                BANK.id(),
+                next.id(),
+                BANK.from("old", snapshot(2), Map.of("X", "C")).id(),
+                BANK.from("old", snapshot(1), Map.of("X", "A")).id()))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aBankFromASnapshotLosesNoMoney() {
+    assertThatThrownBy(() -> BANK.from("old", snapshot(1), Map.of()))
+        .hasMessageStartingWith("X has $1,001 in snapshot A.1.1, but is not in the new bank");
+    assertThatThrownBy(() -> BANK.from("old", snapshot(1), Map.of("X", "Y")))
+        .hasMessageStartingWith("the heir Y is not one of");
+    assertThatThrownBy(() -> BANK.from("old", snapshot(1), Map.of("A", "C")))
+        .hasMessageStartingWith("A can't have an heir");
+    assertThatThrownBy(
+            () -> BankDefinition.dealt(5, MEMBERS, TRAFFIC).from("old", snapshot(1), Map.of()))
+        .hasMessage("snapshot A.1.1 holds $4,001, not $5");
+  }
 
   @Test
   void theChannelOrderIsNotPartOfTheId() throws Exception {

@@ -111,12 +111,14 @@ public final class BankRun implements ControllerLog {
         "%d branch%s connected · %s%s%n",
         branches,
         branches == 1 ? "" : "es",
-        "$%,d each%s"
-            .formatted(
-                share,
-                remainder == 0
-                    ? ""
-                    : ", $1 more for the first" + (remainder == 1 ? "" : " " + remainder)),
+        !bank.origin().isEmpty()
+            ? "from snapshot " + bank.origin().replaceFirst("(?<=^.{8})[^-]*", "")
+            : "$%,d each%s"
+                .formatted(
+                    share,
+                    remainder == 0
+                        ? ""
+                        : ", $1 more for the first" + (remainder == 1 ? "" : " " + remainder)),
         attached
             ? " at the start · this bank was already running, and keeps its earlier settings"
             : "");

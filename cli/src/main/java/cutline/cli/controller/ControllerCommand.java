@@ -3,11 +3,15 @@ package cutline.cli.controller;
 import cutline.bank.BankAddress;
 import cutline.bank.BankDefinition;
 import cutline.bank.ControllerOptions;
+import cutline.bank.archive.ArchivedSnapshot;
+import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.config.BranchesFile;
+import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
+import cutline.cli.command.CommandException;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.Protocol;
 import cutline.cli.command.TlsChoice;
@@ -21,6 +25,8 @@ import cutline.cli.web.WebChoice;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +106,18 @@ public final class ControllerCommand implements Callable<Integer> {
   private int accounts = 1;
 
   @Option(
+      names = "--from",
+      paramLabel = "ID",
+      description = "Start a new bank with the money in this archived snapshot.")
+  private @Nullable String from;
+
+  @Option(
+      names = "--heir",
+      paramLabel = "OLD=NEW",
+      description = "With --from: branch OLD has left, and branch NEW gets its money.")
+  private Map<String, String> heirs = new LinkedHashMap<>();
+
+  @Option(
       names = "--seed",
       paramLabel = "N",
       description = "Seed for the random choices, to reproduce a run.")
@@ -124,15 +142,17 @@ public final class ControllerCommand implements Callable<Integer> {
         spec,
         accounts >= 1 && accounts <= Bank.MAX_ACCOUNTS,
         "--accounts must be between 1 and " + Bank.MAX_ACCOUNTS);
+    Usage.require(spec, from != null || heirs.isEmpty(), "--heir needs --from");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? new SecureRandom().nextLong() : seed;
     BankDefinition bank =
-        BankDefinition.dealt(
-                total,
-                BranchesFile.read(file),
-                accounts,
-                Traffic.irregular(every, delay, maxAmount, chosen))
-            .withOrder(protocol.order());
+        withOrigin(
+            BankDefinition.dealt(
+                    total,
+                    BranchesFile.read(file),
+                    accounts,
+                    Traffic.irregular(every, delay, maxAmount, chosen))
+                .withOrder(protocol.order()));
     Consumer<String> lines = System.err::println;
     Archivist archivist = choice.archivist(lines);
     BankAddress address = bank.address();
@@ -148,6 +168,20 @@ public final class ControllerCommand implements Callable<Integer> {
           };
       return new BankRun(System.out, System.err, json, new RunningBanks(), told)
           .run(bank, tls, options, interrupts);
+    }
+  }
+
+  private BankDefinition withOrigin(BankDefinition bank)
+      throws CommandException, ConfigurationException {
+    if (from == null) {
+      return bank;
+    }
+    SnapshotArchive archive = choice.archive();
+    ArchivedSnapshot archived = archive.read(archive.find(from, null));
+    try {
+      return bank.from(archived.bank(), archived.snapshot(), heirs);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigurationException(String.valueOf(e.getMessage()), e);
     }
   }
 }

@@ -20,7 +20,7 @@ public final class ArchiveChoice {
           "Directory to archive completed snapshots in, or none (default: cutline-data/snapshots).")
   private Path directory = Path.of("cutline-data", "snapshots");
 
-  SnapshotArchive archive() throws CommandException {
+  public SnapshotArchive archive() throws CommandException {
     if (directory.equals(NONE)) {
       throw new CommandException(
           ExitCode.USAGE, "the archive is turned off: %s is %s".formatted(NAME, NONE));

@@ -104,6 +104,33 @@ class ProcessesTest {
 
   @Tag("long")
   @Test
+  void branchesJoinAndLeaveByStartingANewBankFromASnapshot() throws Exception {
+    String archive = "--archive=" + directory.resolve("archive");
+    String old = file(branch("A", "old"), branch("B", "old"));
+    Said first =
+        Said.by(
+            "controller",
+            "2001",
+            old,
+            archive,
+            "--count=1",
+            "--every=5ms",
+            "--delay=500ms",
+            "--interval=300ms");
+    assertThat(first.out()).contains("→");
+    String next = file(branch("A", "new"), branch("C", "new"));
+    String from = "--from=" + first.out().split(" ", 3)[1];
+    assertThat(Said.by("controller", "2001", next, archive, from).err()).contains("--heir B=A");
+    Said second = Said.by("controller", "2001", next, archive, from, "--heir=B=C", "--count=1");
+    assertThat(second.out()).as("%s", second).endsWith("2,001  ✓ exact\n");
+  }
+
+  private String branch(String name, String bank) throws Exception {
+    return name + " 127.0.0.1 " + start("branch", name, "0", "--data", bank + name).port();
+  }
+
+  @Tag("long")
+  @Test
   void aBranchWhoseLogIsNotReadKeepsWorking() throws Exception {
     Process unread =
         new ProcessBuilder(Program.command("branch", "A", "0"))
