@@ -336,8 +336,8 @@ public final class KeyedState {
   public KeyedState load() throws Store.StoreException {
     if (journal.contains("page 000000000")) {
       throw new Store.StoreException(
-          "it was written by an earlier version of Cutline that kept large states in pages: run it"
-              + " with that version, or start with a new directory");
+          "it was written by an earlier version of Cutline that kept large states in pages, so only"
+              + " that version can open it");
     }
     journal.scan(
         ENTRY,
