@@ -72,7 +72,8 @@ final class Cutter implements AutoCloseable {
   /** Makes one cut for all the given snapshots. The newest one for dumps keeps the pinned state. */
   private void cut(long newest, List<Entry> snapshots) throws Exception {
     right.announce(newest);
-    Callable<ServicePart> pinned = pin(snapshots);
+    Callable<ServicePart> pinned =
+        snapshots.isEmpty() ? () -> ServicePart.late(service) : pin(snapshots);
     // An instance that waited too long for this cut has skipped the snapshots up to this number.
     long skipped = right.cut(newest, newest);
     ServicePart part;

@@ -40,6 +40,7 @@ final class KeepAlive implements AutoCloseable {
   private final Runnable onTimeout;
   private final Callable<Boolean> isLost;
   private volatile @Nullable Connection connection;
+  private boolean isPinging = true;
   private @Nullable Future<?> ping;
   private long ticks;
 
@@ -50,9 +51,7 @@ final class KeepAlive implements AutoCloseable {
     this.isLost = isLost;
   }
 
-  /**
-   * Sends pings during {@code work}. The timeout lasts longer, because a rollback may hang, too.
-   */
+  /** Sends pings during {@code work}. The checks last longer, because a commit may hang, too. */
   <T extends @Nullable Object> T during(Connection used, Work<T> work) throws Exception {
     connection = used;
     RUNNING.add(this);
@@ -60,24 +59,28 @@ final class KeepAlive implements AutoCloseable {
       return work.in(used);
     } finally {
       synchronized (this) { // Waits for a running ping.
-        connection = null;
+        isPinging = false;
       }
     }
   }
 
   private void tick() {
-    if (++ticks * TICK_MILLIS > timeout.toMillis() && RUNNING.remove(this)) {
-      THREADS.execute(onTimeout);
-    } else if (ticks % TICKS_PER_CHECK == 0) {
-      THREADS.execute(this::check);
-    } else if (ticks > 1 && (ping == null || ping.isDone())) {
-      ping = THREADS.submit(this::ping); // If it fails, the handler's next statement fails, too.
+    try {
+      if (++ticks * TICK_MILLIS > timeout.toMillis() && RUNNING.remove(this)) {
+        THREADS.execute(onTimeout);
+      } else if (ticks % TICKS_PER_CHECK == 0) {
+        THREADS.execute(this::check);
+      } else if (ticks > 1 && (ping == null || ping.isDone())) {
+        ping = THREADS.submit(this::ping); // If it fails, the handler's next statement fails, too.
+      }
+    } catch (OutOfMemoryError e) {
+      // No thread could be started. Passing the error on would stop the timer for all handlers.
     }
   }
 
   private synchronized boolean ping() throws SQLException {
     Connection used = connection;
-    return used != null && used.isValid(0);
+    return isPinging && used != null && used.isValid(0);
   }
 
   /**
@@ -98,5 +101,6 @@ final class KeepAlive implements AutoCloseable {
   @Override
   public void close() {
     RUNNING.remove(this);
+    connection = null;
   }
 }

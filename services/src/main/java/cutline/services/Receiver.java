@@ -150,8 +150,7 @@ final class Receiver implements Service.Loop {
         } else if (envelope instanceof Numbered numbered) {
           handle(record, numbered);
         }
-        records.remove();
-        refusals.handled(record.partition(), record.offset());
+        removeHandled(records);
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
         if (Retries.state(e).equals(LOCK_TIMEOUT)
@@ -173,6 +172,10 @@ final class Receiver implements Service.Loop {
         pollPaused(consumer, pause).forEach(records::add);
       }
     }
+  }
+
+  private void removeHandled(Queue<ConsumerRecord<String, byte[]>> records) {
+    refusals.handled(records.element().partition(), records.remove().offset());
   }
 
   private void ignore(long snapshot) {
@@ -387,7 +390,7 @@ final class Receiver implements Service.Loop {
     } catch (SQLException e) {
       throw LOCK_TIMEOUT.equals(e.getSQLState()) ? new Refused(false, e) : e;
     }
-    all.stream().skip(1).forEach(each -> records.remove());
+    all.stream().skip(1).forEach(each -> removeHandled(records));
   }
 
   private void requireActive(ServiceRow.State state, Envelope envelope) throws Exception {
