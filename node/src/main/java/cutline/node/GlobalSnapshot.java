@@ -7,6 +7,7 @@ import cutline.core.SnapshotResult;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.Untrusted;
+import cutline.runtime.node.StoredProcess;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
@@ -128,14 +129,17 @@ public final class GlobalSnapshot<S, M> {
   /**
    * Returns a snapshot in which one of a process's maps is replaced with these values.
    *
-   * @throws IllegalArgumentException if there is no such process
+   * @throws IllegalArgumentException if there is no such process, or if the name, a key or a value
+   *     isn't allowed in keyed state
    */
   public <V> GlobalSnapshot<S, M> withKeyedState(
       String process, String name, Class<V> type, Map<String, V> values) {
     SortedMap<String, ByteString> own = new TreeMap<>(entriesOf(process));
     named(own, name).clear();
-    values.forEach((key, value) ->
-        own.put(name + " " + key, ByteString.copyFrom(codec.encodeValue(value, type))));
+    values.forEach((key, value) -> {
+      KeyedEntry entry = StoredProcess.entry(name, key, codec.encodeValue(value, type));
+      own.put(entry.getKey(), entry.getValue());
+    });
     SortedMap<String, SortedMap<String, ByteString>> all = new TreeMap<>(entries);
     all.put(process, own);
     return new GlobalSnapshot<>(id, codec, states, channels, all);

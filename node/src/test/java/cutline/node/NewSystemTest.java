@@ -137,6 +137,8 @@ class NewSystemTest {
         .hasMessageContaining("contains the state of B, which would be lost");
     assertThatThrownBy(() -> saved.without("B", "A", Long::sum))
         .hasMessageStartingWith("B and A both have the entry 'savings Ann'");
+    assertThatThrownBy(() -> saved.withKeyedState("A", "my savings", Long.class, Map.of("Ann", 5L)))
+        .hasMessageContaining("no spaces");
     saved
         .withKeyedState("A", "savings", Long.class, Map.of("Ann", 5L))
         .withKeyedState("B", "savings", Long.class, Map.of("Bob", 2L))

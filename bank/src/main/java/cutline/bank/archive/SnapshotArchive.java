@@ -72,9 +72,24 @@ public final class SnapshotArchive {
     write(name.file(), Seal.seal(json), Math.max(System.currentTimeMillis(), last + 1));
     List<Dated> all = dated();
     for (Dated old : all.subList(0, Math.max(0, all.size() - maxSnapshots))) {
-      Files.deleteIfExists(directory.resolve(old.name().file()));
+      if (!Files.exists(keepFile(old.name()))) {
+        Files.deleteIfExists(directory.resolve(old.name().file()));
+      }
     }
     return name;
+  }
+
+  /** Keeps a snapshot, however many newer ones are added. */
+  public void keep(ArchiveName name) throws ConfigurationException {
+    try {
+      Files.write(keepFile(name), new byte[0]);
+    } catch (IOException e) {
+      throw new ConfigurationException(text(e), e);
+    }
+  }
+
+  private Path keepFile(ArchiveName name) {
+    return directory.resolve(name.qualified() + ".keep");
   }
 
   private void write(String file, byte[] bytes, long archivedAt) throws IOException {

@@ -95,6 +95,13 @@ class SnapshotArchiveTest {
   }
 
   @Test
+  void aSnapshotThatIsKeptOutlivesNewerOnes() throws Exception {
+    SnapshotArchive archive = archive(2);
+    archive.keep(archive.add(Archived.number(1)));
+    assertThat(add(archive, 2, 5)).containsExactly("A.1.1", "A.1.4", "A.1.5");
+  }
+
+  @Test
   void longNamesAreShortened() throws Exception {
     String initiator = "🏦".repeat(32);
     ArchivedSnapshot one = Archived.of(Archived.BANK, initiator + "1", 3);

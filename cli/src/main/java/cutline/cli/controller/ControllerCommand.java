@@ -3,6 +3,7 @@ package cutline.cli.controller;
 import cutline.bank.BankAddress;
 import cutline.bank.BankDefinition;
 import cutline.bank.ControllerOptions;
+import cutline.bank.archive.ArchiveName;
 import cutline.bank.archive.ArchivedSnapshot;
 import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.config.BranchesFile;
@@ -177,9 +178,12 @@ public final class ControllerCommand implements Callable<Integer> {
       return bank;
     }
     SnapshotArchive archive = choice.archive();
-    ArchivedSnapshot archived = archive.read(archive.find(from, null));
+    ArchiveName name = archive.find(from, null);
+    ArchivedSnapshot archived = archive.verify(name);
     try {
-      return bank.from(archived.bank(), archived.snapshot(), heirs);
+      BankDefinition started = bank.from(archived.bank(), archived.snapshot(), heirs);
+      archive.keep(name); // The controller needs the snapshot at every start.
+      return started;
     } catch (IllegalArgumentException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()), e);
     }

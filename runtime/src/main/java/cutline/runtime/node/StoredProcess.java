@@ -20,6 +20,7 @@ import cutline.runtime.snapshot.Restores;
 import cutline.runtime.snapshot.Snapshots;
 import cutline.runtime.snapshot.Undelivered;
 import cutline.runtime.wire.ChannelState;
+import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.ProcessPart;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,6 +111,17 @@ public record StoredProcess(
     return journal.contains(Recorder.key(snapshot, Recorder.RESULT))
         && (!journal.contains(Recorder.key(snapshot, Recorder.KEYED))
             || new KeyedState(journal).load().hasCut(snapshot));
+  }
+
+  /**
+   * Returns an entry of keyed state for {@link #create}.
+   *
+   * @throws IllegalArgumentException if the map's name, the key or the encoded value is invalid
+   */
+  public static KeyedEntry entry(String name, String key, byte[] value) {
+    String whole = KeyedState.key(name, key);
+    ByteString fitting = ByteString.copyFrom(KeyedState.requireFit(whole, value));
+    return KeyedEntry.newBuilder().setKey(whole).setValue(fitting).build();
   }
 
   /** Returns the name of the system that a store belongs to; empty if the store is new. */

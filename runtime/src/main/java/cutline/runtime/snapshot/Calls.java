@@ -166,7 +166,8 @@ public final class Calls<S, M> {
   }
 
   private void undo() {
-    for (Peer peer : sentTo) {
+    while (!sentTo.isEmpty()) {
+      Peer peer = sentTo.pop();
       peer.outbox.withdraw();
       machine.messageWithdrawn(peer.index);
     }

@@ -6,11 +6,11 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,19 +78,23 @@ public final class Immutable {
     if (immutable == null || value == null || !immutable.getClass().equals(value.getClass())) {
       return false;
     }
-    if (immutable instanceof List<?> one && value instanceof List<?> other) {
-      return one.size() == other.size()
-          && IntStream.range(0, one.size()).allMatch(i -> isSame(one.get(i), other.get(i)));
+    if (immutable instanceof Collection<?> one && value instanceof Collection<?> other) {
+      return isSameInOrder(one, other);
     }
     if (immutable instanceof Map<?, ?> one && value instanceof Map<?, ?> other) {
-      return one.size() == other.size()
-          && one.entrySet().stream()
-              .allMatch(each -> isSame(each.getValue(), other.get(each.getKey())));
+      return isSameInOrder(one.keySet(), other.keySet())
+          && isSameInOrder(one.values(), other.values());
     }
     return immutable instanceof Record
         ? FIELDS.get(value.getClass()).stream()
             .allMatch(field -> isSame(read(field, immutable), read(field, value)))
         : immutable.equals(value);
+  }
+
+  private static boolean isSameInOrder(Collection<?> immutable, Collection<?> values) {
+    Iterator<?> next = values.iterator();
+    return immutable.size() == values.size()
+        && immutable.stream().allMatch(each -> isSame(each, next.next()));
   }
 
   /** Returns whether a collection was created by a method such as {@link List#copyOf}. */

@@ -40,6 +40,12 @@ public final class KeyedState {
   /** How many of the latest cuts are kept. */
   private static final int KEPT = 16;
 
+  /**
+   * Keys that come and go would fill the memory with old values. So a cut also starts if the newest
+   * one has this many more old values than there are entries, and the oldest cut is dropped.
+   */
+  private static final int MAX_SURPLUS = 100_000;
+
   /** Limits the time that the process spends on one piece. */
   private static final int MAX_PIECE_ENTRIES = 500;
 
@@ -60,8 +66,8 @@ public final class KeyedState {
   private final NavigableSet<String> keys = new TreeSet<>();
   private final Map<String, Integer> sizes = new HashMap<>();
 
-  /** The cuts that are kept, oldest first, with their numbers. */
-  private final SequencedMap<SnapshotId, Long> cuts = new LinkedHashMap<>();
+  /** The numbers of the cuts that are kept, oldest first, by the id of their snapshot. */
+  private final SequencedMap<String, Long> cuts = new LinkedHashMap<>();
 
   private long newestCut;
   private @Nullable SnapshotId pinned;
@@ -93,7 +99,7 @@ public final class KeyedState {
    *
    * @throws IllegalArgumentException if the name or the key is invalid
    */
-  static String key(String name, String key) {
+  public static String key(String name, String key) {
     String whole = requireName(name) + " " + key;
     if (whole.length() > MAX_KEY_LENGTH
         || key.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
@@ -117,7 +123,7 @@ public final class KeyedState {
     return name;
   }
 
-  static byte[] requireFit(String key, byte[] value) {
+  public static byte[] requireFit(String key, byte[] value) {
     if (value.length > MAX_BYTES) {
       throw new IllegalArgumentException(
           "the entry '%s' has %d bytes, but the maximum is %d: split it into several entries"
@@ -209,12 +215,16 @@ public final class KeyedState {
 
   /** Makes a cut. If there are no entries, no cut is needed, and the result is {@code false}. */
   boolean cut(SnapshotId id) {
-    if (entries.isEmpty()) {
-      return false;
+    if (!entries.isEmpty()) {
+      addCut(id.toString());
     }
+    return !entries.isEmpty();
+  }
+
+  private void addCut(String id) {
     if (cuts.size() == KEPT) {
-      if (cuts.firstEntry().getKey().equals(pinned)) {
-        return true; // There is no room for the cut, so this snapshot can't be restored.
+      if (cuts.firstEntry().getKey().equals("" + pinned)) {
+        return; // There is no room for the cut, so its snapshot can't be restored.
       }
       long oldest = cuts.pollFirstEntry().getValue();
       journal.delete(cutKey(CUT, oldest));
@@ -223,9 +233,8 @@ public final class KeyedState {
       readings.values().removeIf(abandoned -> abandoned.newestCut() <= oldest);
     }
     cuts.put(id, ++newestCut);
-    journal.put(cutKey(CUT, newestCut), id.toString().getBytes(StandardCharsets.UTF_8));
+    journal.put(cutKey(CUT, newestCut), id.getBytes(StandardCharsets.UTF_8));
     saved = new HashSet<>();
-    return true;
   }
 
   /** Keeps this cut while its snapshot might still be restored. {@code null} releases the cut. */
@@ -238,7 +247,7 @@ public final class KeyedState {
   }
 
   public boolean hasCut(SnapshotId id) {
-    return cuts.containsKey(id);
+    return cuts.containsKey(id.toString());
   }
 
   /**
@@ -247,7 +256,7 @@ public final class KeyedState {
    */
   KeyedPiece.@Nullable Builder piece(SnapshotId id, String after) throws Store.StoreException {
     Reading reading = readings.remove(id);
-    Long cut = cuts.get(id);
+    Long cut = cuts.get(id.toString());
     NavigableMap<String, byte @Nullable []> old =
         reading != null ? reading.old() : cut != null ? oldValues(cut) : null;
     if (old == null) {
@@ -306,7 +315,7 @@ public final class KeyedState {
    * @param hadEntries the result of {@link #cut} for this snapshot
    */
   public void restore(SnapshotId id, boolean hadEntries) throws Store.StoreException {
-    Long cut = cuts.get(id);
+    Long cut = cuts.get(id.toString());
     if (cut != null) {
       oldValues(cut).forEach(this::set);
     } else if (hadEntries) {
@@ -321,6 +330,9 @@ public final class KeyedState {
 
   /** Returns whether an entry has changed since the last call. If so, the caller must commit. */
   boolean save() {
+    if (saved.size() > entries.size() + MAX_SURPLUS) {
+      addCut("no snapshot " + newestCut);
+    }
     unsaved.forEach((cut, old) ->
         journal.put(cutKey(OLD, cut) + " " + old.getEntries(0).getKey(), old.build()));
     unsaved.clear();
@@ -350,7 +362,7 @@ public final class KeyedState {
         CUT,
         (key, id) -> {
           newestCut = Long.parseLong(key.substring(CUT.length()));
-          cuts.put(SnapshotId.parse(new String(id, StandardCharsets.UTF_8)), newestCut);
+          cuts.put(new String(id, StandardCharsets.UTF_8), newestCut);
         });
     readOld(newestCut, entry -> saved.add(entry.getKey()));
     return this;

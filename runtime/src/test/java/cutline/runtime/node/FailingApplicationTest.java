@@ -310,6 +310,22 @@ class FailingApplicationTest {
   }
 
   @Test
+  void aFailedRetryWithdrawsOnlyItsOwnMessages() {
+    Purse.Habit forwards =
+        (purse, from, coins, sender) -> {
+          purse.pay("C", 1, 0, sender);
+          throw new IllegalStateException("too late");
+        };
+    NodeUnderTest a = node(new FragileStore(), forwards);
+    PlayedPeer c = PlayedPeer.connected(a, "C");
+    PlayedPeer.connected(a, "B").says(coins(1, 1, 5));
+    a.node.post(access -> a.purse.pay("C", 100, 0, access));
+    a.act(() -> a.access().retry(a.access().setAside().getFirst().id()));
+    assertThat(a.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE - 100L);
+    assertThat(messages(c)).hasSize(1);
+  }
+
+  @Test
   void droppingAMessageMakesRoomForTheOnesThatWereIgnored() {
     NodeUnderTest a = node(new FragileStore(), superstition);
     PlayedPeer b = PlayedPeer.connected(a, "B");

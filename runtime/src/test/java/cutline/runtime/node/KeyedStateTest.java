@@ -14,6 +14,7 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
+import cutline.runtime.snapshot.Immutable;
 import cutline.runtime.wire.KeyedEntries;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,11 +22,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -250,6 +254,43 @@ class KeyedStateTest {
     assertThatThrownBy(() -> fetch(ids.getFirst(), () -> node.step(0)))
         .hasRootCauseMessage(
             "A can't send its keyed state: too many later snapshots have been taken");
+  }
+
+  @Test
+  void keysThatComeAndGoPushOutTheOldestCuts() {
+    change(map -> map.put("a", "1"));
+    List<SnapshotId> ids = Stream.generate(this::snapshot).limit(16).toList();
+    change(map -> IntStream.range(0, 100_002).forEach(key -> map.put("job " + key, "")));
+    change(map -> map.keySet().removeIf(key -> key.startsWith("job")));
+    node = start();
+    List<SnapshotId> restorable = call(NodeAccess::restorable);
+    assertThat(restorable).isEqualTo(ids.subList(1, 16));
+    change(map -> map.put("job 1", ""));
+    restore(ids.getLast());
+    assertThat(entries()).containsOnlyKeys("a");
+  }
+
+  /** Its {@code equals} ignores a field, as that of an entity often does. */
+  private record Order(int id, boolean isPaid) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Order order && order.id == id;
+    }
+
+    @Override
+    public int hashCode() {
+      return id;
+    }
+  }
+
+  @Test
+  void aChangeThatEqualsIgnoresCountsAsAChange() {
+    Order open = new Order(1, false);
+    Order paid = new Order(1, true);
+    assertThat(Immutable.is(Set.of(open))).isTrue();
+    assertThat(Immutable.isSame(Set.of(open), Set.of(paid))).isFalse();
+    assertThat(Immutable.isSame(Map.of(open, 1), Map.of(paid, 1))).isFalse();
+    assertThat(Immutable.isSame(Map.of(open, 1), Map.of(new Order(1, false), 1))).isTrue();
   }
 
   @Test
