@@ -186,18 +186,11 @@ final class Broker {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Returns the newest epoch, even if no service has been started in it; 0 if there is none. */
-  long newestEpoch() throws Exception {
-    return newestEpoch("(\\..+)?");
-  }
-
-  /** Returns the newest epoch in which a service has been started, or 0 if there is none. */
-  long newestUsedEpoch() throws Exception {
-    return newestEpoch("\\..+");
-  }
-
-  private long newestEpoch(String suffix) throws Exception {
-    Pattern topic = Pattern.compile("cutline\\.(\\d{1,18})" + suffix);
+  /**
+   * Returns the newest epoch, or 0. With {@code isUsed}, a service must have been started in it.
+   */
+  long newestEpoch(boolean isUsed) throws Exception {
+    Pattern topic = Pattern.compile("cutline\\.(\\d{1,18})(\\..+)" + (isUsed ? "" : "?"));
     return names()
         .map(topic::matcher)
         .filter(Matcher::matches)

@@ -108,6 +108,14 @@ final class Database {
     });
   }
 
+  /** Runs queries outside a transaction, which saves two round trips. */
+  <T> T read(Work<T> queries) throws Exception {
+    try (OpenTransaction none = open()) {
+      none.connection().setAutoCommit(true);
+      return queries.in(none.connection());
+    }
+  }
+
   /** Runs a {@link #query} as a whole transaction, in a single round trip. */
   <T> List<T> atOnce(Row<T> row, String sql, Object... arguments) throws Exception {
     return run(connection -> query(connection, row, OWN + "; " + sql + "; COMMIT", arguments));

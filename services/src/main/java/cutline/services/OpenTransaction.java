@@ -34,6 +34,7 @@ record OpenTransaction(Connection connection, boolean autoCommit, int oldTimeout
   @Override
   public void close() {
     try (connection) {
+      connection.setAutoCommit(false); // Otherwise, the rollback would fail.
       connection.rollback();
       connection.setAutoCommit(autoCommit);
       connection.setNetworkTimeout(Runnable::run, oldTimeout);

@@ -70,7 +70,7 @@ public final class RestoredServices {
       throws Exception {
     Broker broker = new Broker(kafka);
     long started = 0;
-    long former = broker.newestEpoch();
+    long former = broker.newestEpoch(false);
     List<Database> all = databases.values().stream().map(Database::new).toList();
     for (Database database : all) {
       long epoch = ServiceRow.state(database).epoch();

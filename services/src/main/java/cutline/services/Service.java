@@ -121,7 +121,7 @@ public final class Service implements AutoCloseable {
     this.database = database;
     if (database.transaction(connection -> ServiceRow.isNew(connection, name))) {
       // The other services may have been restored from a backup, so join their epoch.
-      long newest = broker.newestUsedEpoch();
+      long newest = broker.newestEpoch(true);
       database.transaction(connection -> ServiceRow.setName(connection, name, newest));
       // This fails if another service has just claimed the database.
       database.transaction(connection -> ServiceRow.isNew(connection, name));

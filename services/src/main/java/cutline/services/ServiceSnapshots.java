@@ -180,11 +180,11 @@ public final class ServiceSnapshots implements AutoCloseable {
     isCurrent.keySet().forEach(service -> parts.put(service, ServicePart.failed(service, LOST)));
   }
 
-  /** Runs one transaction in each service's database, all at the same time. */
+  /** Runs queries in each service's database, all at the same time. */
   private <T> Map<String, T> inParallel(Function<String, Work<T>> work) throws Exception {
     Map<String, Future<T>> running = new TreeMap<>();
     databases.forEach((service, database) ->
-        running.put(service, THREADS.submit(() -> database.transaction(work.apply(service)))));
+        running.put(service, THREADS.submit(() -> database.read(work.apply(service)))));
     Map<String, T> results = new TreeMap<>();
     try {
       for (Map.Entry<String, Future<T>> each : running.entrySet()) {

@@ -19,6 +19,9 @@ import org.apache.kafka.common.TopicPartition;
 final class TopicPositions implements ConsumerRebalanceListener {
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final String STORE =
+      "INSERT INTO cutline.topic SELECT * FROM unnest(?::bigint[], ?::bigint[])"
+          + " ON CONFLICT (partition) DO UPDATE SET next = excluded.next";
 
   private final Database database;
   private final String id;
@@ -85,22 +88,11 @@ final class TopicPositions implements ConsumerRebalanceListener {
       ServiceRow.State state = ServiceRow.state(connection);
       boolean isSame = state.hasJoined() && state.id().equals(id);
       if (isSame && !positions.equals(stored)) {
-        store(connection, positions);
+        long[] partitions = Database.column(positions.keySet(), Integer::longValue);
+        Database.update(connection, STORE, partitions, Database.column(positions.values(), n -> n));
         stored = positions;
       }
       return isSame;
     });
-  }
-
-  private static int store(Connection connection, Map<Integer, Long> positions)
-      throws SQLException {
-    return Database.update(
-        connection,
-        """
-        INSERT INTO cutline.topic SELECT * FROM unnest(?::bigint[], ?::bigint[])
-        ON CONFLICT (partition) DO UPDATE SET next = excluded.next
-        """,
-        Database.column(positions.keySet(), Integer::longValue),
-        Database.column(positions.values(), Long::longValue));
   }
 }
