@@ -1,15 +1,18 @@
 package cutline.bank;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.Untrusted;
-import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 public final class BankCodec implements MessageCodec<BranchState, Transfer> {
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final long total;
 
@@ -80,44 +83,26 @@ public final class BankCodec implements MessageCodec<BranchState, Transfer> {
     return new BranchState(balance);
   }
 
-  /** All of a branch's keyed state consists of arrays of numbers. They are encoded as varints. */
+  /** All of a branch's keyed state consists of arrays of numbers. */
   @Override
   public <V> byte[] encodeValue(V value, Class<V> type) {
     long[] numbers = (long[]) value;
-    int size = 0;
-    for (long number : numbers) {
-      size += CodedOutputStream.computeUInt64SizeNoTag(number);
-    }
-    byte[] bytes = new byte[size];
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-    try {
-      for (long number : numbers) {
-        out.writeUInt64NoTag(number);
-      }
-    } catch (IOException e) {
-      throw new AssertionError("the array has the right size", e);
+    byte[] bytes = new byte[numbers.length * Long.BYTES];
+    for (int i = 0; i < numbers.length; i++) {
+      LONGS.set(bytes, i * Long.BYTES, numbers[i]);
     }
     return bytes;
   }
 
   @Override
   public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
-    int count = 0;
-    for (byte each : bytes) {
-      count += each >= 0 ? 1 : 0;
-    } // Only the last byte of a varint is not negative.
-    long[] numbers = new long[count];
-    CodedInputStream in = CodedInputStream.newInstance(bytes);
-    try {
-      for (int i = 0; i < count; i++) {
-        numbers[i] = in.readUInt64();
-      }
-      if (in.isAtEnd()) {
-        return type.cast(numbers);
-      }
-    } catch (IOException e) {
-      throw new MalformedException("not an array of numbers", e);
+    if (bytes.length % Long.BYTES != 0) {
+      throw new MalformedException("an array of numbers that ends within a number");
     }
-    throw new MalformedException("an array of numbers that ends within a number");
+    long[] numbers = new long[bytes.length / Long.BYTES];
+    for (int i = 0; i < numbers.length; i++) {
+      numbers[i] = (long) LONGS.get(bytes, i * Long.BYTES);
+    }
+    return type.cast(numbers);
   }
 }

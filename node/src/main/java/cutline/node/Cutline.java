@@ -7,7 +7,6 @@ import cutline.core.SnapshotResult;
 import cutline.runtime.Application;
 import cutline.runtime.Decided;
 import cutline.runtime.HaltCause;
-import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
@@ -240,25 +239,18 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
 
   private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
       SnapshotResult<S, M> result, Duration timeout) {
+    SnapshotId id = Objects.requireNonNull(result.id());
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
     failWith(
         fetched,
         node.call(access -> {
-          access.fetchKeyedState(Objects.requireNonNull(result.id()), timeout, fetched);
+          access.fetchKeyedState(id, timeout, fetched);
           return Optional.empty();
         }));
-    return fetched.thenApplyAsync(keyed -> assemble(result, keyed)); // Not on the node's thread.
-  }
-
-  private GlobalSnapshot<S, M> assemble(
-      SnapshotResult<S, M> result, Map<String, ByteString> keyed) {
-    try {
-      GlobalSnapshot<S, M> snapshot = GlobalSnapshot.of(result, keyed, codec);
+    return fetched.thenApply(keyed -> {
       lastSnapshot = System.nanoTime();
-      return snapshot;
-    } catch (MalformedException e) {
-      throw new RefusedException("no snapshot: some keyed state is invalid: " + e.getMessage());
-    }
+      return new GlobalSnapshot<>(id, codec, result.states(), result.channels(), keyed);
+    });
   }
 
   /**

@@ -1,9 +1,9 @@
 package cutline.node;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
-import cutline.core.SnapshotResult;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.Untrusted;
@@ -41,15 +41,18 @@ public final class GlobalSnapshot<S, M> {
   private final SortedMap<String, S> states;
   private final SortedMap<Channel, List<M>> channels;
 
-  /** For each process, the encoded values by the name of their map, a space, and their key. */
-  private final SortedMap<String, SortedMap<String, ByteString>> entries;
+  /**
+   * For each process, an encoded {@link KeyedEntries}. Decoded entries would be many small objects,
+   * and the garbage collector would pause the process to copy them.
+   */
+  private final SortedMap<String, ByteString> entries;
 
-  private GlobalSnapshot(
+  GlobalSnapshot(
       SnapshotId id,
       MessageCodec<S, M> codec,
       SortedMap<String, S> states,
       SortedMap<Channel, List<M>> channels,
-      SortedMap<String, SortedMap<String, ByteString>> entries) {
+      SortedMap<String, ByteString> entries) {
     this.id = id;
     this.codec = codec;
     this.states = Collections.unmodifiableSortedMap(states);
@@ -57,24 +60,6 @@ public final class GlobalSnapshot<S, M> {
     copies.replaceAll((channel, messages) -> List.copyOf(messages));
     this.channels = Collections.unmodifiableSortedMap(copies);
     this.entries = entries;
-  }
-
-  static <S, M> GlobalSnapshot<S, M> of(
-      SnapshotResult<S, M> result, Map<String, ByteString> keyed, MessageCodec<S, M> codec)
-      throws MalformedException {
-    SortedMap<String, SortedMap<String, ByteString>> entries = new TreeMap<>();
-    for (Map.Entry<String, ByteString> each : keyed.entrySet()) {
-      KeyedEntries parsed = Untrusted.parse(KeyedEntries.parser(), each.getValue().toByteArray());
-      entries.put(each.getKey(), byKey(parsed.getEntriesList()));
-    }
-    SnapshotId id = Objects.requireNonNull(result.id());
-    return new GlobalSnapshot<>(id, codec, result.states(), result.channels(), entries);
-  }
-
-  private static SortedMap<String, ByteString> byKey(List<KeyedEntry> entries) {
-    SortedMap<String, ByteString> values = new TreeMap<>();
-    entries.forEach(entry -> values.put(entry.getKey(), entry.getValue()));
-    return values;
   }
 
   /** Returns the id that {@link Cutline#restore} needs. */
@@ -113,12 +98,29 @@ public final class GlobalSnapshot<S, M> {
     return values;
   }
 
+  /** Returns a copy of the encoded values, by the name of their map, a space, and their key. */
   private SortedMap<String, ByteString> entriesOf(String process) {
-    SortedMap<String, ByteString> found = entries.get(process);
-    if (found == null) {
+    ByteString encoded = entries.get(process);
+    if (encoded == null) {
       throw new IllegalArgumentException(process + " is not one of " + states.keySet());
     }
-    return found;
+    try {
+      SortedMap<String, ByteString> values = new TreeMap<>();
+      KeyedEntries.parseFrom(encoded)
+          .getEntriesList()
+          .forEach(entry -> values.put(entry.getKey(), entry.getValue()));
+      return values;
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("the keyed state of %s is invalid".formatted(process), e);
+    }
+  }
+
+  private SortedMap<String, ByteString> entriesWith(String process, Map<String, ByteString> own) {
+    KeyedEntries.Builder encoded = KeyedEntries.newBuilder();
+    own.forEach((key, value) -> encoded.addEntriesBuilder().setKey(key).setValue(value));
+    SortedMap<String, ByteString> all = new TreeMap<>(entries);
+    all.put(process, encoded.build().toByteString());
+    return all;
   }
 
   private static SortedMap<String, ByteString> named(
@@ -134,15 +136,13 @@ public final class GlobalSnapshot<S, M> {
    */
   public <V> GlobalSnapshot<S, M> withKeyedState(
       String process, String name, Class<V> type, Map<String, V> values) {
-    SortedMap<String, ByteString> own = new TreeMap<>(entriesOf(process));
+    SortedMap<String, ByteString> own = entriesOf(process);
     named(own, name).clear();
     values.forEach((key, value) -> {
       KeyedEntry entry = StoredProcess.entry(name, key, codec.encodeValue(value, type));
       own.put(entry.getKey(), entry.getValue());
     });
-    SortedMap<String, SortedMap<String, ByteString>> all = new TreeMap<>(entries);
-    all.put(process, own);
-    return new GlobalSnapshot<>(id, codec, states, channels, all);
+    return new GlobalSnapshot<>(id, codec, states, channels, entriesWith(process, own));
   }
 
   /**
@@ -159,7 +159,7 @@ public final class GlobalSnapshot<S, M> {
     if (leaving.equals(heir)) {
       throw new IllegalArgumentException(leaving + " can't be its own heir");
     }
-    SortedMap<String, ByteString> inherited = new TreeMap<>(entriesOf(heir));
+    SortedMap<String, ByteString> inherited = entriesOf(heir);
     for (Map.Entry<String, ByteString> entry : entriesOf(leaving).entrySet()) {
       if (inherited.put(entry.getKey(), entry.getValue()) != null) {
         throw new IllegalArgumentException(
@@ -167,9 +167,8 @@ public final class GlobalSnapshot<S, M> {
                 .formatted(leaving, heir, entry.getKey()));
       }
     }
-    SortedMap<String, SortedMap<String, ByteString>> newEntries = new TreeMap<>(entries);
+    SortedMap<String, ByteString> newEntries = entriesWith(heir, inherited);
     newEntries.remove(leaving);
-    newEntries.put(heir, inherited);
     SortedMap<String, S> newStates = new TreeMap<>(states);
     S merged = merge.apply(newStates.get(heir), newStates.remove(leaving));
     newStates.put(heir, Objects.requireNonNull(merged, "the merged state can't be null"));
@@ -219,10 +218,7 @@ public final class GlobalSnapshot<S, M> {
         messages.forEach(each -> saved.addMessages(ByteString.copyFrom(codec.encodeMessage(each))));
       }
     });
-    entriesOf(process)
-        .forEach(
-            (key, value) -> part.addEntries(KeyedEntry.newBuilder().setKey(key).setValue(value)));
-    return part.build();
+    return part.setEntries(Objects.requireNonNull(entries.get(process))).build();
   }
 
   /**
@@ -240,11 +236,11 @@ public final class GlobalSnapshot<S, M> {
       Path file, SnapshotFile content, MessageCodec<S, M> codec) throws IOException {
     SortedMap<String, S> states = new TreeMap<>();
     SortedMap<Channel, List<M>> channels = new TreeMap<>();
-    SortedMap<String, SortedMap<String, ByteString>> entries = new TreeMap<>();
+    SortedMap<String, ByteString> entries = new TreeMap<>();
     try {
       for (ProcessPart part : content.getPartsList()) {
         states.put(part.getProcess(), codec.decodeState(part.getLocal().getState().toByteArray()));
-        entries.put(part.getProcess(), byKey(part.getEntriesList()));
+        entries.put(part.getProcess(), part.getEntries());
         for (ChannelState channel : part.getLocal().getChannelsList()) {
           List<M> messages = new ArrayList<>();
           for (ByteString message : channel.getMessagesList()) {

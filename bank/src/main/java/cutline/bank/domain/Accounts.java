@@ -16,7 +16,7 @@ final class Accounts {
    * How many accounts share an entry. A commit often changes hundreds of accounts, and a store
    * writes a few large entries much faster than many small ones.
    */
-  private static final int BLOCK = 32;
+  private static final int BLOCK = 16;
 
   private final long opening;
   private final int size;

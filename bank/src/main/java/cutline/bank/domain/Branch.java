@@ -30,6 +30,7 @@ public final class Branch implements Application<BranchState, Transfer> {
 
   private static final int MIN_PER_CHANNEL = 16;
 
+  /** How many random accounts to try in the search for one with money. */
   private static final int ATTEMPTS = 8;
 
   private static final long UNPLANNED = Long.MIN_VALUE;
@@ -127,19 +128,15 @@ public final class Branch implements Application<BranchState, Transfer> {
   }
 
   public Optional<TransferRefusal> transfer(String to, long amount, Sender<Transfer> sender) {
-    return transfer(to, 0, 0, amount, sender);
+    return refusal(to, amount, sender).or(() -> send(to, 0, 0, amount, sender));
   }
 
   /**
    * Sends money to another branch. The debit and the message are committed together, so that a
    * crash can't lose or create money.
    */
-  public Optional<TransferRefusal> transfer(
+  private Optional<TransferRefusal> send(
       String to, int fromAccount, int toAccount, long amount, Sender<Transfer> sender) {
-    Optional<TransferRefusal> refusal = refusal(to, fromAccount, amount, sender);
-    if (refusal.isPresent()) {
-      return refusal;
-    }
     long number = ledger == null ? 0 : ledger.next(to, sender);
     try {
       sender.send(to, new Transfer(amount, fromAccount, toAccount, number));
@@ -158,8 +155,7 @@ public final class Branch implements Application<BranchState, Transfer> {
     return Optional.empty();
   }
 
-  private Optional<TransferRefusal> refusal(
-      String to, int fromAccount, long amount, Sender<Transfer> sender) {
+  private Optional<TransferRefusal> refusal(String to, long amount, Sender<Transfer> sender) {
     if (amount < 1) {
       return Optional.of(new TransferRefusal.InvalidAmount(amount));
     }
@@ -172,7 +168,7 @@ public final class Branch implements Application<BranchState, Transfer> {
     if (onlyToConnected && !sender.isConnected(to)) {
       return Optional.of(new TransferRefusal.NotConnected(to));
     }
-    long balance = accounts.balance(fromAccount, sender);
+    long balance = accounts.balance(0, sender);
     return amount > balance
         ? Optional.of(new TransferRefusal.InsufficientFunds(balance, amount))
         : Optional.empty();
@@ -226,14 +222,19 @@ public final class Branch implements Application<BranchState, Transfer> {
   }
 
   private boolean transferAtRandom(Sender<Transfer> sender) {
-    int from = accountWithMoney(sender);
-    long max = Math.min(accounts.balance(from, sender), traffic.maxAmount());
+    int from = 0;
+    long balance = 0;
+    for (int attempt = 0; attempt < ATTEMPTS && balance == 0; attempt++) {
+      from = randomAccount();
+      balance = accounts.balance(from, sender);
+    }
+    long max = Math.min(balance, traffic.maxAmount());
     if (max < 1) {
       return false;
     }
     String to = withRoom(random.nextInt(others.size()), sender);
     return to != null
-        && transfer(to, from, randomAccount(), random.nextLong(max) + 1, sender).isEmpty();
+        && send(to, from, randomAccount(), random.nextLong(max) + 1, sender).isEmpty();
   }
 
   /**
@@ -253,15 +254,6 @@ public final class Branch implements Application<BranchState, Transfer> {
 
   private int randomAccount() {
     return accounts.size() == 1 ? 0 : random.nextInt(accounts.size());
-  }
-
-  /** Returns a random account, preferably one with money. */
-  private int accountWithMoney(Sender<?> sender) {
-    int account = randomAccount();
-    for (int i = 1; i < ATTEMPTS && accounts.balance(account, sender) == 0; i++) {
-      account = randomAccount();
-    }
-    return account;
   }
 
   @Override

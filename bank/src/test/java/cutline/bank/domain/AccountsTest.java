@@ -24,7 +24,7 @@ class AccountsTest {
     accounts.add(31, 5, sender);
     accounts.add(199, -5, sender);
     assertThat(accounts.balance(100, sender)).isEqualTo(5);
-    assertThat(sender.keyed.get("accounts")).containsOnlyKeys("0", "6");
+    assertThat(sender.keyed.get("accounts")).containsOnlyKeys("0", "1", "12");
     assertThat(accounts.sum()).isEqualTo(1_005);
     Accounts restarted = new Accounts(1_000, 200);
     assertThat(restarted.balance(31, sender)).isEqualTo(10);

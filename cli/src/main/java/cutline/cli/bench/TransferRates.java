@@ -19,19 +19,24 @@ final class TransferRates {
   static void measure(Setting setting) throws Exception {
     TransferRates rates = new TransferRates(setting);
     for (int branches : new int[] {2, 4, 16}) {
-      rates.measure("transfers.memory." + branches, branches, null);
-      rates.measure("transfers.durable." + branches, branches, setting.directory());
+      rates.measure("transfers.memory." + branches, branches, null, 1);
+      rates.measure("transfers.durable." + branches, branches, setting.directory(), 1);
+    }
+    for (int accounts : new int[] {500, 100_000}) {
+      rates.measure("transfers.accounts." + accounts, 2, setting.directory(), accounts);
     }
     rates.measureSnapshots("transfers.memory.snapshot-ratio", null);
     rates.measureSnapshots("transfers.snapshot-ratio", setting.directory());
   }
 
-  private void measure(String name, int branches, @Nullable Path directory) throws Exception {
+  private void measure(String name, int branches, @Nullable Path directory, int accounts)
+      throws Exception {
     if (!setting.wants(name)) {
       return;
     }
     try (MeasuredBank bank =
-        new MeasuredBank(setting, branches, directory, MeasuredBank.FULL_LOAD)) {
+        new MeasuredBank(
+            setting, branches, branches, directory, accounts, MeasuredBank.FULL_LOAD)) {
       Thread.sleep(setting.each().dividedBy(2));
       long before = bank.received();
       double[] rates = new double[ROUNDS];

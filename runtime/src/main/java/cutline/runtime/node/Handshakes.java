@@ -130,7 +130,7 @@ final class Handshakes {
           context.name()
               + " was started from an old copy of its state and has closed all connections: "
               + sentence
-              + ". Put back the newest copy. If there is none, restore the whole system to a"
+              + ". Put back the newest copy. If there is none, start a new system from a saved"
               + " snapshot");
     }
     peers.setOutdatedReason(by, sentence);

@@ -1,6 +1,7 @@
 package cutline.runtime.node;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
 import cutline.runtime.channel.Journal;
@@ -20,6 +21,7 @@ import cutline.runtime.snapshot.Restores;
 import cutline.runtime.snapshot.Snapshots;
 import cutline.runtime.snapshot.Undelivered;
 import cutline.runtime.wire.ChannelState;
+import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.ProcessPart;
 import java.util.ArrayList;
@@ -137,7 +139,6 @@ public record StoredProcess(
    * it delivers the messages that were in flight. All channels in the system must be FIFO.
    *
    * @param part has no {@code local} field if the process wasn't in the snapshot
-   * @throws IllegalArgumentException if an entry of the keyed state is invalid
    */
   public static void create(Store store, String system, ProcessPart part)
       throws Store.StoreException {
@@ -162,7 +163,13 @@ public record StoredProcess(
     if (inFlight.getMessagesCount() > 0) {
       journal.put(Undelivered.REPLAY, inFlight.build());
     }
-    part.getEntriesList().forEach(new KeyedState(journal)::add);
+    try {
+      KeyedEntries.parseFrom(part.getEntries())
+          .getEntriesList()
+          .forEach(new KeyedState(journal)::add);
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      throw new Store.StoreException("the snapshot's keyed state is invalid: " + e.getMessage(), e);
+    }
     journal.commit();
   }
 

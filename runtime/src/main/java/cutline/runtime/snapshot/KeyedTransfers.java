@@ -12,6 +12,7 @@ import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Wire;
 import cutline.runtime.wire.Entry;
+import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.wire.KeyedRequest;
 import java.time.Duration;
@@ -101,6 +102,7 @@ public final class KeyedTransfers {
     if (piece.getContinuesAfter().length() > KeyedState.MAX_KEY_LENGTH) {
       throw new MalformedException("a piece of keyed state with an invalid key");
     }
+    Untrusted.parse(KeyedEntries.parser(), piece.getEntries().toByteArray());
     add(Wire.id(piece.getRequest().getSnapshot()), peer.name, piece);
   }
 

@@ -325,7 +325,7 @@ class HandshakeTest {
         .isEqualTo(
             "B was started from an old copy of its state and has closed all connections: A has"
                 + " received 1 entries, but was sent only 0. Put back the newest copy."
-                + " If there is none, restore the whole system to a snapshot");
+                + " If there is none, start a new system from a saved snapshot");
   }
 
   @Test
