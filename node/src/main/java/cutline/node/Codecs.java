@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -12,9 +13,14 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -27,7 +33,7 @@ public final class Codecs {
    * Returns a codec that uses Jackson to encode values as JSON. Records and plain classes need no
    * annotations, but a sealed interface needs {@code @JsonTypeInfo(use = Id.NAME)}. If a value
    * can't be read back from its JSON (for example, a map whose keys are records), the call that
-   * sends or saves the value fails.
+   * sends or saves the value fails. JSON with a field that the type lacks can't be decoded.
    *
    * @throws IllegalArgumentException if {@code state} or {@code message} is an interface or an
    *     abstract class without {@code @JsonTypeInfo}; collections and maps don't need this
@@ -40,6 +46,9 @@ public final class Codecs {
         JsonMapper.builder()
             // Values saved by an older version of the application may lack new fields.
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            // Ignoring a field that was renamed or removed would silently lose its content.
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .addHandler(new SkipDerived())
             .changeDefaultVisibility(all -> all.withFieldVisibility(Visibility.ANY))
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
@@ -49,9 +58,6 @@ public final class Codecs {
                     .addAbstractTypeMapping(Queue.class, ArrayDeque.class)
                     .addAbstractTypeMapping(Deque.class, ArrayDeque.class))
             .build();
-    // A value of keyed state that was read without one of its fields could be saved without it.
-    JsonMapper strict =
-        mapper.rebuild().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
     return new MessageCodec<>() {
       @Override
       public byte[] encodeMessage(M value) {
@@ -80,9 +86,31 @@ public final class Codecs {
 
       @Override
       public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
-        return read(strict, bytes, type);
+        return read(mapper, bytes, type);
       }
     };
+  }
+
+  /** Skips what Jackson has written for a getter without a field, such as {@code isEmpty()}. */
+  private static final class SkipDerived extends DeserializationProblemHandler {
+    @Override
+    public boolean handleUnknownProperty(
+        DeserializationContext context,
+        JsonParser parser,
+        ValueDeserializer<?> deserializer,
+        Object target,
+        String name) {
+      Class<?> type = target instanceof Class<?> known ? known : target.getClass();
+      boolean isDerived =
+          Stream.of(type.getMethods())
+              .map(Method::getName)
+              .anyMatch(each ->
+                  each.equalsIgnoreCase("get" + name) || each.equalsIgnoreCase("is" + name));
+      if (isDerived) {
+        parser.skipChildren();
+      }
+      return isDerived;
+    }
   }
 
   private static void requireConcrete(Class<?> type) {

@@ -142,7 +142,9 @@ public final class GlobalSnapshot<S, M> {
       KeyedEntry entry = StoredProcess.entry(name, key, codec.encodeValue(value, type));
       own.put(entry.getKey(), entry.getValue());
     });
-    return new GlobalSnapshot<>(id, codec, states, channels, entriesWith(process, own));
+    var changed = new GlobalSnapshot<>(id, codec, states, channels, entriesWith(process, own));
+    changed.keyedState(process, name, type); // Fails if a value can't be read back.
+    return changed;
   }
 
   /**

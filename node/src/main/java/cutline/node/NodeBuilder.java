@@ -156,7 +156,12 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     }
     if (chosen == null || port < 0) {
       throw new IllegalStateException(
-          "%s needs %s".formatted(name, chosen == null ? "a codec" : "a port to listen on: add its own address to the peers"));
+          "%s needs %s"
+              .formatted(
+                  name,
+                  chosen == null
+                      ? "a codec"
+                      : "a port to listen on: add its own address to the peers"));
     }
     TreeSet<String> names = new TreeSet<>(peers.keySet());
     names.add(name);

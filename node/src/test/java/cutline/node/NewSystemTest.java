@@ -9,6 +9,7 @@ import cutline.runtime.MessageCodec;
 import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -170,7 +171,24 @@ class NewSystemTest {
         .hasMessageContaining("use a new directory");
   }
 
-  record Cash(long dollars) {}
+  record Cash(long dollars) {
+    public boolean isEmpty() {
+      return dollars == 0;
+    }
+  }
+
+  record Coins(long cents) {}
+
+  @Test
+  void readingAValueAsAnotherTypeDoesNotChangeIt() {
+    List<BigDecimal> exact = List.of(new BigDecimal("12345678901234567890.123456789"));
+    a.run((_, sender) ->
+            sender.keyedState("p", BigDecimal[].class).put("k", exact.toArray(BigDecimal[]::new)))
+        .join();
+    a.call((_, sender) -> sender.keyedState("p", Object.class).get("k")).join();
+    assertThat(a.call((_, sender) -> sender.keyedState("p", BigDecimal[].class).get("k")).join())
+        .containsExactlyElementsOf(exact);
+  }
 
   @Test
   void aSnapshotCanBeConvertedToANewFormat() throws IOException {
@@ -181,6 +199,8 @@ class NewSystemTest {
     assertThat(converted.states()).containsEntry("B", new Cash(20));
     assertThat(converted.channels().values()).containsExactly(List.of(new Cash(7)));
     assertThat(converted.keyedState("A", "savings", Long.class)).containsEntry("Ann", 4L);
+    assertThatThrownBy(() -> GlobalSnapshot.load(file, Codecs.json(Coins.class, Coins.class)))
+        .hasMessageContaining("dollars");
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length - 1]++;
     Files.write(file, bytes);

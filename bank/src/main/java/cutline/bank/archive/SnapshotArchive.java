@@ -64,6 +64,9 @@ public final class SnapshotArchive {
   public ArchiveName add(ArchivedSnapshot snapshot) throws IOException {
     PrivateFiles.createDirectories(directory);
     ArchiveName name = ArchiveName.of(snapshot);
+    if (Files.exists(keepFile(name))) {
+      throw new IOException(name.file() + " is kept, because a bank was started from it");
+    }
     // Snapshots are sorted by date, so the new file needs the latest date even if the clock was set
     // back.
     List<Dated> before = dated();
@@ -89,7 +92,7 @@ public final class SnapshotArchive {
   }
 
   private Path keepFile(ArchiveName name) {
-    return directory.resolve(name.qualified() + ".keep");
+    return directory.resolve(name.file() + ".keep");
   }
 
   private void write(String file, byte[] bytes, long archivedAt) throws IOException {

@@ -99,6 +99,7 @@ class SnapshotArchiveTest {
     SnapshotArchive archive = archive(2);
     archive.keep(archive.add(Archived.number(1)));
     assertThat(add(archive, 2, 5)).containsExactly("A.1.1", "A.1.4", "A.1.5");
+    assertThatThrownBy(() -> archive.add(Archived.number(1))).hasMessageContaining("is kept");
   }
 
   @Test

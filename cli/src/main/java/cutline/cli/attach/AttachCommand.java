@@ -73,7 +73,7 @@ public abstract class AttachCommand implements Callable<Integer> {
     InetSocketAddress named = bank;
     if (named != null) {
       running = running.stream().filter(each -> isAt(each.bank(), named)).toList();
-      if (running.isEmpty()) {
+      if (running.size() != 1) {
         return ask(named);
       }
     }

@@ -4,6 +4,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,7 +37,15 @@ final class KeyedMaps {
   /** The thread that is calling the application; {@code null} between calls. */
   @Nullable Thread caller;
 
-  private record Value<V>(V value, Class<V> type) {
+  /** For each map, a key up to which the current call has removed all entries. */
+  private final Map<String, String> emptied = new TreeMap<>();
+
+  /**
+   * @param asRead the value's encoding when it was read, which may be less exact than the stored
+   *     one; {@code null} if unknown
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Values are never compared.
+  private record Value<V>(V value, Class<V> type, byte @Nullable [] asRead) {
     byte[] encode(MessageCodec<?, ?> codec) {
       return codec.encodeValue(value, type);
     }
@@ -68,8 +77,12 @@ final class KeyedMaps {
           value == null ? null : KeyedState.requireFit(each.getKey(), value.encode(codec));
     }
     index = 0;
-    for (String key : touched.keySet()) {
-      state.set(key, encoded[index++]);
+    for (Map.Entry<String, @Nullable Value<?>> each : touched.entrySet()) {
+      Value<?> value = each.getValue();
+      byte[] bytes = encoded[index++];
+      if (value == null || !Arrays.equals(bytes, value.asRead())) {
+        state.set(each.getKey(), bytes);
+      }
     }
     discard();
   }
@@ -79,6 +92,7 @@ final class KeyedMaps {
     touched = new LinkedHashMap<>();
     added.clear();
     growth.clear();
+    emptied.clear();
   }
 
   private void requireCall() {
@@ -125,7 +139,8 @@ final class KeyedMaps {
       try {
         V value = codec.decodeValue(bytes, type);
         if (!Immutable.is(value)) {
-          touched.put(key, new Value<>(value, type));
+          byte[] asRead = codec.isProven() ? null : codec.encodeValue(value, type);
+          touched.put(key, new Value<>(value, type, asRead));
         }
         return value;
       } catch (MalformedException e) {
@@ -139,9 +154,10 @@ final class KeyedMaps {
       Objects.requireNonNull(value, "keyed state can't hold null");
       V before = get(key);
       String whole = KeyedState.key(name, key);
-      touched.put(whole, new Value<>(type.cast(value), type));
+      touched.put(whole, new Value<>(type.cast(value), type, null));
       if (before == null) {
         added.add(whole);
+        emptied.computeIfPresent(name, (unused, upTo) -> upTo.compareTo(whole) < 0 ? upTo : null);
         growth.merge(name, 1, Integer::sum);
       }
       return before;
@@ -184,10 +200,14 @@ final class KeyedMaps {
 
       private @Nullable String nextKey() {
         requireCall();
-        String key = last;
-        do {
+        boolean isFirst = last.equals(name);
+        String key = state.keyAfter(isFirst ? emptied.getOrDefault(name, name) : last, added);
+        while (key != null && key.startsWith(name + " ") && !contains(key)) {
+          if (isFirst) { // Otherwise, removing the first entry n times would take n² steps.
+            emptied.put(name, key);
+          }
           key = state.keyAfter(key, added);
-        } while (key != null && key.startsWith(name + " ") && !contains(key));
+        }
         return key != null && key.startsWith(name + " ") ? key : null;
       }
 

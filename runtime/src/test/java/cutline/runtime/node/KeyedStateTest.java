@@ -153,6 +153,7 @@ class KeyedStateTest {
         case 0 -> map.keySet().removeIf(each -> each.length() % 7 == 0);
         case 1 -> map.replaceAll((_, value) -> value + map.size());
         case 2, 3 -> map.remove(key);
+        case 4 -> map.keySet().stream().findFirst().ifPresent(map::remove);
         // The values are so large that a snapshot needs several pieces.
         default -> map.put(key, random.nextInt() + " ".repeat(6_000));
       }
