@@ -100,7 +100,7 @@ public final class Controller implements AutoCloseable {
     if (!started.isEmpty() && !fresh.isEmpty()) {
       throw new ControllerException(
           ControllerException.Kind.OTHER_BANK,
-          "%s has lost its state, but the bank is running: start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches with new directories, and the controller with a snapshot (--from ID)"
+          "%s has lost its state, but the bank is running: start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches with new directories, and then a new bank from a snapshot (./controller --from ID)"
               .formatted(String.join(", ", fresh)));
     }
     Function<String, Request> init =

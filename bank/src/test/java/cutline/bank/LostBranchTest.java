@@ -90,7 +90,7 @@ class LostBranchTest {
         .hasMessage(
             "C has lost its state, but the bank is running: start this branch with its previous"
                 + " directory (./branch --data DIR) or, if that directory is gone, start all branches"
-                + " with new directories, and the controller with a snapshot (--from ID)");
+                + " with new directories, and then a new bank from a snapshot (./controller --from ID)");
   }
 
   @Test
