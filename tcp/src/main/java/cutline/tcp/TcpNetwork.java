@@ -16,6 +16,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -28,6 +29,7 @@ public final class TcpNetwork extends NettyNetwork {
   private static final int BACKLOG = 1024;
   private static final int MAX_READ = 64 * 1024;
   private static final int READS_PER_LOOP = 4;
+  private static final int ACCEPTS_PER_LOOP = 64;
 
   private final Sockets sockets;
   private final @Nullable Supplier<SslContext> accepts;
@@ -76,6 +78,13 @@ public final class TcpNetwork extends NettyNetwork {
         .channel(sockets.server)
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.SO_BACKLOG, BACKLOG)
+        // By default, Netty accepts one connection per loop, which is too few if the thread is
+        // busy.
+        .option(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new ServerChannelRecvByteBufAllocator()
+                .respectMaybeMoreData(false)
+                .maxMessagesPerRead(ACCEPTS_PER_LOOP))
         .childHandler(
             initializer((Channel channel) -> {
               configure(channel);

@@ -12,6 +12,13 @@ import cutline.runtime.contract.End;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -19,6 +26,32 @@ class TcpServerTest {
 
   private static InetSocketAddress at(String host, int port) {
     return new InetSocketAddress(host, port);
+  }
+
+  /** On a busy machine, a loop takes so long that a connection can't wait for many loops. */
+  @ParameterizedTest
+  @EnumSource(Sockets.class)
+  void oneLoopAcceptsManyWaitingConnections(Sockets sockets) throws Exception {
+    Queue<Socket> waiting = new ConcurrentLinkedQueue<>();
+    try (TcpNetwork network = new TcpNetwork(1, ConnectionLimits.DEFAULT, sockets, null);
+        NettyServer server = network.listen(at("127.0.0.1", 0), End::new)) {
+      ScheduledExecutorService loop = network.executor();
+      CompletableFuture<Integer> accepted = new CompletableFuture<>();
+      Callable<?> connectDuringOneLoop =
+          () -> {
+            for (int i = 0; i < 40; i++) {
+              waiting.add(new Socket(server.address().getAddress(), server.address().getPort()));
+            }
+            return loop.schedule(
+                () -> accepted.complete(server.connections()), 0, TimeUnit.SECONDS);
+          };
+      loop.submit(connectDuringOneLoop).get();
+      assertThat(accepted.get()).isGreaterThan(8);
+    } finally {
+      for (Socket socket : waiting) {
+        socket.close();
+      }
+    }
   }
 
   @ParameterizedTest

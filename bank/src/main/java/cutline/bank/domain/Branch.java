@@ -19,6 +19,12 @@ public final class Branch implements Application<BranchState, Transfer> {
   /** Maximum number of transfers per tick, so that other work gets its turn. */
   private static final int BURST = 512;
 
+  /**
+   * Transfers that are overdue by more than this many nanoseconds are skipped. Otherwise, each long
+   * turn on an overloaded machine would make the next turn even longer.
+   */
+  private static final long MAX_LAG = 20_000_000;
+
   /** How long to wait after a failed attempt to send money, in nanoseconds. */
   private static final long RETRY_DELAY = 100_000;
 
@@ -209,6 +215,7 @@ public final class Branch implements Application<BranchState, Transfer> {
     if (nextTransfer == UNPLANNED) {
       plan(now);
     }
+    nextTransfer = Math.max(nextTransfer, now - MAX_LAG);
     boolean able = true;
     for (int turn = 0; turn < BURST && able && nextTransfer <= now; turn++) {
       able = !traffic.rhythm().drawTransfer(random) || transferAtRandom(sender);

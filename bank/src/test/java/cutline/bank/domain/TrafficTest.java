@@ -184,7 +184,7 @@ class TrafficTest {
     Branch branch = started(1_000_000);
     long anHour = Duration.ofHours(1).toNanos();
     branch.tick(anHour, sender);
-    assertThat(sender.sent).hasSizeLessThanOrEqualTo(512);
+    assertThat(sender.sent).hasSizeBetween(1, 8);
     assertThat(branch.nextTick()).isGreaterThanOrEqualTo(anHour);
     sender.sent.clear();
     branch.tick(anHour, sender);
