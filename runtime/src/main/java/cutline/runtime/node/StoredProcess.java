@@ -164,9 +164,7 @@ public record StoredProcess(
       journal.put(Undelivered.REPLAY, inFlight.build());
     }
     try {
-      KeyedEntries.parseFrom(part.getEntries())
-          .getEntriesList()
-          .forEach(new KeyedState(journal)::add);
+      new KeyedState(journal).addAll(KeyedEntries.parseFrom(part.getEntries()));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new Store.StoreException("the snapshot's keyed state is invalid: " + e.getMessage(), e);
     }

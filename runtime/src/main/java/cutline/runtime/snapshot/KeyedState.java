@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -78,7 +79,8 @@ public final class KeyedState {
   /** Old values that aren't in the store yet, by cut. Saving them together is faster. */
   private final NavigableMap<Long, KeyedEntries.Builder> unsaved = new TreeMap<>();
 
-  private boolean isChanged;
+  /** The keys whose current values aren't in the journal yet. One step may change a key often. */
+  private Set<String> changed = new LinkedHashSet<>();
 
   /** The cuts that are being read piece by piece. */
   private final Map<SnapshotId, Reading> readings = new HashMap<>();
@@ -153,14 +155,17 @@ public final class KeyedState {
   }
 
   /**
-   * Adds an entry that comes from a saved snapshot.
+   * Adds the entries of a saved snapshot.
    *
-   * @throws IllegalArgumentException if the entry is invalid
+   * @throws IllegalArgumentException if an entry is invalid
    */
-  public void add(KeyedEntry entry) {
-    String[] parts = entry.getKey().split(" ", 2);
-    String key = key(parts[0], parts.length == 2 ? parts[1] : "");
-    set(key, requireFit(key, entry.getValue().toByteArray()));
+  public void addAll(KeyedEntries added) {
+    for (KeyedEntry entry : added.getEntriesList()) {
+      String[] parts = entry.getKey().split(" ", 2);
+      String key = key(parts[0], parts.length == 2 ? parts[1] : "");
+      set(key, requireFit(key, entry.getValue().toByteArray()));
+    }
+    save();
   }
 
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
@@ -173,16 +178,12 @@ public final class KeyedState {
     if (value == null) {
       entries.remove(key);
       index(key, -1);
-      journal.delete(ENTRY + key);
-    } else {
-      if (old != null && old.length == value.length) {
-        System.arraycopy(value, 0, old, 0, value.length);
-      } else if (entries.put(key, value.clone()) == null) {
-        index(key, 1);
-      }
-      journal.put(ENTRY + key, value);
+    } else if (old != null && old.length == value.length) {
+      System.arraycopy(value, 0, old, 0, value.length);
+    } else if (entries.put(key, value.clone()) == null) {
+      index(key, 1);
     }
-    isChanged = true;
+    changed.add(key);
   }
 
   private void keepForCuts(String key, byte @Nullable [] old) {
@@ -336,9 +337,19 @@ public final class KeyedState {
     unsaved.forEach((cut, old) ->
         journal.put(cutKey(OLD, cut) + " " + old.getEntries(0).getKey(), old.build()));
     unsaved.clear();
-    boolean wasChanged = isChanged;
-    isChanged = false;
-    return wasChanged;
+    if (changed.isEmpty()) {
+      return false;
+    }
+    for (String key : changed) {
+      byte[] value = get(key);
+      if (value == null) {
+        journal.delete(ENTRY + key);
+      } else {
+        journal.put(ENTRY + key, value);
+      }
+    }
+    changed = new LinkedHashSet<>();
+    return true;
   }
 
   private static String cutKey(String prefix, long cut) {
