@@ -26,7 +26,9 @@ import cutline.cli.web.WebChoice;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -116,7 +118,7 @@ public final class ControllerCommand implements Callable<Integer> {
       names = "--heir",
       paramLabel = "OLD=NEW",
       description = "With --from: branch OLD has left, and branch NEW gets its money.")
-  private Map<String, String> heirs = new LinkedHashMap<>();
+  private List<String> heirs = new ArrayList<>();
 
   @Option(
       names = "--seed",
@@ -172,6 +174,17 @@ public final class ControllerCommand implements Callable<Integer> {
     }
   }
 
+  private Map<String, String> heirs() {
+    Map<String, String> byBranch = new LinkedHashMap<>();
+    for (String heir : heirs) {
+      String[] names = heir.split("=", 2);
+      Usage.require(spec, names.length == 2, "--heir must have the form OLD=NEW");
+      Usage.require(
+          spec, byBranch.put(names[0], names[1]) == null, names[0] + " can have only one --heir");
+    }
+    return byBranch;
+  }
+
   private BankDefinition withOrigin(BankDefinition bank)
       throws CommandException, ConfigurationException {
     if (from == null) {
@@ -181,7 +194,7 @@ public final class ControllerCommand implements Callable<Integer> {
     ArchiveName name = archive.find(from, null);
     ArchivedSnapshot archived = archive.verify(name);
     try {
-      BankDefinition started = bank.from(archived.bank(), archived.snapshot(), heirs);
+      BankDefinition started = bank.from(archived.bank(), archived.snapshot(), heirs());
       archive.keep(name); // The controller needs the snapshot at every start.
       return started;
     } catch (IllegalArgumentException e) {

@@ -121,6 +121,8 @@ class ProcessesTest {
     String next = file(branch("A", "new"), branch("C", "new"));
     String from = "--from=" + first.out().split(" ", 3)[1];
     assertThat(Said.by("controller", "2001", next, archive, from).err()).contains("--heir B=A");
+    assertThat(Said.by("controller", "2001", next, archive, from, "--heir=B=A", "--heir=B=C").err())
+        .contains("B can have only one --heir");
     Said second = Said.by("controller", "2001", next, archive, from, "--heir=B=C", "--count=1");
     assertThat(second.out()).as("%s", second).endsWith("2,001  ✓ exact\n");
   }
