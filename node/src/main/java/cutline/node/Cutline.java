@@ -34,15 +34,12 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,9 +80,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private final MessageCodec<S, M> codec;
   private final Set<String> others;
 
-  /** The pending futures, each with the exception that it fails with if the node stops. */
-  private final Map<CompletableFuture<?>, Function<String, RuntimeException>> promised =
-      new ConcurrentHashMap<>();
+  private final Requests requests;
 
   private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
       ConcurrentHashMap.newKeySet();
@@ -101,9 +96,6 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    * none.
    */
   volatile @Nullable Long lastSnapshot;
-
-  /** Why the node has stopped, in a sentence; {@code null} while the node is running. */
-  private volatile @Nullable String end;
 
   private final CompletableFuture<String> ended = new CompletableFuture<>();
 
@@ -143,6 +135,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
             network.transport(peers),
             new Listener(),
             ticker.nanos());
+    requests = new Requests(node::isNodeThread);
     network.listen(address, Endpoint.of(node));
     driver = new NodeDriver(name, node, ticker);
   }
@@ -170,7 +163,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    *     OutcomeUnknownException}
    */
   public <T> CompletableFuture<T> call(BiFunction<A, Sender<M>, T> action) {
-    return change(() -> node.call(access -> action.apply(application, access)));
+    return requests.change(() -> node.call(access -> action.apply(application, access)));
   }
 
   /** Like {@link #call}, for an action without a result. */
@@ -186,7 +179,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    *     timeout expires
    */
   public CompletableFuture<@Nullable Void> awaitPeers(Duration timeout) {
-    return query(() -> {
+    return requests.query(() -> {
       CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
       awaitingPeers.add(ready);
       peersChanged();
@@ -221,7 +214,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    *     fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
-    return query(() -> {
+    return requests.query(() -> {
       String request = UUID.randomUUID().toString();
       CompletableFuture<SnapshotResult<S, M>> taken = new CompletableFuture<>();
       snapshots.put(request, taken);
@@ -260,7 +253,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    * together.
    */
   public CompletableFuture<List<SnapshotId>> restorable() {
-    return query(() -> node.call(NodeAccess::restorable));
+    return requests.query(() -> node.call(NodeAccess::restorable));
   }
 
   /**
@@ -274,7 +267,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    *     changes, and the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<@Nullable Void> restore(SnapshotId snapshot) {
-    return change(() -> {
+    return requests.change(() -> {
       String request = UUID.randomUUID().toString();
       CompletableFuture<@Nullable Void> restored = new CompletableFuture<>();
       restores.put(request, restored);
@@ -292,12 +285,12 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
 
   /** Returns the other nodes, sorted by name, with their connections and message counts. */
   public CompletableFuture<List<PeerStatus>> peers() {
-    return query(() -> node.call(NodeAccess::peers));
+    return requests.query(() -> node.call(NodeAccess::peers));
   }
 
   /** Returns the messages that the application hasn't accepted, oldest first. */
   public CompletableFuture<List<SetAsideMessage<M>>> setAside() {
-    return query(() -> node.call(NodeAccess::setAside));
+    return requests.query(() -> node.call(NodeAccess::setAside));
   }
 
   /**
@@ -323,7 +316,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   }
 
   private CompletableFuture<@Nullable Void> apply(Consumer<NodeAccess<S, M>> action) {
-    return change(() -> {
+    return requests.change(() -> {
       CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
       failWith(
           done,
@@ -334,16 +327,6 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
           }));
       return done;
     });
-  }
-
-  private <T extends @Nullable Object> CompletableFuture<T> change(
-      Supplier<CompletableFuture<T>> made) {
-    return promise(made, OutcomeUnknownException::new);
-  }
-
-  private <T extends @Nullable Object> CompletableFuture<T> query(
-      Supplier<CompletableFuture<T>> made) {
-    return promise(made, RefusedException::new);
   }
 
   private static void failWith(
@@ -363,41 +346,6 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   }
 
   /**
-   * Returns a future whose callbacks run outside the node's thread, so that they can't block it.
-   */
-  private <T extends @Nullable Object> CompletableFuture<T> promise(
-      Supplier<CompletableFuture<T>> made, Function<String, RuntimeException> ifStopped) {
-    if (node.isNodeThread()) {
-      throw new IllegalStateException(
-          "an application must not call its own node: use the sender instead, and never block");
-    }
-    String earlier = end;
-    if (earlier != null) {
-      return CompletableFuture.failedFuture(new RefusedException(earlier));
-    }
-    CompletableFuture<T> promise = new CompletableFuture<>();
-    promised.put(promise, ifStopped);
-    var unusedRemoval = promise.whenComplete((result, failure) -> promised.remove(promise));
-    var unused =
-        made.get()
-            .whenCompleteAsync((value, failure) -> {
-              if (failure == null) {
-                promise.complete(value);
-              } else {
-                promise.completeExceptionally(
-                    failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure);
-              }
-            });
-    String reason = end;
-    if (reason != null) {
-      promise.completeExceptionally(ifStopped.apply(reason));
-    }
-    return promise;
-  }
-
-  /**
    * Returns a future that completes when this node has stopped, either because of {@link #close} or
    * because of an error such as a full disk. The value of the future is a sentence that says why
    * the node has stopped.
@@ -407,10 +355,9 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   }
 
   private void end(String reason) {
-    end = reason;
-    var unused = ended.completeAsync(() -> reason); // Callbacks must not run on the node's thread.
     connected.clear();
-    promised.forEach((each, ifStopped) -> each.completeExceptionally(ifStopped.apply(reason)));
+    requests.failAll(reason);
+    var unused = ended.completeAsync(() -> reason); // Callbacks must not run on the node's thread.
   }
 
   /**

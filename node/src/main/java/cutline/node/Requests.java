@@ -1,0 +1,81 @@
+package cutline.node;
+
+import cutline.runtime.RefusedException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's pending requests, which fail when the node stops. The callbacks of their futures run
+ * outside the node's thread, so that they can't block it.
+ */
+@SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
+final class Requests {
+
+  private final BooleanSupplier isNodeThread;
+
+  /** The pending futures, each with the exception that it fails with if the node stops. */
+  private final Map<CompletableFuture<?>, Function<String, RuntimeException>> pending =
+      new ConcurrentHashMap<>();
+
+  /** Why the node has stopped, in a sentence; {@code null} while the node is running. */
+  private volatile @Nullable String end;
+
+  Requests(BooleanSupplier isNodeThread) {
+    this.isNodeThread = isNodeThread;
+  }
+
+  /** Starts a request that may have taken effect if the node stops. */
+  <T extends @Nullable Object> CompletableFuture<T> change(Supplier<CompletableFuture<T>> request) {
+    return start(request, OutcomeUnknownException::new);
+  }
+
+  /** Starts a request that changes nothing. */
+  <T extends @Nullable Object> CompletableFuture<T> query(Supplier<CompletableFuture<T>> request) {
+    return start(request, RefusedException::new);
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> start(
+      Supplier<CompletableFuture<T>> request, Function<String, RuntimeException> ifStopped) {
+    if (isNodeThread.getAsBoolean()) {
+      throw new IllegalStateException(
+          "an application must not call its own node: use the sender instead, and never block");
+    }
+    String earlier = end;
+    if (earlier != null) {
+      return CompletableFuture.failedFuture(new RefusedException(earlier));
+    }
+    CompletableFuture<T> promise = new CompletableFuture<>();
+    pending.put(promise, ifStopped);
+    var unusedRemoval = promise.whenComplete((result, failure) -> pending.remove(promise));
+    var unused =
+        request
+            .get()
+            .whenCompleteAsync((value, failure) -> {
+              if (failure == null) {
+                promise.complete(value);
+              } else {
+                promise.completeExceptionally(
+                    failure instanceof CompletionException && failure.getCause() != null
+                        ? failure.getCause()
+                        : failure);
+              }
+            });
+    String reason = end;
+    if (reason != null) {
+      promise.completeExceptionally(ifStopped.apply(reason));
+    }
+    return promise;
+  }
+
+  /** Makes later requests fail, too. */
+  void failAll(String reason) {
+    end = reason;
+    pending.forEach((each, ifStopped) -> each.completeExceptionally(ifStopped.apply(reason)));
+  }
+}
