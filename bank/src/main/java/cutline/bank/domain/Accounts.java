@@ -2,6 +2,7 @@ package cutline.bank.domain;
 
 import cutline.runtime.Sender;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -22,10 +23,16 @@ final class Accounts {
   private final int size;
   private long sum;
 
+  /** A copy of the blocks in {@link #cached}, because reading keyed state is much slower. */
+  private final long[] cache;
+
+  private final BitSet cached = new BitSet();
+
   Accounts(long opening, int size) {
     this.opening = opening;
     this.size = size;
     this.sum = opening;
+    this.cache = new long[size];
   }
 
   int size() {
@@ -33,7 +40,11 @@ final class Accounts {
   }
 
   long balance(int account, Sender<?> sender) {
-    return size == 1 ? sum : block(account / BLOCK, sender)[account % BLOCK];
+    if (size == 1) {
+      return sum;
+    }
+    load(account / BLOCK, sender);
+    return cache[account];
   }
 
   long sum() {
@@ -45,25 +56,32 @@ final class Accounts {
     if (size > 1) {
       int number = account / BLOCK;
       blocks(sender).computeIfAbsent(key(number), _ -> opening(number))[account % BLOCK] += amount;
+      cache[account] += amount;
     }
   }
 
+  /** Must be called whenever the keyed state is restored, or a change to it is undone. */
   void restore(long earlierSum) {
     sum = earlierSum;
+    cached.clear();
   }
 
   LongStream all(Sender<?> sender) {
-    return size == 1
-        ? LongStream.of(sum)
-        : IntStream.range(0, Math.ceilDiv(size, BLOCK))
-            .boxed()
-            .flatMapToLong(number -> Arrays.stream(block(number, sender)));
+    if (size == 1) {
+      return LongStream.of(sum);
+    }
+    IntStream.range(0, Math.ceilDiv(size, BLOCK)).forEach(number -> load(number, sender));
+    return Arrays.stream(cache);
   }
 
   /** A block has no entry until one of its accounts changes. */
-  private long[] block(int number, Sender<?> sender) {
-    long[] block = blocks(sender).get(key(number));
-    return block == null ? opening(number) : block;
+  private void load(int number, Sender<?> sender) {
+    if (!cached.get(number)) {
+      long[] stored = blocks(sender).get(key(number));
+      long[] block = stored == null ? opening(number) : stored;
+      System.arraycopy(block, 0, cache, number * BLOCK, block.length);
+      cached.set(number);
+    }
   }
 
   private long[] opening(int number) {

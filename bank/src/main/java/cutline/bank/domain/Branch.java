@@ -20,8 +20,8 @@ public final class Branch implements Application<BranchState, Transfer> {
   private static final int BURST = 512;
 
   /**
-   * Transfers that are overdue by more than this many nanoseconds are skipped. Otherwise, each long
-   * turn on an overloaded machine would make the next turn even longer.
+   * How far a branch may fall behind its schedule, in nanoseconds. If it made up for all missed
+   * transfers, each long tick on an overloaded machine would make the next tick even longer.
    */
   private static final long MAX_LAG = 20_000_000;
 

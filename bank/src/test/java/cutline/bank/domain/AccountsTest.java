@@ -32,6 +32,17 @@ class AccountsTest {
   }
 
   @Test
+  void aRestoreMakesTheAccountsReadTheirKeyedStateAgain() {
+    Accounts accounts = new Accounts(1_000, 200);
+    assertThat(accounts.balance(31, sender)).isEqualTo(5);
+    accounts.add(31, 5, sender);
+    assertThat(accounts.balance(31, sender)).isEqualTo(10);
+    sender.keyed.clear();
+    accounts.restore(1_000);
+    assertThat(accounts.balance(31, sender)).isEqualTo(5);
+  }
+
+  @Test
   void aSingleAccountNeedsNoKeyedState() {
     Accounts account = new Accounts(10, 1);
     account.add(0, 5, sender);
