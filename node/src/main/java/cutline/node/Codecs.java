@@ -33,7 +33,8 @@ public final class Codecs {
    * Returns a codec that uses Jackson to encode values as JSON. Records and plain classes need no
    * annotations, but a sealed interface needs {@code @JsonTypeInfo(use = Id.NAME)}. If a value
    * can't be read back from its JSON (for example, a map whose keys are records), the call that
-   * sends or saves the value fails. JSON with a field that the type lacks can't be decoded.
+   * sends or saves the value fails. JSON with a field that the type lacks can't be decoded, unless
+   * the type has a getter with this name.
    *
    * @throws IllegalArgumentException if {@code state} or {@code message} is an interface or an
    *     abstract class without {@code @JsonTypeInfo}; collections and maps don't need this

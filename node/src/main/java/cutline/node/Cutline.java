@@ -80,7 +80,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private final MessageCodec<S, M> codec;
   private final Set<String> others;
 
-  private final Requests requests;
+  private final Requests requests = new Requests(this::isNodeThread);
 
   private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
       ConcurrentHashMap.newKeySet();
@@ -96,8 +96,6 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    * none.
    */
   volatile @Nullable Long lastSnapshot;
-
-  private final CompletableFuture<String> ended = new CompletableFuture<>();
 
   /**
    * Returns a builder for a node. To start the node, call {@link NodeBuilder#start}.
@@ -135,7 +133,6 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
             network.transport(peers),
             new Listener(),
             ticker.nanos());
-    requests = new Requests(node::isNodeThread);
     network.listen(address, Endpoint.of(node));
     driver = new NodeDriver(name, node, ticker);
   }
@@ -329,6 +326,10 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
     });
   }
 
+  private boolean isNodeThread() {
+    return node.isNodeThread();
+  }
+
   private static void failWith(
       CompletableFuture<?> future, CompletableFuture<Optional<String>> refusal) {
     var unused =
@@ -351,13 +352,12 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    * the node has stopped.
    */
   public CompletableFuture<String> ended() {
-    return ended.copy();
+    return requests.ended();
   }
 
   private void end(String reason) {
     connected.clear();
-    requests.failAll(reason);
-    var unused = ended.completeAsync(() -> reason); // Callbacks must not run on the node's thread.
+    requests.end(reason);
   }
 
   /**

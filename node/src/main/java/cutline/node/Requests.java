@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's pending requests, which fail when the node stops. The callbacks of their futures run
- * outside the node's thread, so that they can't block it.
+ * A node's pending requests, which fail when the node stops. Their results are passed on outside
+ * the node's thread, so that callbacks can't block it.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
 final class Requests {
@@ -25,6 +25,8 @@ final class Requests {
 
   /** Why the node has stopped, in a sentence; {@code null} while the node is running. */
   private volatile @Nullable String end;
+
+  private final CompletableFuture<String> ended = new CompletableFuture<>();
 
   Requests(BooleanSupplier isNodeThread) {
     this.isNodeThread = isNodeThread;
@@ -73,9 +75,15 @@ final class Requests {
     return promise;
   }
 
-  /** Makes later requests fail, too. */
-  void failAll(String reason) {
+  /** Returns a future with the reason that is passed to {@link #end}. */
+  CompletableFuture<String> ended() {
+    return ended.copy();
+  }
+
+  /** Makes all pending and later requests fail. */
+  void end(String reason) {
     end = reason;
+    var unused = ended.completeAsync(() -> reason);
     pending.forEach((each, ifStopped) -> each.completeExceptionally(ifStopped.apply(reason)));
   }
 }

@@ -78,7 +78,7 @@ public final class TcpNetwork extends NettyNetwork {
         .channel(sockets.server)
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.SO_BACKLOG, BACKLOG)
-        // By default, Netty accepts one connection per loop, which is too few if the thread is
+        // With epoll, Netty accepts one connection per loop, which is too few if the thread is
         // busy.
         .option(
             ChannelOption.RECVBUF_ALLOCATOR,

@@ -14,7 +14,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Queue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,17 +35,20 @@ class TcpServerTest {
     try (TcpNetwork network = new TcpNetwork(1, ConnectionLimits.DEFAULT, sockets, null);
         NettyServer server = network.listen(at("127.0.0.1", 0), End::new)) {
       ScheduledExecutorService loop = network.executor();
-      CompletableFuture<Integer> accepted = new CompletableFuture<>();
-      Callable<?> connectDuringOneLoop =
-          () -> {
-            for (int i = 0; i < 40; i++) {
-              waiting.add(new Socket(server.address().getAddress(), server.address().getPort()));
-            }
-            return loop.schedule(
-                () -> accepted.complete(server.connections()), 0, TimeUnit.SECONDS);
-          };
-      loop.submit(connectDuringOneLoop).get();
-      assertThat(accepted.get()).isGreaterThan(8);
+      CompletableFuture<Integer> inNextLoop = new CompletableFuture<>();
+      loop.submit(
+              () -> {
+                for (int i = 0; i < 40; i++) {
+                  waiting.add(
+                      new Socket(server.address().getAddress(), server.address().getPort()));
+                }
+                var _ =
+                    loop.schedule(
+                        () -> inNextLoop.complete(server.connections()), 0, TimeUnit.SECONDS);
+                return null;
+              })
+          .get();
+      assertThat(inNextLoop.get()).isGreaterThan(16);
     } finally {
       for (Socket socket : waiting) {
         socket.close();

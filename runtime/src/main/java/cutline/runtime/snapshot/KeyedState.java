@@ -42,8 +42,8 @@ public final class KeyedState {
   private static final int KEPT = 16;
 
   /**
-   * Keys that come and go would fill the memory with old values. So a cut also starts if the newest
-   * one has this many more old values than there are entries, and the oldest cut is dropped.
+   * Limits the old values of keys that come and go. If the newest cut has this many more old values
+   * than there are entries, a new cut starts, so that the oldest cut can be dropped.
    */
   private static final int MAX_SURPLUS = 100_000;
 
