@@ -217,7 +217,7 @@ final class BankMessages {
         return "branch %d is %s in this bank and %s in yours".formatted(i + 1, actual, other);
       }
     }
-    return "this bank was created with different values of --accounts, --from or --heir";
+    return "this bank has a different number of accounts, or started with different balances";
   }
 
   private static String line(List<cutline.bank.wire.Member> members, int index) {

@@ -75,7 +75,7 @@ class SecondControllerTest {
         "branch 2 is 'B memory 2' in this bank and 'B localhost 2' in yours",
         BankDefinition.dealt(4_000, renamed, BankDefinitionTest.TRAFFIC));
     differences.put(
-        "this bank was created with different values of --accounts, --from or --heir",
+        "this bank has a different number of accounts, or started with different balances",
         BankDefinition.dealt(4_000, bank.members(), 2, BankDefinitionTest.TRAFFIC));
     differences.forEach((difference, other) ->
         assertOtherBank(": " + difference + ADVICE, () -> branches.take(other, 1)));
