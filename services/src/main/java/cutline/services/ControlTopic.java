@@ -20,9 +20,7 @@ final class ControlTopic implements AutoCloseable {
 
   record Entry(long number, String kind, String text, long atMillis) {
 
-    /**
-     * Messages from a new service carry the number of its join entry, so joins require a cut, too.
-     */
+    /** A new service's messages carry the number of its join entry, so joins need a cut, too. */
     boolean requiresCut() {
       return kind.equals(SNAPSHOT) || kind.equals(JOIN);
     }

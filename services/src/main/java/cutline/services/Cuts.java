@@ -72,9 +72,7 @@ final class Cuts implements AutoCloseable {
     return true;
   }
 
-  /**
-   * A header may be forged. While Kafka is down, any number up to {@code plausible} is believed.
-   */
+  /** A header may be forged. While Kafka is down, numbers up to {@code plausible} are believed. */
   private boolean hasStarted(long snapshot, long plausible) {
     long now = System.nanoTime();
     askingKafka.lock();

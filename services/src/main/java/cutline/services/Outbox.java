@@ -154,9 +154,7 @@ final class Outbox {
         Database.column(messages.values(), Position::sentAt));
   }
 
-  /**
-   * Deletes the messages that were confirmed between two positions of the same, sorted channels.
-   */
+  /** Deletes the messages confirmed between two positions of the same, sorted channels. */
   static void delete(
       Connection connection,
       Map<ChannelName, Sent.Position> before,

@@ -38,6 +38,7 @@ final class Receiver implements Service.Loop {
   private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(30);
 
   private static final String LOCK_TIMEOUT = "55P03";
+  private static final String SLOW = "a message handler has been running for more than 20 seconds";
 
   private record Running(Thread thread, Connection connection, ChannelName origin, long number) {}
 
@@ -80,6 +81,9 @@ final class Receiver implements Service.Loop {
   private @Nullable String id;
 
   private volatile @Nullable Running running;
+
+  /** The last handler that was still running at a check, after 20 seconds or more. */
+  private volatile @Nullable Running slow;
 
   /** Whether another receiver has replaced this one, because a handler didn't return. */
   private volatile boolean isReplaced;
@@ -261,8 +265,8 @@ final class Receiver implements Service.Loop {
     }
     isReplaced = true;
     hanging.thread().interrupt();
-    try {
-      hanging.connection().abort(Runnable::run);
+    try (Connection connection = hanging.connection()) { // Closing frees its place in the pool.
+      connection.abort(Runnable::run);
     } catch (SQLException e) {
       // Ignore the error: the database will soon end the idle transaction anyway.
     }
@@ -271,17 +275,20 @@ final class Receiver implements Service.Loop {
 
   private boolean hasLostTransaction() throws Exception {
     Running current = running;
+    if (current != null && !current.equals(slow)) {
+      slow = current;
+      service.warn(SLOW);
+    }
     return current != null
         && database.transaction(connection -> !Received.isLocked(connection, current.origin()));
   }
 
   @Nullable String blocked() {
-    return refusals.blocked();
+    return slow != null && slow.equals(running) ? SLOW : refusals.blocked();
   }
 
   private void handle(ConsumerRecord<String, byte[]> record, Numbered numbered) throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
-    running = null;
     try {
       database.handling(
           connection -> isHandled.getAndSet(take(connection, record, numbered, null)),
@@ -296,6 +303,8 @@ final class Receiver implements Service.Loop {
         throw new Refused(isHandled.get(), e);
       }
       throw e;
+    } finally {
+      running = null;
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -22,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
@@ -249,7 +251,23 @@ class HandlerTest extends ServiceFixture {
     send(source, "hangs", "one", "hangs", "two");
     awaitEffects(source, "one", "two");
     await().atMost(TIMEOUT).until(() -> service.status().setAside() == 1);
+    var pool = source.unwrap(HikariDataSource.class).getHikariPoolMXBean();
+    await().atMost(TIMEOUT).until(() -> pool.getActiveConnections() == 0);
     never.countDown();
+  }
+
+  @Tag("long")
+  @Test
+  void theStatusShowsASlowHandler() throws Exception {
+    DataSource database = database("slow-handler");
+    CountDownLatch mayEnd = new CountDownLatch(1);
+    Service service = start("slow-handler", database, (_, _, _) -> mayEnd.await());
+    send(database, "slow-handler", "one");
+    await()
+        .atMost(TIMEOUT.plusSeconds(20))
+        .untilAsserted(() -> assertThat(service.status().blocked()).contains("has been running"));
+    mayEnd.countDown();
+    await().atMost(TIMEOUT).until(() -> service.status().blocked() == null);
   }
 
   @Test
