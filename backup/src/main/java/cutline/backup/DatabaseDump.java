@@ -10,15 +10,12 @@ import java.util.Map;
  * Dumps a service's database. Create this before taking the snapshot, because it locks the
  * database's tables.
  */
-record DatabaseDump(Services.Database database, LockWatch watch, TableLocks locks)
-    implements AutoCloseable {
+record DatabaseDump(Services.Database database, TableLocks locks) implements AutoCloseable {
 
   static DatabaseDump prepare(String service, Services.Database database) throws BackupException {
-    LockWatch watch = new LockWatch(database);
     try {
-      return new DatabaseDump(database, watch, TableLocks.take(database));
+      return new DatabaseDump(database, TableLocks.take(database));
     } catch (SQLException e) {
-      watch.close();
       throw Services.databaseFailed(service, e);
     }
   }
@@ -39,14 +36,14 @@ record DatabaseDump(Services.Database database, LockWatch watch, TableLocks lock
               "--file=" + backup.file(file));
       return Manifest.service(part, file, backup.digest(file), roles);
     } catch (SQLException | BackupException e) {
-      String gaveWay = watch.reason();
+      String gaveWay = locks.watch().reason();
       throw gaveWay == null ? e : new BackupException(Kind.INCOMPLETE, gaveWay, e);
     }
   }
 
   @Override
   public void close() {
-    watch.close();
     locks.close();
+    locks.watch().close();
   }
 }

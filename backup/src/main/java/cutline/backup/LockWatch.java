@@ -1,82 +1,91 @@
 package cutline.backup;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 /**
  * Makes a dump give way to other statements. A dump locks all tables against changes such as {@code
  * ALTER TABLE}. While such a statement waits, all later statements on the table have to wait for
- * it. So if a statement waits for too long, this class ends the dump's connections.
+ * it. So if a statement waits for five seconds, the watch ends the dump's connections.
+ *
+ * <p>The watch runs in the database server, so that it works even if this process is frozen or
+ * offline.
  */
 final class LockWatch implements AutoCloseable {
 
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final int MAX_WAITS = 5;
+  /** How long the server may take to report why it has ended the dump. */
+  private static final Duration REASON_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Finds a statement that waits for one of this program's connections. */
-  private static final String WAITING =
+  private static final String GAVE_WAY = "CL001";
+
+  /** Runs as long as another of this program's connections is in a transaction. */
+  private static final String WATCH =
       """
-      SELECT format('%s by %s', CASE WHEN waiting.query = '' OR waiting.query LIKE '<insufficient%'
-          THEN 'a statement on ' || relation::regclass ELSE left(waiting.query, 100) END, waiting.usename)
-      FROM pg_locks JOIN pg_stat_activity waiting USING (pid)
-      WHERE NOT granted AND locktype = 'relation' AND EXISTS (SELECT FROM pg_stat_activity own
-        WHERE own.application_name = ? AND own.pid = ANY (pg_blocking_pids(waiting.pid)))
-      LIMIT 1
+      SET LOCAL statement_timeout = 0;
+      DO $$ -- lock watch
+      DECLARE
+        own text := current_setting('application_name');
+        waiting text;
+        waits integer := 0;
+      BEGIN
+        WHILE EXISTS (SELECT FROM pg_stat_activity WHERE application_name = own AND datname = current_database()
+            AND state <> 'idle' AND pid <> pg_backend_pid() AND query NOT LIKE '%-- lock watch%') LOOP
+          SELECT concat(CASE WHEN a.query = '' OR a.query LIKE '<insufficient%'
+              THEN 'a statement on ' || relation::regclass ELSE left(a.query, 100) END, ' by ', a.usename)
+            INTO waiting FROM pg_locks JOIN pg_stat_activity a USING (pid)
+            WHERE NOT granted AND locktype = 'relation' AND a.datname = current_database()
+              AND pg_blocking_pids(pg_locks.pid) && ARRAY(SELECT pid FROM pg_stat_activity WHERE application_name = own);
+          waits := CASE WHEN FOUND THEN waits + 1 ELSE 0 END;
+          IF waits > 20 THEN
+            PERFORM pg_terminate_backend(pid) FROM pg_stat_activity
+              WHERE application_name = own AND datname = current_database() AND pid <> pg_backend_pid();
+            RAISE 'the dump gave way to a statement that was waiting for it: %', waiting USING ERRCODE = 'CL001';
+          END IF;
+          PERFORM pg_sleep(0.25), pg_stat_clear_snapshot();
+        END LOOP;
+      END $$
       """;
 
-  private static final String END =
-      """
-      SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-      WHERE application_name = ? AND datname = current_database() AND pid <> pg_backend_pid()
-      """;
+  private final CompletableFuture<@Nullable String> reason = new CompletableFuture<>();
 
-  private final Services.Database database;
-  private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::watch);
-  private volatile @Nullable String reason;
-
-  LockWatch(Services.Database database) {
-    this.database = database;
-    thread.start();
+  /** Call this after the dump's transaction has begun. The watch ends with that transaction. */
+  LockWatch(Services.Database database) throws SQLException {
+    Connection connection = database.connect();
+    Thread.ofPlatform().daemon().start(() -> reason.complete(watch(connection)));
   }
 
-  /** Returns why the dump was ended; {@code null} if it wasn't. */
-  @Nullable String reason() {
-    return reason;
-  }
-
-  private void watch() {
-    int waits = 0;
-    try (Connection connection = database.connect()) {
-      while (reason == null) {
-        Thread.sleep(INTERVAL);
-        String waiting = text(connection, WAITING);
-        waits = waiting == null ? 0 : waits + 1;
-        if (waits >= MAX_WAITS) {
-          reason = "the dump gave way to a statement that was waiting for it: " + waiting;
-          text(connection, END);
-        }
-      }
+  private static @Nullable String watch(Connection connection) {
+    try (connection;
+        Statement statement = connection.createStatement()) {
+      connection.setNetworkTimeout(Runnable::run, 0);
+      connection.setAutoCommit(false);
+      statement.setQueryTimeout(0);
+      statement.execute(WATCH);
     } catch (SQLException e) {
-      // The dump will fail, too, and say why.
-    } catch (InterruptedException e) {
-      // The dump has ended.
+      // After any other error, the dump fails, too, and says why.
+      ServerErrorMessage error = e instanceof PSQLException p ? p.getServerErrorMessage() : null;
+      if (error != null && GAVE_WAY.equals(e.getSQLState())) {
+        return error.getMessage();
+      }
     }
+    return null;
   }
 
-  private static @Nullable String text(Connection connection, String sql) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, Services.APPLICATION);
-      ResultSet row = statement.executeQuery();
-      return row.next() ? row.getString(1) : null;
-    }
+  /** Returns why the dump was ended; {@code null} if it wasn't. Release the locks first. */
+  @Nullable String reason() {
+    return reason.completeOnTimeout(null, REASON_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
+  /** Waits briefly for the watch to end, so that it leaves no connection behind. */
   @Override
   public void close() {
-    thread.interrupt();
+    reason();
   }
 }

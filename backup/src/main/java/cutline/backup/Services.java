@@ -56,7 +56,13 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
             Map.entry("ApplicationName", "PGAPPNAME"));
 
     Connection connect() throws SQLException {
-      return DriverManager.getConnection(url, properties());
+      return DriverManager.getConnection(fullUrl(), properties());
+    }
+
+    /** Adds the options on which backups depend. The driver uses an option's last value. */
+    private String fullUrl() {
+      String options = "autosave=never&ApplicationName=" + APPLICATION.replace(' ', '+');
+      return url + (url.contains("?") ? "&" : "?") + options;
     }
 
     DataSource source() {
@@ -89,7 +95,6 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
 
     private Properties properties() {
       Properties properties = new Properties();
-      properties.setProperty("ApplicationName", APPLICATION);
       if (user != null) {
         properties.setProperty("user", user);
       }
@@ -108,7 +113,7 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
     Map<String, String> environment() throws SQLException {
       Map<String, String> variables = new TreeMap<>();
       for (DriverPropertyInfo option :
-          DriverManager.getDriver(url).getPropertyInfo(url, properties())) {
+          DriverManager.getDriver(url).getPropertyInfo(fullUrl(), properties())) {
         String variable = VARIABLES.get(option.name);
         if (variable != null && option.value != null) {
           variables.put(variable, option.value);

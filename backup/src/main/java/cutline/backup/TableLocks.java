@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Locks all tables in a database, so that none can be truncated or rewritten before a dump has
  * started. Otherwise, a table that had rows at the time of the cut could be empty in the dump.
  */
-record TableLocks(Connection connection) implements AutoCloseable {
+record TableLocks(Connection connection, LockWatch watch) implements AutoCloseable {
 
   private static final String TABLES =
       """
@@ -59,8 +59,9 @@ record TableLocks(Connection connection) implements AutoCloseable {
       statement.execute(
           "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = '5s';"
               + " SET LOCAL idle_in_transaction_session_timeout = 0");
+      LockWatch watch = new LockWatch(database);
       statement.execute("LOCK TABLE %s IN ACCESS SHARE MODE".formatted(tables));
-      return new TableLocks(connection);
+      return new TableLocks(connection, watch);
     } catch (SQLException e) {
       connection.close();
       throw e;

@@ -156,9 +156,10 @@ class BackupTest {
     server.execute("CREATE DATABASE busy");
     server.execute("CREATE TABLE price AS SELECT 1 AS price");
     Services.Database database =
-        new Services.Database(server.url(PostgresCluster.USER), PostgresCluster.USER);
-    try (LockWatch watch = new LockWatch(database);
-        TableLocks locks = TableLocks.take(database);
+        new Services.Database(
+            server.url(PostgresCluster.USER + "?ApplicationName=other&autosave=always"),
+            PostgresCluster.USER);
+    try (TableLocks locks = TableLocks.take(database);
         Connection connection =
             DriverManager.getConnection(
                 server.url(PostgresCluster.USER), PostgresCluster.USER, null);
@@ -174,7 +175,8 @@ class BackupTest {
           });
       await().atMost(TIMEOUT).until(altered::isDone);
       assertThat(altered.get()).isFalse();
-      assertThat(watch.reason()).contains("ALTER TABLE price ADD COLUMN currency text by postgres");
+      assertThat(locks.watch().reason())
+          .contains("ALTER TABLE price ADD COLUMN currency text by postgres");
     }
   }
 
