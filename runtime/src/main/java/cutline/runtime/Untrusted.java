@@ -24,10 +24,10 @@ public final class Untrusted {
       in.setRecursionLimit(MAX_NESTING);
       T parsed = parser.parseFrom(in);
       in.checkLastTagWas(0);
-      for (UnknownFieldSet.Field field : parsed.getUnknownFields().asMap().values()) {
-        if (!field.getGroupList().isEmpty()) {
-          throw new MalformedException("an unknown group");
-        }
+      UnknownFieldSet unknown = parsed.getUnknownFields();
+      if (!unknown.isEmpty() // This check saves time, because asMap makes a copy.
+          && unknown.asMap().values().stream().anyMatch(each -> !each.getGroupList().isEmpty())) {
+        throw new MalformedException("an unknown group");
       }
       return parsed;
     } catch (InvalidProtocolBufferException e) {
