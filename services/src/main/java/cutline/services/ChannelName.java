@@ -34,4 +34,9 @@ record ChannelName(String peer, int partition) implements Comparable<ChannelName
   public int compareTo(ChannelName other) {
     return ORDER.compare(this, other);
   }
+
+  @Override
+  public String toString() {
+    return peer + "/" + partition;
+  }
 }

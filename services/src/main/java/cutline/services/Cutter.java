@@ -1,5 +1,7 @@
 package cutline.services;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import cutline.services.ControlTopic.Entry;
 import cutline.services.ServiceRow.RelayRight;
 import java.sql.SQLException;
@@ -7,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
 /**
@@ -20,10 +22,7 @@ final class Cutter implements AutoCloseable {
   /** How long the database's state is kept for a dump, which must start within this time. */
   private static final Duration PIN_TIMEOUT = Duration.ofSeconds(60);
 
-  /**
-   * If a cut covers more snapshots than this, the service reports only on the newest ones, because
-   * the older ones have already ended.
-   */
+  /** A cut reports on at most this many snapshots, because older ones have already ended. */
   private static final int MAX_PARTS = 10;
 
   /** The limit is low, because each pin occupies a database connection. */
@@ -46,9 +45,6 @@ final class Cutter implements AutoCloseable {
 
   long cutIfStarted(List<Entry> entries) throws Exception {
     long now = System.nanoTime();
-    while (pins.size() > MAX_PINS) {
-      pins.remove().pin().close();
-    }
     release(kept -> kept.until() - now < 0);
     List<Entry> snapshots =
         entries.stream().filter(entry -> entry.kind().equals(ControlTopic.SNAPSHOT)).toList();
@@ -72,17 +68,11 @@ final class Cutter implements AutoCloseable {
   /** Makes one cut for all the given snapshots. The newest one for dumps keeps the pinned state. */
   private void cut(long newest, List<Entry> snapshots) throws Exception {
     right.announce(newest);
-    Callable<ServicePart> pinned =
-        snapshots.isEmpty() ? () -> ServicePart.late(service) : pin(snapshots);
+    Future<ServicePart> pinned =
+        snapshots.isEmpty() ? completedFuture(ServicePart.late(service)) : pin(snapshots);
     // An instance that waited too long for this cut has skipped the snapshots up to this number.
     long skipped = right.cut(newest, newest);
-    ServicePart part;
-    try {
-      part = pinned.call();
-    } catch (SQLException e) {
-      String first = ("" + e.getMessage()).lines().findFirst().orElse("");
-      part = ServicePart.failed(service, "the state of the database could not be pinned: " + first);
-    }
+    ServicePart part = pinned.get();
     release(kept -> kept.pin().exported() == null);
     for (Entry each :
         snapshots.subList(Math.max(0, snapshots.size() - MAX_PARTS), snapshots.size())) {
@@ -94,24 +84,23 @@ final class Cutter implements AutoCloseable {
     }
   }
 
-  /** Pins the state, and returns a function that reads the service's part from it. */
-  private Callable<ServicePart> pin(List<Entry> snapshots) {
+  /** Pins the state, and reads the service's part from it while the caller finishes the cut. */
+  private Future<ServicePart> pin(List<Entry> snapshots) {
     long dump =
         snapshots.stream()
             .filter(each -> each.text().equals(ControlTopic.DUMP))
             .mapToLong(Entry::number)
             .max()
             .orElse(0);
+    if (pins.size() == MAX_PINS) {
+      pins.remove().pin().close();
+    }
     try {
       Pin pin = Pin.take(database, dump > 0);
       pins.add(new Kept(pin, dump, System.nanoTime() + PIN_TIMEOUT.toNanos()));
-      return () ->
-          ServicePart.read(
-              pin.transaction().connection(), service, pin.exported(), pin.lsn(), pin.timeline());
+      return Database.THREADS.submit(() -> pin.read(service));
     } catch (SQLException e) {
-      return () -> {
-        throw e;
-      };
+      return completedFuture(Pin.failed(service, e));
     }
   }
 

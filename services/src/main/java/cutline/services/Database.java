@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.ToLongFunction;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +44,7 @@ final class Database {
   private static final String OWN =
       "SET LOCAL synchronous_commit = on; SET LOCAL statement_timeout = '25s'; "
           + LIMITS
-          + "; SET TRANSACTION ISOLATION LEVEL READ COMMITTED"
-          + BY_INDEX;
+          + "; SET TRANSACTION ISOLATION LEVEL READ COMMITTED";
 
   /**
    * Opens a cursor that makes commits fail, so that handlers can't commit. A rollback closes the
@@ -68,6 +69,10 @@ final class Database {
 
   /** How long a handler may take. Kafka's {@code max.poll.interval.ms} has the same default. */
   static final Duration HANDLER_TIMEOUT = Duration.ofMinutes(5);
+
+  /** Runs work that waits for a database, while the caller does something else. */
+  static final ExecutorService THREADS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("cutline").factory());
 
   private final DataSource source;
 
@@ -103,7 +108,7 @@ final class Database {
 
   <T extends @Nullable Object> T transaction(Work<T> work) throws Exception {
     return run(connection -> {
-      update(connection, OWN);
+      update(connection, OWN + BY_INDEX);
       return work.in(connection);
     });
   }
@@ -147,16 +152,12 @@ final class Database {
   /** Calls a handler in a {@link #handling} transaction. Its statements may take minutes. */
   void call(MessageHandler handler, Connection connection, String sender, Message message)
       throws Exception {
-    setNetworkTimeout(connection, handlerTimeout);
+    connection.setNetworkTimeout(Runnable::run, (int) handlerTimeout.toMillis());
     try (HandlerConnection own = new HandlerConnection(connection)) {
       handler.handle(own.connection(), sender, message);
-    }
-  }
-
-  /** Does nothing for a framework's connection, whose old timeout wouldn't be restored later. */
-  private void setNetworkTimeout(Connection connection, Duration timeout) throws SQLException {
-    if (framework == null) {
-      connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
+    } catch (VirtualMachineError e) {
+      connection.abort(Runnable::run); // The driver may have sent only half of a statement.
+      throw e;
     }
   }
 
@@ -167,7 +168,9 @@ final class Database {
    *     if the server crashes, unless {@link ServiceRow#durableState} was called after the commit
    */
   void handled(Connection connection, boolean isDurable) throws SQLException {
-    setNetworkTimeout(connection, OpenTransaction.NETWORK_TIMEOUT);
+    if (framework == null) { // A framework may run more of the handler's statements.
+      connection.setNetworkTimeout(Runnable::run, (int) OpenTransaction.NETWORK_TIMEOUT.toMillis());
+    }
     try {
       update(
           connection,

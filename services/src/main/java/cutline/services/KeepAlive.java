@@ -7,10 +7,8 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,15 +22,10 @@ final class KeepAlive implements AutoCloseable {
   private static final long TICKS_PER_CHECK = 40;
 
   private static final Set<KeepAlive> RUNNING = ConcurrentHashMap.newKeySet();
-  private static final ThreadFactory DAEMONS =
-      Thread.ofPlatform().daemon().name("cutline-keep-alive").factory();
-
-  /** Each ping needs its own thread, because it waits until the current statement ends. */
-  private static final ExecutorService THREADS = Executors.newCachedThreadPool(DAEMONS);
 
   @SuppressWarnings("UnusedVariable")
   private static final Future<?> TIMER =
-      Executors.newSingleThreadScheduledExecutor(DAEMONS)
+      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory())
           .scheduleWithFixedDelay(
               () -> RUNNING.forEach(KeepAlive::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
 
@@ -67,11 +60,12 @@ final class KeepAlive implements AutoCloseable {
   private void tick() {
     try {
       if (++ticks * TICK_MILLIS > timeout.toMillis() && RUNNING.remove(this)) {
-        THREADS.execute(onTimeout);
+        Database.THREADS.execute(onTimeout);
       } else if (ticks % TICKS_PER_CHECK == 0) {
-        THREADS.execute(this::check);
+        Database.THREADS.execute(this::check);
       } else if (ticks > 1 && (ping == null || ping.isDone())) {
-        ping = THREADS.submit(this::ping); // If it fails, the handler's next statement fails, too.
+        // A ping waits until the current statement ends. If it fails, the next statement does, too.
+        ping = Database.THREADS.submit(this::ping);
       }
     } catch (OutOfMemoryError e) {
       // No thread could be started. Passing the error on would stop the timer for all handlers.

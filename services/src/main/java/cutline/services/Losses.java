@@ -104,14 +104,17 @@ public final class Losses {
     for (Map.Entry<String, Database> sender : databases.entrySet()) {
       sent.put(sender.getKey(), sender.getValue().transaction(Sent::all));
     }
-    Map<String, Map<ChannelName, Position>> last = new HashMap<>();
+    Map<String, Map<ChannelName, Position>> handled = new HashMap<>(); // By sender.
     try (TopicLog log = new TopicLog(broker, epoch)) {
       for (Map.Entry<String, Database> receiver : databases.entrySet()) {
         Map<Integer, Long> next = receiver.getValue().transaction(TopicPositions::read);
         Map<ChannelName, Position> received = receiver.getValue().transaction(Received::positions);
-        last.put(receiver.getKey(), log.last(receiver.getKey(), received, next));
+        log.last(receiver.getKey(), received, next)
+            .forEach((origin, last) ->
+                handled
+                    .computeIfAbsent(origin.peer(), sender -> new TreeMap<>())
+                    .put(new ChannelName(receiver.getKey(), origin.partition()), last));
       }
-      Map<String, Map<ChannelName, Position>> handled = bySender(last);
       for (String sender : databases.keySet()) {
         Map<ChannelName, Sent.Position> own = sent.getOrDefault(sender, Map.of());
         compare(sender, own, handled.getOrDefault(sender, Map.of()), log);
@@ -167,18 +170,6 @@ public final class Losses {
           "%s has not received all messages from %s yet: start %s first"
               .formatted(receiver, sender, receiver));
     }
-  }
-
-  /** Turns each receiver's positions into each sender's. */
-  static Map<String, Map<ChannelName, Position>> bySender(
-      Map<String, Map<ChannelName, Position>> byReceiver) {
-    Map<String, Map<ChannelName, Position>> handled = new HashMap<>();
-    byReceiver.forEach((receiver, positions) ->
-        positions.forEach((origin, position) ->
-            handled
-                .computeIfAbsent(origin.peer(), sender -> new TreeMap<>())
-                .put(new ChannelName(receiver, origin.partition()), position)));
-    return handled;
   }
 
   private List<Work<?>> repairsOf(String service) {

@@ -283,7 +283,9 @@ final class Membership {
       control.add(ControlTopic.OBJECTION, words("" + entry.number(), identity.address()));
     } else if (entry.kind().equals(ControlTopic.JOIN)) {
       Join owner = owner(entries(0, control.end()));
-      if (owner != null && owner.number() == entry.number()) {
+      if (owner != null
+          && owner.number() == entry.number()
+          && !owner.server().equals(identity.server())) { // Kafka may make us read it again.
         throw new Service.Stopped(
             "another database has taken over service %s: %s".formatted(service, owner.address())
                 + WAY_OUT);

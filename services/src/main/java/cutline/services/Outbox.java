@@ -49,6 +49,10 @@ final class Outbox {
       Message message,
       long bytes) {
 
+    Row numbered(ChannelName channel, long number, long previous) {
+      return new Row(id, channel, number, sentAt, previous, message, bytes);
+    }
+
     private static Row of(ResultSet row) throws SQLException {
       return new Row(
           row.getLong(3),
@@ -69,18 +73,11 @@ final class Outbox {
 
   private Outbox() {}
 
-  static void add(Connection connection, String receiver, Message message) throws SQLException {
+  static void add(Connection connection, String to, Message message) throws SQLException {
     String sql = "SELECT cutline.send(?, ?, ?, ?::bytea, ?::text[])";
     String[] headers = StoredMessage.headers(message);
-    Database.query(
-        connection,
-        row -> true,
-        sql,
-        receiver,
-        message.type(),
-        message.key(),
-        message.payload(),
-        headers);
+    Database.one(
+        connection, row -> row, sql, to, message.type(), message.key(), message.payload(), headers);
   }
 
   private static List<Row> rows(

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, int timeline)
     implements AutoCloseable {
 
+  /** The rollback removes the savepoint that the driver's {@code autosave} option sets. */
   private static final String PIN =
       """
-      SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;
+      ROLLBACK; BEGIN ISOLATION LEVEL REPEATABLE READ;
       SET LOCAL idle_in_transaction_session_timeout = '2min';
       SELECT CASE WHEN ? THEN pg_export_snapshot() END, lsn::text, ('x' || left(pg_walfile_name(lsn), 8))::bit(32)::int
       FROM pg_current_wal_lsn() lsn
@@ -33,6 +34,19 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
       transaction.close();
       throw e;
     }
+  }
+
+  ServicePart read(String service) {
+    try {
+      return ServicePart.read(transaction.connection(), service, exported, lsn, timeline);
+    } catch (SQLException e) {
+      return failed(service, e);
+    }
+  }
+
+  static ServicePart failed(String service, SQLException why) {
+    String first = ("" + why.getMessage()).lines().findFirst().orElse("");
+    return ServicePart.failed(service, "the state of the database could not be pinned: " + first);
   }
 
   @Override

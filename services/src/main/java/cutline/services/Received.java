@@ -96,21 +96,6 @@ final class Received {
     return Database.query(connection, row -> row, sql, origin.peer(), origin.partition()).isEmpty();
   }
 
-  /**
-   * Ends the transactions of handlers that froze while they were sending a batch of statements, and
-   * returns how many there were. None of PostgreSQL's timeouts before version 17 covers this case.
-   */
-  static long endFrozen(Connection connection) throws SQLException {
-    return Database.number(
-        connection,
-        """
-        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
-        WHERE datname = current_database() AND usename = current_user AND state = 'active'
-          AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
-          AND pid IN (SELECT pid FROM pg_locks WHERE relation = 'cutline.received'::regclass)
-        """);
-  }
-
   /** Starts a channel at a message. Fails if another instance was faster. */
   static int start(Connection connection, ChannelName origin, Position at) throws SQLException {
     String sql =

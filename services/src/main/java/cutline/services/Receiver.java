@@ -31,10 +31,7 @@ final class Receiver implements Service.Loop {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
   private static final Duration POSTPONEMENT = Duration.ofMillis(500);
 
-  /**
-   * Poll at least this often. If a consumer doesn't poll for minutes, Kafka takes its partitions
-   * away.
-   */
+  /** Poll at least this often, or Kafka takes the consumer's partitions away. */
   private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(30);
 
   private static final String LOCK_TIMEOUT = "55P03";
@@ -57,7 +54,6 @@ final class Receiver implements Service.Loop {
   private final Service service;
   private final Database database;
   private final MessageHandler handler;
-
   private final Cuts cuts;
   private final Confirmations confirmations;
   private final Retries refusals = new Retries();
@@ -157,9 +153,8 @@ final class Receiver implements Service.Loop {
         removeHandled(records);
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
-        if (Retries.state(e).equals(LOCK_TIMEOUT)
-            && database.transaction(Received::endFrozen) > 0) {
-          service.warn("ended the transaction of a frozen instance");
+        if (Retries.state(e).equals(LOCK_TIMEOUT)) {
+          service.endFrozen();
         }
         if (!e.isToBlame) {
           refusals.postpones(record.partition(), e.getCause(), now()).ifPresent(service::warn);

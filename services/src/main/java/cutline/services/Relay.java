@@ -28,10 +28,6 @@ final class Relay implements Service.Loop {
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(5);
   private static final Duration MAX_PAUSE = Duration.ofMillis(250);
-
-  /** The pause while messages keep coming. Each batch costs six round trips, whatever its size. */
-  private static final Duration BATCH_PAUSE = Duration.ofMillis(25);
-
   private static final Duration STANDBY_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
@@ -75,15 +71,10 @@ final class Relay implements Service.Loop {
   private final Database database;
   private final RelayRight right;
   private final Map<ChannelName, Channel> channels = new HashMap<>();
-
   private final Map<String, Boolean> receivers = new ConcurrentHashMap<>();
-
   private final Set<String> reportedMissing = new HashSet<>();
 
-  /**
-   * The number of bytes that Kafka has not acknowledged yet. This number is limited, so that
-   * Kafka's client never blocks.
-   */
+  /** The bytes that Kafka has not acknowledged yet. A limit keeps its client from blocking. */
   private final AtomicLong unacknowledged = new AtomicLong();
 
   private Horizon horizon = new Horizon();
@@ -99,7 +90,11 @@ final class Relay implements Service.Loop {
 
   @Override
   public void run() throws Exception {
-    service.check(ServiceRow.state(database));
+    ServiceRow.State before = ServiceRow.state(database);
+    service.check(before);
+    if (!before.isRelayed()) {
+      service.endFrozen();
+    }
     ServiceRow.State state = right.take();
     if (state == null) {
       Thread.sleep(STANDBY_INTERVAL);
@@ -125,25 +120,29 @@ final class Relay implements Service.Loop {
           receivers.values().removeIf(exists -> !exists);
         }
         announced = Math.max(announced, participant.react(pause));
+        long began = System.nanoTime();
         List<Row> rows = mayRead() ? database.transaction(this::number) : List.of();
         for (Row row : rows) {
           send(producer, participant, row);
         }
-        sendAgain(producer, participant, System.nanoTime());
-        pause = pause(rows.size(), System.nanoTime() - sentAt);
+        long now = System.nanoTime();
+        sendAgain(producer, participant, now);
+        pause = pause(rows, now - began, now - sentAt);
       }
     }
   }
 
   /**
    * Returns how long to wait before looking for new messages. The longer the service has been idle,
-   * the less often the relay queries the database.
+   * the less often the relay queries the database. A batch costs six round trips, whatever its
+   * size, so the relay collects larger batches if the database is slow.
    */
-  private static Duration pause(int batchSize, long idleNanos) {
-    if (batchSize > 2) {
-      return batchSize < Outbox.MAX_ROWS ? BATCH_PAUSE : Duration.ZERO;
-    }
-    return Duration.ofNanos(Math.clamp(idleNanos / 8, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos()));
+  private static Duration pause(List<Row> batch, long batchNanos, long idleNanos) {
+    long nanos = batch.size() > 2 ? 5 * batchNanos : idleNanos / 8;
+    long bytes = batch.stream().mapToLong(Row::bytes).sum();
+    return batch.size() == Outbox.MAX_ROWS || bytes >= Outbox.MAX_BYTES
+        ? Duration.ZERO
+        : Duration.ofNanos(Math.clamp(nanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos()));
   }
 
   /** Reloads the channels' positions, because those in memory may be outdated or uncommitted. */
@@ -177,15 +176,7 @@ final class Relay implements Service.Loop {
       Channel channel = channel(name);
       before.putIfAbsent(name, new Position(channel.number, channel.sentAt, 0));
       channel.number++;
-      rows.add(
-          new Row(
-              row.id(),
-              name,
-              channel.number,
-              row.sentAt(),
-              channel.sentAt,
-              row.message(),
-              row.bytes()));
+      rows.add(row.numbered(name, channel.number, channel.sentAt));
       channel.sentAt = row.sentAt();
       after.put(name, new Position(channel.number, channel.sentAt, 0));
     }
@@ -225,7 +216,6 @@ final class Relay implements Service.Loop {
             message.type());
     record.headers().add(Envelope.HEADER, envelope.bytes());
     long bytes = row.bytes();
-    unacknowledged.addAndGet(bytes);
     producer.send(
         record,
         (metadata, failure) -> {
@@ -235,6 +225,7 @@ final class Relay implements Service.Loop {
             service.warn("Kafka did not accept a message: " + failure);
           }
         });
+    unacknowledged.addAndGet(bytes); // Only now, because there is no callback if send throws.
   }
 
   /**

@@ -248,6 +248,12 @@ public final class Service implements AutoCloseable {
     log(System.Logger.Level.WARNING, sentence);
   }
 
+  void endFrozen() throws Exception {
+    if (database.transaction(ServiceRow::endFrozen) > 0) {
+      warn("ended the transaction of a frozen instance");
+    }
+  }
+
   private void logStopped(String reason) {
     log(System.Logger.Level.ERROR, "stopped: " + reason);
   }

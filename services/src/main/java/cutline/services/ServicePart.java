@@ -3,6 +3,7 @@ package cutline.services;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param deleted the number of the last message deleted from the outbox, for each channel in {@code
  *     sent}
  * @param received the last handled message number in each channel {@code sender/partition}
+ * @param times when each message in {@code received} was written, in microseconds since 1970
  * @param unsent how many messages in the outbox had no number yet
  * @param waiting how many received messages were still in the {@link Inbox}
  * @param reason why the state could not be pinned; {@code null} if it was pinned
@@ -32,6 +34,7 @@ public record ServicePart(
     Map<String, Long> sent,
     Map<String, Long> deleted,
     Map<String, Long> received,
+    Map<String, Long> times,
     long unsent,
     long waiting,
     @Nullable String reason) {
@@ -40,7 +43,8 @@ public record ServicePart(
   private static final Pattern NUMBER = Pattern.compile("(\\S+)=(\\d+)");
 
   static ServicePart failed(String service, String reason) {
-    return new ServicePart(service, null, "", 0, Map.of(), Map.of(), Map.of(), 0, 0, reason);
+    Map<String, Long> none = Map.of();
+    return new ServicePart(service, null, "", 0, none, none, none, none, 0, 0, reason);
   }
 
   static ServicePart late(String service) {
@@ -55,34 +59,47 @@ public record ServicePart(
     Map<String, Long> deleted = new TreeMap<>();
     Sent.all(connection)
         .forEach((channel, position) -> {
-          String name = channel.peer() + "/" + channel.partition();
-          sent.put(name, position.number());
-          deleted.put(name, position.deleted());
+          sent.put("" + channel, position.number());
+          deleted.put("" + channel, position.deleted());
         });
     Map<String, Long> received = new TreeMap<>();
+    Map<String, Long> times = new TreeMap<>();
     Received.positions(connection)
-        .forEach((origin, position) ->
-            received.put(origin.peer() + "/" + origin.partition(), position.number()));
+        .forEach((origin, position) -> {
+          received.put("" + origin, position.number());
+          times.put("" + origin, position.sentAt());
+        });
     long unsent = Outbox.countUnnumbered(connection, Long.MAX_VALUE);
     long waiting = Inbox.read(connection).waiting();
     return new ServicePart(
-        service, exported, lsn, timeline, sent, deleted, received, unsent, waiting, null);
+        service, exported, lsn, timeline, sent, deleted, received, times, unsent, waiting, null);
+  }
+
+  /** Returns the last handled messages of a sender, except those that it had already deleted. */
+  static Map<ChannelName, Received.Position> unconfirmed(
+      String sender, Map<String, ServicePart> parts) {
+    Map<String, Long> deleted = Objects.requireNonNull(parts.get(sender)).deleted;
+    Map<ChannelName, Received.Position> handled = new TreeMap<>();
+    for (ServicePart receiver : parts.values()) {
+      for (int partition = 0; partition < Broker.PARTITIONS; partition++) {
+        ChannelName channel = new ChannelName(receiver.service, partition);
+        String origin = "" + new ChannelName(sender, partition);
+        long last = receiver.received.getOrDefault(origin, 0L);
+        if (last > deleted.getOrDefault("" + channel, 0L)) {
+          handled.put(
+              channel, new Received.Position(last, receiver.times.getOrDefault(origin, 0L)));
+        }
+      }
+    }
+    return handled;
   }
 
   /** Returns the part as an entry for the control topic. */
   String text() {
+    String head = "%s %s %s %s %s".formatted(exported, lsn, timeline, unsent, waiting);
     return reason != null
         ? FAILED + reason
-        : "%s %s %s %s %s\n%s\n%s\n%s"
-            .formatted(
-                exported,
-                lsn,
-                timeline,
-                unsent,
-                waiting,
-                text(sent),
-                text(deleted),
-                text(received));
+        : String.join("\n", head, text(sent), text(deleted), text(received), text(times));
   }
 
   private static String text(Map<String, Long> numbers) {
@@ -103,6 +120,7 @@ public record ServicePart(
         numbers(lines[1]),
         numbers(lines[2]),
         numbers(lines[3]),
+        numbers(lines[4]),
         Long.parseLong(words[3]),
         Long.parseLong(words[4]),
         null);

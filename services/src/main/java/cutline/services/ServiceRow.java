@@ -159,6 +159,22 @@ final class ServiceRow {
     return owner == null;
   }
 
+  /**
+   * Ends the transactions of instances that froze in the middle of sending a statement, and returns
+   * how many there were. None of PostgreSQL's timeouts before version 17 covers this case.
+   */
+  static long endFrozen(Connection connection) throws SQLException {
+    return Database.number(
+        connection,
+        """
+        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
+        WHERE datname = current_database() AND usename = current_user AND state = 'active'
+          AND wait_event = 'ClientRead' AND state_change < now() - interval '2 s'
+          AND pid IN (SELECT pid FROM pg_locks WHERE relation IN
+            ('cutline.service'::regclass, 'cutline.received'::regclass, 'cutline.set_aside'::regclass))
+        """);
+  }
+
   static int setName(Connection connection, String service, long epoch) throws SQLException {
     return set(connection, "name = ?, epoch = greatest(1, ?) WHERE name IS NULL", service, epoch);
   }

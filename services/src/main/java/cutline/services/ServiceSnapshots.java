@@ -10,10 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -47,9 +44,6 @@ public final class ServiceSnapshots implements AutoCloseable {
 
   private static final String LOST =
       "it has lost its newest data: run \"cutline backup accept-loss\"";
-
-  private static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
 
   private final Broker broker;
   private final SortedMap<String, Database> databases = new TreeMap<>();
@@ -168,32 +162,25 @@ public final class ServiceSnapshots implements AutoCloseable {
    * has just been accepted, the databases no longer show it, although the pinned states may.
    */
   private void refuseOutdated(Map<String, ServicePart> parts) throws Exception {
-    Map<String, Map<ChannelName, Received.Position>> handled =
-        Losses.bySender(inParallel(service -> Received::positions));
-    Map<String, Boolean> isCurrent =
-        inParallel(sender ->
-            connection ->
-                Forgotten.unknown(connection, handled.getOrDefault(sender, Map.of())).isEmpty()
-                    && ServiceRow.state(connection).accepted()
-                        == Objects.requireNonNull(standIns.get(sender)).accepted());
-    isCurrent.values().removeIf(is -> is);
-    isCurrent.keySet().forEach(service -> parts.put(service, ServicePart.failed(service, LOST)));
-  }
-
-  /** Runs queries in each service's database, all at the same time. */
-  private <T> Map<String, T> inParallel(Function<String, Work<T>> work) throws Exception {
-    Map<String, Future<T>> running = new TreeMap<>();
-    databases.forEach((service, database) ->
-        running.put(service, THREADS.submit(() -> database.read(work.apply(service)))));
-    Map<String, T> results = new TreeMap<>();
+    Map<String, Future<Boolean>> checks = new TreeMap<>();
+    databases.forEach((sender, database) -> {
+      Map<ChannelName, Received.Position> handled = ServicePart.unconfirmed(sender, parts);
+      long accepted = Objects.requireNonNull(standIns.get(sender)).accepted();
+      Work<Boolean> isCurrent =
+          connection ->
+              Forgotten.unknown(connection, handled).isEmpty()
+                  && ServiceRow.state(connection).accepted() == accepted;
+      checks.put(sender, Database.THREADS.submit(() -> database.read(isCurrent)));
+    });
     try {
-      for (Map.Entry<String, Future<T>> each : running.entrySet()) {
-        results.put(each.getKey(), each.getValue().get());
+      for (Map.Entry<String, Future<Boolean>> check : checks.entrySet()) {
+        if (!check.getValue().get()) {
+          parts.put(check.getKey(), ServicePart.failed(check.getKey(), LOST));
+        }
       }
     } catch (ExecutionException e) {
       throw e.getCause() instanceof Exception cause ? cause : e;
     }
-    return results;
   }
 
   /**

@@ -31,7 +31,7 @@ final class StandIn implements AutoCloseable {
     this.service = service;
     right = new RelayRight(database, "backup " + UUID.randomUUID());
     this.broker = broker;
-    Thread.ofPlatform().daemon().name(service + "-stand-in").start(this::run);
+    Database.THREADS.execute(this::run);
   }
 
   /** Keeps watching a running service, because its instances may crash before they make the cut. */

@@ -151,6 +151,41 @@ class HandlerTest extends ServiceFixture {
   }
 
   @Test
+  void aRelayThatFreezesInTheMiddleOfAStatementLosesItsLocks() throws Exception {
+    DataSource database = database("half-statement");
+    Service service = idle("half-statement", database);
+    execute(database, "UPDATE cutline.service SET joined = NULL, relay_until = '-infinity'");
+    Connection frozen =
+        DriverManager.getConnection(
+            Servers.POSTGRES.url(service.name()), PostgresCluster.SERVICE, null);
+    try {
+      frozen.setAutoCommit(false);
+      run(frozen, "SELECT FROM cutline.service FOR NO KEY UPDATE");
+      frozen.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY effect FROM STDIN");
+      start(service.name(), database);
+      send(database, service.name(), "one");
+      awaitEffects(database, "one");
+    } finally {
+      frozen.abort(Runnable::run);
+    }
+  }
+
+  @Test
+  void aConnectionIsNotUsedAgainAfterAStackOverflow() throws Exception {
+    Database database = new Database(database("overflow"));
+    try (OpenTransaction transaction = database.open()) {
+      Connection connection = transaction.connection();
+      MessageHandler recursive =
+          (own, sender, message) -> {
+            throw new StackOverflowError();
+          };
+      assertThatThrownBy(() -> database.call(recursive, connection, "a", message("b", "c")))
+          .isInstanceOf(StackOverflowError.class);
+      assertThat(connection.isValid(0)).isFalse();
+    }
+  }
+
+  @Test
   void worksInALocaleWithItsOwnDigits() throws Exception {
     Locale before = Locale.getDefault();
     Locale.setDefault(Locale.forLanguageTag("ar-EG"));

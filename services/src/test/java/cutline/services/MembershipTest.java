@@ -243,6 +243,28 @@ class MembershipTest extends ServiceFixture {
     awaitEffects(database, "one");
   }
 
+  /** After Kafka has lost the end of the control topic, a relay reads it from the beginning. */
+  @Test
+  void aDatabaseDoesNotMistakeItsOwnEntryForAnotherDatabase() throws Exception {
+    DataSource source = database("reread");
+    Service service = start("reread", source);
+    awaitJoined(source);
+    service.close();
+    Database database = new Database(source);
+    try (ControlTopic control = new ControlTopic(service.broker(), service.epoch())) {
+      Membership membership =
+          new Membership(
+              "reread",
+              new ServiceRow.RelayRight(database, "test"),
+              control,
+              database.transaction(ServiceRow::identity));
+      List<ControlTopic.Entry> own =
+          control.find(0, control.end(), entry -> entry.text().startsWith("reread "));
+      assertThat(own).hasSize(1);
+      membership.react(own.getFirst()); // Must not stop the service.
+    }
+  }
+
   @Test
   void aCopyThatHasJoinedAnotherKafkaIsRefused() throws Exception {
     DataSource original = database("production");

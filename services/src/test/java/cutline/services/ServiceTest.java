@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
+import cutline.servers.PostgresCluster;
 import cutline.services.ServiceRow.RelayRight;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -423,6 +425,26 @@ class ServiceTest extends ServiceFixture {
                 cutter.cutIfStarted(control.read(Duration.ZERO)) >= 0
                     && read(database, PINS).contains(left));
       }
+    }
+  }
+
+  /** The driver's {@code autosave} option starts transactions with a savepoint. */
+  @Test
+  void abandonedBackupsDoNotExhaustAPoolOfThree() throws Exception {
+    long epoch = idle("killed", database("killed")).epoch();
+    Broker broker = new Broker(Servers.KAFKA.settings());
+    broker.createControl(epoch);
+    try (HikariDataSource pool =
+            PostgresCluster.pool(Servers.POSTGRES.url("killed?autosave=conservative"));
+        ControlTopic control = new ControlTopic(broker, epoch);
+        Cutter cutter = new Cutter("killed", new RelayRight(new Database(pool), "test"), control)) {
+      pool.setMaximumPoolSize(3);
+      for (int backup = 0; backup < 3; backup++) {
+        long number = control.add(ControlTopic.SNAPSHOT, ControlTopic.DUMP);
+        control.seekAfter(number - 1);
+        while (cutter.cutIfStarted(control.read(Duration.ZERO)) < number) {}
+      }
+      assertThat(read(pool, PINS)).containsExactly("2");
     }
   }
 

@@ -18,8 +18,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 record HandlerTransactions(DataSource database, PlatformTransactionManager transactions)
     implements Transactions {
 
-  /** How long to wait for the database. Without this limit, TCP may wait for hours. */
-  private static final Duration NETWORK_TIMEOUT = Duration.ofMinutes(5);
+  /** How long to wait for the database until the handler starts. TCP may wait for hours. */
+  private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(30);
 
   private record TimeoutReset(Connection connection, int millis)
       implements TransactionSynchronization {
