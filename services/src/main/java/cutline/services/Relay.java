@@ -114,20 +114,24 @@ final class Relay implements Service.Loop {
         Participant participant = new Participant(service.name(), service.broker(), right, state)) {
       announced = participant.start();
       load();
-      Duration pause = Duration.ZERO;
+      long dueAt = System.nanoTime();
       while (service.isOpen()) {
         if (participant.renewIfDue()) {
           receivers.values().removeIf(exists -> !exists);
         }
+        Duration pause = Duration.ofNanos(Math.max(0, dueAt - System.nanoTime()));
         announced = Math.max(announced, participant.react(pause));
         long began = System.nanoTime();
+        if (dueAt - began > MIN_PAUSE.toNanos() / 2) {
+          continue; // An entry in the control topic has interrupted the pause.
+        }
         List<Row> rows = mayRead() ? database.transaction(this::number) : List.of();
         for (Row row : rows) {
           send(producer, participant, row);
         }
         long now = System.nanoTime();
         sendAgain(producer, participant, now);
-        pause = pause(rows, now - began, now - sentAt);
+        dueAt = System.nanoTime() + pauseNanos(rows, now - began, now - sentAt);
       }
     }
   }
@@ -137,12 +141,11 @@ final class Relay implements Service.Loop {
    * the less often the relay queries the database. A batch costs six round trips, whatever its
    * size, so the relay collects larger batches if the database is slow.
    */
-  private static Duration pause(List<Row> batch, long batchNanos, long idleNanos) {
+  private static long pauseNanos(List<Row> batch, long batchNanos, long idleNanos) {
     long nanos = batch.size() > 2 ? 5 * batchNanos : idleNanos / 8;
     long bytes = batch.stream().mapToLong(Row::bytes).sum();
-    return batch.size() == Outbox.MAX_ROWS || bytes >= Outbox.MAX_BYTES
-        ? Duration.ZERO
-        : Duration.ofNanos(Math.clamp(nanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos()));
+    boolean isFull = batch.size() == Outbox.MAX_ROWS || bytes >= Outbox.MAX_BYTES;
+    return isFull ? 0 : Math.clamp(nanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos());
   }
 
   /** Reloads the channels' positions, because those in memory may be outdated or uncommitted. */

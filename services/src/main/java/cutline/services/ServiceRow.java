@@ -118,7 +118,7 @@ final class ServiceRow {
   }
 
   static State state(Database database) throws Exception {
-    return database.atOnce(State::of, State.QUERY).getFirst();
+    return database.read(ServiceRow::state);
   }
 
   /**
