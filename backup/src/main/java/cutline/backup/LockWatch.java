@@ -1,5 +1,6 @@
 package cutline.backup;
 
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -23,7 +24,11 @@ final class LockWatch implements AutoCloseable {
   /** How long the server may take to report why it has ended the dump. */
   private static final Duration REASON_TIMEOUT = Duration.ofSeconds(2);
 
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final String GAVE_WAY = "CL001";
+
+  /** The SQLSTATEs of a lost connection, and of an administrator's intervention. */
+  private static final String INTERRUPTED = "(08|57)...";
 
   /** Runs as long as another of this program's connections is in a transaction. */
   private static final String WATCH =
@@ -58,29 +63,47 @@ final class LockWatch implements AutoCloseable {
   /** Call this after the dump's transaction has begun. The watch ends with that transaction. */
   LockWatch(Services.Database database) throws SQLException {
     Connection connection = database.connect();
-    Thread.ofPlatform().daemon().start(() -> reason.complete(watch(connection)));
+    Thread.ofPlatform().daemon().start(() -> run(database, connection));
   }
 
-  private static @Nullable String watch(Connection connection) {
+  private void run(Services.Database database, Connection first) {
+    try {
+      for (Connection next = first; !watch(next); next = database.connect()) {
+        Thread.sleep(RETRY_DELAY);
+      }
+    } catch (SQLException | InterruptedException e) {
+      System.getLogger(LockWatch.class.getName())
+          .log(Level.WARNING, "the dump can't give way to other statements: " + e.getMessage());
+    }
+    reason.complete(null);
+  }
+
+  /** Returns false if the watch must start again, as after a job has ended all long statements. */
+  private boolean watch(Connection connection) throws SQLException {
     try (connection;
         Statement statement = connection.createStatement()) {
       connection.setNetworkTimeout(Runnable::run, 0);
       connection.setAutoCommit(false);
       statement.setQueryTimeout(0);
       statement.execute(WATCH);
-    } catch (SQLException e) {
-      // After any other error, the dump fails, too, and says why.
-      ServerErrorMessage error = e instanceof PSQLException p ? p.getServerErrorMessage() : null;
-      if (error != null && GAVE_WAY.equals(e.getSQLState())) {
-        return error.getMessage();
+    } catch (PSQLException e) {
+      ServerErrorMessage error = e.getServerErrorMessage();
+      if (("" + e.getSQLState()).matches(INTERRUPTED)) {
+        return false;
+      } else if (error == null || !GAVE_WAY.equals(e.getSQLState())) {
+        throw e;
       }
+      reason.complete(error.getMessage());
     }
-    return null;
+    return true;
   }
 
   /** Returns why the dump was ended; {@code null} if it wasn't. Release the locks first. */
   @Nullable String reason() {
-    return reason.completeOnTimeout(null, REASON_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    return reason
+        .copy()
+        .completeOnTimeout(null, REASON_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .join();
   }
 
   /** Waits briefly for the watch to end, so that it leaves no connection behind. */

@@ -165,6 +165,9 @@ class BackupTest {
                 server.url(PostgresCluster.USER), PostgresCluster.USER, null);
         Statement migration = connection.createStatement()) {
       assertThat(locks.connection().isValid(0)).isTrue();
+      String endWatch =
+          "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+      await().atMost(TIMEOUT).until(() -> migration.executeQuery(endWatch).next());
       CompletableFuture<Boolean> altered =
           CompletableFuture.supplyAsync(() -> {
             try {
@@ -175,7 +178,7 @@ class BackupTest {
           });
       await().atMost(TIMEOUT).until(altered::isDone);
       assertThat(altered.get()).isFalse();
-      assertThat(locks.watch().reason())
+      assertThat(await().atMost(TIMEOUT).until(locks.watch()::reason, Objects::nonNull))
           .contains("ALTER TABLE price ADD COLUMN currency text by postgres");
     }
   }

@@ -70,9 +70,13 @@ final class Cutter implements AutoCloseable {
     right.announce(newest);
     Future<ServicePart> pinned =
         snapshots.isEmpty() ? completedFuture(ServicePart.late(service)) : pin(snapshots);
-    // An instance that waited too long for this cut has skipped the snapshots up to this number.
-    long skipped = right.cut(newest, newest);
-    ServicePart part = pinned.get();
+    long skipped; // An instance that waited too long has skipped the snapshots up to this number.
+    ServicePart part;
+    try {
+      skipped = right.cut(newest, newest);
+    } finally {
+      part = pinned.get(); // The pin must not be closed while it is being read.
+    }
     release(kept -> kept.pin().exported() == null);
     for (Entry each :
         snapshots.subList(Math.max(0, snapshots.size() - MAX_PARTS), snapshots.size())) {

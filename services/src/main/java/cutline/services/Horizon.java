@@ -21,17 +21,12 @@ final class Horizon {
   private String place = "";
   private long id;
 
-  /**
-   * The horizon moves to this id when all transactions with ids below {@code firstLater} have
-   * ended.
-   */
+  /** The horizon moves here when all transactions with ids below {@code firstLater} have ended. */
   private long next;
 
   private long firstLater;
-
   private long last;
   private @Nullable Long lookAt;
-
   private boolean haveEnded;
   private long firstLaterNow;
 

@@ -282,12 +282,11 @@ final class Membership {
       right.renew();
       control.add(ControlTopic.OBJECTION, words("" + entry.number(), identity.address()));
     } else if (entry.kind().equals(ControlTopic.JOIN)) {
-      Join owner = owner(entries(0, control.end()));
-      if (owner != null
-          && owner.number() == entry.number()
-          && !owner.server().equals(identity.server())) { // Kafka may make us read it again.
+      Join join = Join.of(entry); // If Kafka has lost newer entries, this may be our own.
+      if (!join.server().equals(identity.server())
+          && join.equals(owner(entries(0, control.end())))) {
         throw new Service.Stopped(
-            "another database has taken over service %s: %s".formatted(service, owner.address())
+            "another database has taken over service %s: %s".formatted(service, join.address())
                 + WAY_OUT);
       }
     }

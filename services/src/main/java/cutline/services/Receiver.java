@@ -34,7 +34,6 @@ final class Receiver implements Service.Loop {
   /** Poll at least this often, or Kafka takes the consumer's partitions away. */
   private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(30);
 
-  private static final String LOCK_TIMEOUT = "55P03";
   private static final String SLOW = "a message handler has been running for more than 20 seconds";
 
   private record Running(Thread thread, Connection connection, ChannelName origin, long number) {}
@@ -153,12 +152,10 @@ final class Receiver implements Service.Loop {
         removeHandled(records);
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
-        if (Retries.state(e).equals(LOCK_TIMEOUT)) {
-          service.endFrozen();
-        }
+        service.endFrozen(e);
         if (!e.isToBlame) {
           refusals.postpones(record.partition(), e.getCause(), now()).ifPresent(service::warn);
-          postpone(record, records, consumer);
+          postpone(records, consumer);
         } else if (isLast(record, e, began)) {
           setAside(record, e.getCause());
           records.remove();
@@ -200,9 +197,8 @@ final class Receiver implements Service.Loop {
    * for minutes, and the other partitions must not wait for it.
    */
   private void postpone(
-      ConsumerRecord<String, byte[]> record,
-      Queue<ConsumerRecord<String, byte[]>> records,
-      KafkaConsumer<String, byte[]> consumer) {
+      Queue<ConsumerRecord<String, byte[]>> records, KafkaConsumer<String, byte[]> consumer) {
+    ConsumerRecord<String, byte[]> record = records.element();
     TopicPartition partition = new TopicPartition(record.topic(), record.partition());
     records.removeIf(each -> each.partition() == record.partition());
     if (consumer.assignment().contains(partition)) {
@@ -294,7 +290,7 @@ final class Receiver implements Service.Loop {
     } catch (Exception e) {
       // If there was a lock conflict before the handler was called, the message isn't to blame:
       // another instance is still handling the same partition.
-      if (isHandled.get() || Retries.state(e).matches("40...|" + LOCK_TIMEOUT)) {
+      if (isHandled.get() || Retries.state(e).matches("40...|" + Retries.LOCK_TIMEOUT)) {
         throw new Refused(isHandled.get(), e);
       }
       throw e;
@@ -392,7 +388,7 @@ final class Receiver implements Service.Loop {
         return Confirmations.apply(connection, all);
       });
     } catch (SQLException e) {
-      throw LOCK_TIMEOUT.equals(e.getSQLState()) ? new Refused(false, e) : e;
+      throw Retries.LOCK_TIMEOUT.equals(e.getSQLState()) ? new Refused(false, e) : e;
     }
     all.stream().skip(1).forEach(each -> removeHandled(records));
   }

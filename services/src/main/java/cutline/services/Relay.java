@@ -26,9 +26,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  */
 final class Relay implements Service.Loop {
 
-  private static final Duration MIN_PAUSE = Duration.ofMillis(5);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(2);
   private static final Duration MAX_PAUSE = Duration.ofMillis(250);
   private static final Duration STANDBY_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(20);
@@ -90,12 +91,8 @@ final class Relay implements Service.Loop {
 
   @Override
   public void run() throws Exception {
-    ServiceRow.State before = ServiceRow.state(database);
-    service.check(before);
-    if (!before.isRelayed()) {
-      service.endFrozen();
-    }
-    ServiceRow.State state = right.take();
+    service.check(ServiceRow.state(database));
+    ServiceRow.State state = right.take(TAKEOVER_TIMEOUT);
     if (state == null) {
       Thread.sleep(STANDBY_INTERVAL);
       return;
@@ -142,7 +139,7 @@ final class Relay implements Service.Loop {
    * size, so the relay collects larger batches if the database is slow.
    */
   private static long pauseNanos(List<Row> batch, long batchNanos, long idleNanos) {
-    long nanos = batch.size() > 2 ? 5 * batchNanos : idleNanos / 8;
+    long nanos = batch.isEmpty() ? idleNanos / 8 : Math.min(batch.size(), 5) * batchNanos;
     long bytes = batch.stream().mapToLong(Row::bytes).sum();
     boolean isFull = batch.size() == Outbox.MAX_ROWS || bytes >= Outbox.MAX_BYTES;
     return isFull ? 0 : Math.clamp(nanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos());

@@ -24,6 +24,8 @@ final class Retries {
   private static final Duration MAX_POSTPONEMENT = Duration.ofSeconds(30);
   private static final int MAX_CAUSES = 20;
 
+  static final String LOCK_TIMEOUT = "55P03";
+
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
   private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03";
 

@@ -103,7 +103,7 @@ public final class Service implements AutoCloseable {
     Service service = new Service(name, database, new Broker(kafka), handler);
     String stopped = ServiceRow.state(database).stopped();
     if (stopped != null) {
-      service.logStopped(stopped);
+      service.log(System.Logger.Level.ERROR, "stopped: " + stopped);
     }
     service.startThread("relay", new Relay(service, database, UUID.randomUUID().toString()));
     service.startThread("receiver", service.receiver);
@@ -147,7 +147,7 @@ public final class Service implements AutoCloseable {
         run(loop);
         continue;
       } catch (Stopped e) {
-        logStopped("" + e.getMessage());
+        log(System.Logger.Level.ERROR, "stopped: " + e.getMessage());
       } catch (Throwable e) {
         if (!isOpen) {
           return;
@@ -164,6 +164,9 @@ public final class Service implements AutoCloseable {
       loop.run();
     } catch (Stopped e) { // Store the reason now that the loop has released its locks.
       database.transaction(connection -> ServiceRow.stop(connection, "" + e.getMessage()));
+      throw e;
+    } catch (SQLException e) {
+      endFrozen(e);
       throw e;
     }
   }
@@ -248,14 +251,12 @@ public final class Service implements AutoCloseable {
     log(System.Logger.Level.WARNING, sentence);
   }
 
-  void endFrozen() throws Exception {
-    if (database.transaction(ServiceRow::endFrozen) > 0) {
+  /** If {@code failure} is a lock timeout, a frozen instance may be holding the lock. */
+  void endFrozen(Exception failure) throws Exception {
+    if (Retries.state(failure).equals(Retries.LOCK_TIMEOUT)
+        && database.transaction(ServiceRow::endFrozen) > 0) {
       warn("ended the transaction of a frozen instance");
     }
-  }
-
-  private void logStopped(String reason) {
-    log(System.Logger.Level.ERROR, "stopped: " + reason);
   }
 
   /** Checks that a connection still leads to the database with which this instance started. */

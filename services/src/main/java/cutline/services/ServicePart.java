@@ -107,10 +107,12 @@ public record ServicePart(
   }
 
   static ServicePart of(String service, String text) {
+    String[] lines = text.split("\n", -1);
     if (text.startsWith(FAILED)) {
       return failed(service, text.substring(FAILED.length()));
+    } else if (lines.length < 5) {
+      return failed(service, "it uses an older version of Cutline: upgrade it");
     }
-    String[] lines = text.split("\n", -1);
     String[] words = lines[0].split(" ", -1);
     return new ServicePart(
         service,

@@ -169,7 +169,7 @@ final class ServiceRow {
         """
         SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
         WHERE datname = current_database() AND usename = current_user AND state = 'active'
-          AND wait_event = 'ClientRead' AND state_change < now() - interval '2 s'
+          AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
           AND pid IN (SELECT pid FROM pg_locks WHERE relation IN
             ('cutline.service'::regclass, 'cutline.received'::regclass, 'cutline.set_aside'::regclass))
         """);
@@ -281,21 +281,23 @@ final class ServiceRow {
      * Reserves the right, which takes effect after {@link #confirm}. Returns {@code null} if
      * another instance has the right, or if the service has stopped.
      */
-    @Nullable State take() throws Exception {
+    @Nullable State take(Duration lockTimeout) throws Exception {
       // An expiry time that is too far in the future was set while the server's clock was wrong.
       String isFree = "OR relay_until NOT BETWEEN clock_timestamp() AND clock_timestamp() + 2 * ";
-      List<State> taken = extend(", relay_ready = false", isFree + INTERVAL, 0);
-      return taken.isEmpty() ? null : taken.getFirst();
+      String sql =
+          "SET LOCAL lock_timeout = %s; ".formatted(lockTimeout.toMillis())
+              + extension(", relay_ready = false", isFree + INTERVAL);
+      return database.atOnce(State::of, sql, instance, 0).stream().findAny().orElse(null);
     }
 
     /** Extends the right while the relay is starting, even if it has expired. */
     void renew() throws Exception {
-      require(extend("", "", 0));
+      extend("", "", 0);
     }
 
     /** Call this when the control topic has been read up to the entry {@code read}. */
     void confirm(long read) throws Exception {
-      require(extend(", relay_ready = true, relay_read = n", "", read));
+      extend(", relay_ready = true, relay_read = n", "", read);
     }
 
     /** Extends the right, and locks the row until the transaction ends. */
@@ -310,7 +312,7 @@ final class ServiceRow {
     }
 
     void announce(long snapshot) throws Exception {
-      require(extend(", announced = greatest(announced, n)", IS_KEPT, snapshot));
+      extend(", announced = greatest(announced, n)", IS_KEPT, snapshot);
     }
 
     /**
@@ -335,8 +337,8 @@ final class ServiceRow {
           connection -> set(connection, "relay_until = '-infinity' WHERE relay = ?", instance));
     }
 
-    private List<State> extend(String changes, String condition, long number) throws Exception {
-      return database.atOnce(State::of, extension(changes, condition), instance, number);
+    private void extend(String changes, String condition, long number) throws Exception {
+      require(database.atOnce(State::of, extension(changes, condition), instance, number));
     }
 
     /** The statement's parameters are the instance and a number, which {@code changes} calls n. */

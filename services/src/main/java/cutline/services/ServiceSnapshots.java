@@ -149,7 +149,7 @@ public final class ServiceSnapshots implements AutoCloseable {
       }
       databases.keySet().forEach(service -> parts.putIfAbsent(service, ServicePart.late(service)));
       if (parts.values().stream().allMatch(part -> part.reason() == null)) {
-        refuseOutdated(parts);
+        refuseOutdated(parts, asDumps);
       }
       return new Taken(number, parts);
     } finally {
@@ -161,10 +161,17 @@ public final class ServiceSnapshots implements AutoCloseable {
    * Refuses the parts of services that don't know all messages that others have received. If a loss
    * has just been accepted, the databases no longer show it, although the pinned states may.
    */
-  private void refuseOutdated(Map<String, ServicePart> parts) throws Exception {
+  private void refuseOutdated(Map<String, ServicePart> parts, boolean asDumps) throws Exception {
+    Map<String, ServicePart> saved = new TreeMap<>(parts);
+    if (!asDumps) { // A position in the log may include commits that were not visible at the cut.
+      for (Map.Entry<String, Database> each : databases.entrySet()) {
+        Work<ServicePart> now = own -> ServicePart.read(own, each.getKey(), null, "", 0);
+        saved.put(each.getKey(), each.getValue().read(now));
+      }
+    }
     Map<String, Future<Boolean>> checks = new TreeMap<>();
     databases.forEach((sender, database) -> {
-      Map<ChannelName, Received.Position> handled = ServicePart.unconfirmed(sender, parts);
+      Map<ChannelName, Received.Position> handled = ServicePart.unconfirmed(sender, saved);
       long accepted = Objects.requireNonNull(standIns.get(sender)).accepted();
       Work<Boolean> isCurrent =
           connection ->

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class StandIn implements AutoCloseable {
 
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(20);
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private final String service;
@@ -43,7 +44,7 @@ final class StandIn implements AutoCloseable {
           ready.complete(state);
         } else if (state.stopped() != null) {
           throw new IllegalStateException("it has stopped, because " + state.stopped());
-        } else if ((state = right.take()) != null) {
+        } else if ((state = right.take(LOCK_TIMEOUT)) != null) {
           act(state);
           return;
         }

@@ -34,13 +34,14 @@ final class TopicLog implements AutoCloseable {
    */
   record Entry(long number, long previous, Content content) {}
 
+  private final MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
   private final long epoch;
   private final KafkaConsumer<String, byte[]> consumer;
 
   /** A new Kafka lacks the topics of services that have not been started since. */
   private final Set<String> topics;
 
-  TopicLog(Broker broker, long epoch) {
+  TopicLog(Broker broker, long epoch) throws NoSuchAlgorithmException {
     this.epoch = epoch;
     consumer = broker.consumer("none");
     topics = consumer.listTopics().keySet();
@@ -147,16 +148,10 @@ final class TopicLog implements AutoCloseable {
     }
   }
 
-  private static Entry entry(ConsumerRecord<String, byte[]> record, Numbered message) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(record.value());
-      Content content =
-          new Content(
-              message.sentAt(), message.type(), record.key(), HexFormat.of().formatHex(digest));
-      return new Entry(message.number(), message.previous(), content);
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
-    }
+  private Entry entry(ConsumerRecord<String, byte[]> record, Numbered message) {
+    String digest = HexFormat.of().formatHex(sha256.digest(record.value()));
+    Content content = new Content(message.sentAt(), message.type(), record.key(), digest);
+    return new Entry(message.number(), message.previous(), content);
   }
 
   @Override

@@ -17,7 +17,8 @@ public interface Transactions {
 
   /**
    * Calls {@code work} once, on this thread and in a new transaction, and then commits. The
-   * connection should have a network timeout of about 30 seconds. {@code work} may raise it.
+   * connection should have a network timeout of about 30 seconds. {@code work} may raise it, so
+   * restore it after the commit.
    *
    * @throws Exception if {@code work} or the commit fails, in which case nothing is committed
    */

@@ -276,6 +276,10 @@ class ServiceTest extends ServiceFixture {
     execute(sender, "UPDATE cutline.sent SET sent_at = sent_at + 1, deleted = 0");
     try (ServiceSnapshots snapshots = new ServiceSnapshots(Servers.KAFKA.settings(), databases)) {
       assertThat(snapshots.take(true).reasons()).singleElement().asString().contains("accept-loss");
+      assertThat(snapshots.take(false).reasons())
+          .singleElement()
+          .asString()
+          .contains("accept-loss");
       Losses.find(Servers.KAFKA.settings(), databases).accept();
       assertThat(snapshots.take(true).reasons()).isEmpty();
       execute(sender, ACCEPT_AT_EACH_CUT);
@@ -406,6 +410,7 @@ class ServiceTest extends ServiceFixture {
   void aStateStaysPinnedUntilItsOwnBackupEnds() throws Exception {
     DataSource database = database("pins");
     Service service = idle("pins", database);
+    execute(database, NEVER_EXPIRE);
     Broker broker = new Broker(Servers.KAFKA.settings());
     broker.createControl(service.epoch());
     try (ControlTopic control = new ControlTopic(broker, service.epoch());
@@ -431,7 +436,9 @@ class ServiceTest extends ServiceFixture {
   /** The driver's {@code autosave} option starts transactions with a savepoint. */
   @Test
   void abandonedBackupsDoNotExhaustAPoolOfThree() throws Exception {
-    long epoch = idle("killed", database("killed")).epoch();
+    DataSource database = database("killed");
+    long epoch = idle("killed", database).epoch();
+    execute(database, NEVER_EXPIRE);
     Broker broker = new Broker(Servers.KAFKA.settings());
     broker.createControl(epoch);
     try (HikariDataSource pool =
@@ -447,6 +454,13 @@ class ServiceTest extends ServiceFixture {
       assertThat(read(pool, PINS)).containsExactly("2");
     }
   }
+
+  private static final String NEVER_EXPIRE =
+      """
+      CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql
+        AS $$ BEGIN NEW.relay_until := 'infinity'; RETURN NEW; END $$;
+      CREATE TRIGGER keep BEFORE UPDATE ON cutline.service FOR EACH ROW EXECUTE FUNCTION keep()
+      """;
 
   private static final String PINS =
       """
