@@ -9,6 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -125,6 +126,7 @@ public final class RocksDbStore implements Store {
           writes.put(Utf8Keys.bytes(change.getKey()), value);
         }
       }
+      database.setPerfLevel(PerfLevel.DISABLE); // Otherwise, this thread counts every comparison.
       database.write(synced, writes);
     } catch (RocksDBException e) {
       // Don't allow a second attempt: it might seem to succeed, but the state on disk is unknown.

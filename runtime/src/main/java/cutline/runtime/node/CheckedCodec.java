@@ -43,7 +43,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public M decodeMessage(byte[] bytes) throws MalformedException {
-    return messages.decode(bytes);
+    return decode(messages.decoder, bytes);
   }
 
   @Override
@@ -60,7 +60,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public S decodeState(byte[] bytes) throws MalformedException {
-    return states.decode(bytes);
+    return decode(states.decoder, bytes);
   }
 
   @Override
@@ -70,7 +70,15 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
-    return values(type).decode(bytes);
+    return decode(each -> codec.decodeValue(each, type), bytes);
+  }
+
+  private static <T> T decode(Decoder<T> decoder, byte[] bytes) throws MalformedException {
+    try {
+      return decoder.decode(bytes);
+    } catch (RuntimeException | StackOverflowError | LinkageError e) {
+      throw new MalformedException("the codec can't read it: " + e, e);
+    }
   }
 
   private <V> Format<V> values(Class<V> type) {
@@ -101,14 +109,6 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
       this.decoder = decoder;
     }
 
-    T decode(byte[] bytes) throws MalformedException {
-      try {
-        return decoder.decode(bytes);
-      } catch (RuntimeException | StackOverflowError | LinkageError e) {
-        throw new MalformedException("the codec can't read it: " + e, e);
-      }
-    }
-
     byte[] encode(@Nullable T value) {
       if (value == null) {
         throw new IllegalArgumentException(what + " can't be null");
@@ -118,7 +118,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
         if (Arrays.equals(encoded, triedBytes) && value.equals(tried)) {
           return encoded;
         }
-        T copy = decode(encoded);
+        T copy = decode(decoder, encoded);
         if (!isSame(value, encoded, copy)) {
           throw new MalformedException("it comes back as " + copy + ", which is different");
         }

@@ -348,7 +348,7 @@ public final class KeyedState {
         journal.put(ENTRY + key, value);
       }
     }
-    changed = new LinkedHashSet<>();
+    changed = LinkedHashSet.newLinkedHashSet(changed.size()); // The next step is probably similar.
     return true;
   }
 
