@@ -24,7 +24,7 @@ final class StoreOptions implements AutoCloseable {
           .setRecycleLogFileNum(0)
           // The process stops after a failed write, so RocksDB must not retry in the background.
           .setMaxBgErrorResumeCount(0)
-          .setWriteBufferSize(8 * MEBIBYTE)
+          .setWriteBufferSize(4 * MEBIBYTE)
           .setMaxWriteBufferNumber(2)
           .setMaxTotalWalSize(32 * MEBIBYTE)
           .setTargetFileSizeBase(8 * MEBIBYTE)
