@@ -186,9 +186,7 @@ final class Broker {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /**
-   * Returns the newest epoch, or 0. With {@code isUsed}, a service must have been started in it.
-   */
+  /** Returns the newest epoch, or 0. With {@code isUsed}, a service must have started in it. */
   long newestEpoch(boolean isUsed) throws Exception {
     Pattern topic = Pattern.compile("cutline\\.(\\d{1,18})(\\..+)" + (isUsed ? "" : "?"));
     return names()

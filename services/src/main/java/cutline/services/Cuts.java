@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 final class Cuts implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
-
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /**

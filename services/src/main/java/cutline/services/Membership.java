@@ -203,9 +203,8 @@ final class Membership {
   }
 
   /**
-   * Returns the entry with which the service's current database joined, or {@code null} if no
-   * database has joined. Once a copy has replaced the original database, the original can't join
-   * again, because only the copy has the id from this entry.
+   * Returns the entry with which the service's current database joined; {@code null} if none has.
+   * An original that a copy has replaced can't join again, because it lacks the id from this entry.
    */
   private @Nullable Join owner(List<Entry> entries) {
     Join owner = null;

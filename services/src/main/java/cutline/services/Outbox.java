@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
 
   static final int MAX_ROWS = 1_000;
-  static final int MAX_BYTES = 8 << 20;
+  static final int MAX_BYTES = 1 << 20; // A batch must arrive before the right to relay expires.
 
   private static final String SENT_AT = "(extract(epoch FROM at) * 1000000)::bigint";
 

@@ -33,6 +33,7 @@ final class Relay implements Service.Loop {
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(20);
+  private static final int MAX_UNACKNOWLEDGED = 8 << 20;
 
   private static final class Channel {
     private long number;
@@ -157,13 +158,10 @@ final class Relay implements Service.Loop {
   }
 
   private boolean mayRead() {
-    return unacknowledged.get() < Outbox.MAX_BYTES;
+    return unacknowledged.get() < MAX_UNACKNOWLEDGED;
   }
 
-  /**
-   * Assigns numbers to the next messages in the outbox. After a failure, call {@link #load} before
-   * trying again.
-   */
+  /** Numbers the next messages in the outbox. After a failure, call {@link #load} first. */
   List<Row> number(Connection connection) throws Exception {
     List<Row> rows = new ArrayList<>();
     Map<ChannelName, Position> before = new TreeMap<>();
@@ -283,8 +281,7 @@ final class Relay implements Service.Loop {
       // Read the rows before locking anything. If this process froze while it was receiving the
       // rows, the server would not release the locks.
       List<Row> rows = Outbox.numbered(connection, name, after, after + max);
-      // Cuts.skip may have raised the announced number since this relay's last transaction, so read
-      // the number again.
+      // Cuts.skip may have raised the announced number since this relay's last transaction.
       announced = right.keep(connection).announced();
       return rows;
     });

@@ -39,10 +39,7 @@ public final class Service implements AutoCloseable {
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
   private static final System.Logger LOG = System.getLogger(Service.class.getName());
 
-  /**
-   * Each loop has its own thread, which calls {@code run} again whenever {@code run} returns or
-   * throws an exception.
-   */
+  /** Each loop has its own thread, which calls {@code run} again whenever it returns or throws. */
   interface Loop {
     void run() throws Exception;
 
@@ -107,6 +104,7 @@ public final class Service implements AutoCloseable {
     }
     service.startThread("relay", new Relay(service, database, UUID.randomUUID().toString()));
     service.startThread("receiver", service.receiver);
+    Database.THREADS.execute(service::watchClock);
     return service;
   }
 
@@ -141,6 +139,18 @@ public final class Service implements AutoCloseable {
     threads.put(what, builder.start(() -> repeat(what, loop)));
   }
 
+  /** Kafka's clients hang if the clock is set back, so this makes the loops start new clients. */
+  private void watchClock() {
+    for (long before = 0, now; isOpen; before = now) {
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      now = System.currentTimeMillis();
+      if (now < before) {
+        warn("this machine's clock was set back");
+        threads.values().forEach(Thread::interrupt);
+      }
+    }
+  }
+
   private void repeat(String what, Loop loop) {
     while (isOpen && !loop.isOver()) {
       try {
@@ -154,7 +164,7 @@ public final class Service implements AutoCloseable {
         }
         warn("restarting the %s after an error: %s".formatted(what, Retries.text(e)));
       }
-      Thread.interrupted(); // Only a handler that didn't return was meant to be interrupted.
+      Thread.interrupted(); // An interrupt was meant for the run that has just ended.
       LockSupport.parkNanos(RETRY_DELAY.toNanos());
     }
   }

@@ -9,9 +9,7 @@ public interface Transactions {
   @FunctionalInterface
   interface Work<T extends @Nullable Object> {
 
-    /**
-     * Handles a message in the connection's current transaction, and leaves the connection open.
-     */
+    /** Handles a message in the connection's transaction, and leaves the connection open. */
     T in(Connection connection) throws Exception;
   }
 
