@@ -130,7 +130,8 @@ final class ControlTopic implements AutoCloseable {
 
   @Override
   public void close() {
-    consumer.close();
-    producer.close();
+    try (producer) {
+      consumer.close();
+    }
   }
 }

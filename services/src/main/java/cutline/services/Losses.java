@@ -109,7 +109,8 @@ public final class Losses {
       for (Map.Entry<String, Database> receiver : databases.entrySet()) {
         Map<Integer, Long> next = receiver.getValue().transaction(TopicPositions::read);
         Map<ChannelName, Position> received = receiver.getValue().transaction(Received::positions);
-        log.last(receiver.getKey(), received, next)
+        boolean runs = ServiceRow.state(receiver.getValue()).hasJoined();
+        log.last(receiver.getKey(), received, next, runs)
             .forEach((origin, last) ->
                 handled
                     .computeIfAbsent(origin.peer(), sender -> new TreeMap<>())

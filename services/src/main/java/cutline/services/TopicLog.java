@@ -52,11 +52,11 @@ final class TopicLog implements AutoCloseable {
    * its whole topic.
    *
    * @param handled the last messages that the service has handled so far
-   * @param next the offset in each partition of a record that the service has read or will read
-   *     next
+   * @param next the stored offset in each partition. If the service has stopped, it will continue
+   *     there. Otherwise, it may have read further
    */
   Map<ChannelName, Position> last(
-      String service, Map<ChannelName, Position> handled, Map<Integer, Long> next) {
+      String service, Map<ChannelName, Position> handled, Map<Integer, Long> next, boolean runs) {
     Map<ChannelName, Position> last = new HashMap<>(handled);
     Set<ChannelName> reached = new HashSet<>();
     for (int partition = 0; partition < Broker.PARTITIONS; partition++) {
@@ -72,9 +72,9 @@ final class TopicLog implements AutoCloseable {
               // The service may have dropped earlier copies of the message after this one.
               reached.remove(origin);
             }
-            // The service has already read all records before the last message that it has handled,
+            // A running service has read all records before the last message that it has handled,
             // and has dropped those that arrived too early.
-            if ((position.equals(known) && reached.add(origin))
+            if ((runs && position.equals(known) && reached.add(origin))
                 || (message.number() == before.number() + 1
                     && message.previous() == before.sentAt())) {
               last.put(origin, position);

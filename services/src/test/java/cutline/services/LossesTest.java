@@ -93,6 +93,16 @@ class LossesTest extends ServiceFixture {
     assertThat(find().list()).isEmpty();
   }
 
+  /** After its failover, the sender has sent the messages again that it still knows. */
+  @Test
+  void aStoppedReceiverReadsAllMessagesAgain() throws Exception {
+    addToTopic(3, 1, 2, 3, 1, 2);
+    receive(3, new Position(2, 200));
+    execute(sender, "INSERT INTO cutline.sent VALUES ('%s', 3, 2, 200, 2)".formatted(to));
+    execute(receiver, "UPDATE cutline.service SET stopped = 'It has lost data, too'");
+    assertThat(find().list()).extracting(LossesTest::text).containsExactly("FORGOTTEN 1 [m3]");
+  }
+
   /** Otherwise, only Kafka would have the message, and all backups would fail. */
   @Test
   void aReceiverMustFirstGetTheMessagesThatItsSenderHasForgotten() throws Exception {
@@ -174,7 +184,7 @@ class LossesTest extends ServiceFixture {
             new ChannelName(from, 2),
             eighth);
     try (TopicLog log = new TopicLog(BROKER, epoch)) {
-      assertThat(log.last(to, handled, Map.of()))
+      assertThat(log.last(to, handled, Map.of(), true))
           .containsEntry(new ChannelName(from, 0), eighth)
           .containsEntry(new ChannelName(from, 1), new Position(9, 900))
           .containsEntry(new ChannelName(from, 2), eighth);
