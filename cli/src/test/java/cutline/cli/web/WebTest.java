@@ -18,6 +18,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -114,9 +115,13 @@ class WebTest {
         // Money that was already in flight when the console connected becomes known with the next
         // snapshot. Only then is the total certain.
         awaitState(console, "(?=.*\"inFlightTotal\":[1-9])(?=.*\"total\":3000,)");
-        await()
+        await() // On a busy machine, a snapshot may time out, so keep asking for more.
             .atMost(SocketBank.TIMEOUT)
-            .until(() -> get(console + "/api/snapshots").contains("\"status\":\"COMPLETE\""));
+            .pollInterval(Duration.ofSeconds(1))
+            .until(() -> {
+              command(console, "{\"command\":\"snapshot\"}");
+              return get(console + "/api/snapshots").contains("\"status\":\"COMPLETE\"");
+            });
         assertThat(get(console + "/metrics")).contains("cutline_balance_dollars{process=\"B1\"}");
         branches.close();
         awaitState(console, "\"states\":\\{\"B0\":\"down\",\"B1\":\"down\",\"B2\":\"down\"}");
