@@ -27,9 +27,6 @@ final class LockWatch implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final String GAVE_WAY = "CL001";
 
-  /** The SQLSTATEs of a lost connection, and of an administrator's intervention. */
-  private static final String INTERRUPTED = "(08|57)...";
-
   /** Runs as long as another of this program's connections is in a transaction. */
   private static final String WATCH =
       """
@@ -72,8 +69,11 @@ final class LockWatch implements AutoCloseable {
         Thread.sleep(RETRY_DELAY);
       }
     } catch (SQLException | InterruptedException e) {
-      System.getLogger(LockWatch.class.getName())
-          .log(Level.WARNING, "the dump can't give way to other statements: " + e.getMessage());
+      // If the server is down, the dump fails, too, and says why.
+      if (e instanceof SQLException failed && !isInterrupted(failed)) {
+        System.getLogger(LockWatch.class.getName())
+            .log(Level.WARNING, "the dump can't give way to other statements: " + e.getMessage());
+      }
     }
     reason.complete(null);
   }
@@ -88,7 +88,7 @@ final class LockWatch implements AutoCloseable {
       statement.execute(WATCH);
     } catch (PSQLException e) {
       ServerErrorMessage error = e.getServerErrorMessage();
-      if (("" + e.getSQLState()).matches(INTERRUPTED)) {
+      if (isInterrupted(e)) {
         return false;
       } else if (error == null || !GAVE_WAY.equals(e.getSQLState())) {
         throw e;
@@ -96,6 +96,11 @@ final class LockWatch implements AutoCloseable {
       reason.complete(error.getMessage());
     }
     return true;
+  }
+
+  /** Returns whether the connection was lost, or an administrator has intervened. */
+  private static boolean isInterrupted(SQLException e) {
+    return ("" + e.getSQLState()).matches("(08|57)...");
   }
 
   /** Returns why the dump was ended; {@code null} if it wasn't. Release the locks first. */
