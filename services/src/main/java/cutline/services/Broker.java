@@ -35,7 +35,6 @@ final class Broker {
   static final int PARTITIONS = 8;
 
   private static final int MAX_ATTEMPTS = 100;
-  private static final int FETCHED_BYTES = 8 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -47,6 +46,9 @@ final class Broker {
 
   private static final int HEARTBEAT_MILLIS = 500;
   private static final int REQUEST_MILLIS = 5_000;
+
+  /** A fetch must arrive within {@link #REQUEST_MILLIS}, even over a slow network. */
+  private static final int FETCHED_BYTES = 1 << 20;
 
   private final Map<String, Object> settings;
 
@@ -99,7 +101,7 @@ final class Broker {
   KafkaProducer<String, byte[]> producer() {
     Object request = settings.getOrDefault("request.timeout.ms", REQUEST_MILLIS);
     Map<String, Object> defaults = new HashMap<>(Map.of("linger.ms", 0));
-    defaults.put("buffer.memory", 3L * FETCHED_BYTES);
+    defaults.put("buffer.memory", 3L * Relay.MAX_UNACKNOWLEDGED);
     defaults.put("max.block.ms", RelayRight.TERM.toMillis());
     // Kafka's client refuses a value below the request timeout.
     defaults.put("delivery.timeout.ms", REQUEST_MILLIS + Integer.parseInt("" + request));

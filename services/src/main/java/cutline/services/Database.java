@@ -56,10 +56,6 @@ final class Database {
 
   private static final String HANDLED = "CLOSE cutline_handling; SET LOCAL synchronous_commit = ";
 
-  /** Allows a longer pause before the commit, because a framework may still have work to do. */
-  private static final String AWAIT_FRAMEWORK =
-      "SET LOCAL idle_in_transaction_session_timeout = '1min'";
-
   private static final String NO_SUCH_CURSOR = "34000";
 
   /** How the SQLSTATEs of errors in the data begin. */
@@ -70,7 +66,7 @@ final class Database {
   /** How long a handler may take. Kafka's {@code max.poll.interval.ms} has the same default. */
   static final Duration HANDLER_TIMEOUT = Duration.ofMinutes(5);
 
-  /** Runs work that waits for a database, while the caller does something else. */
+  /** Runs work that mostly waits, while the caller does something else. */
   static final ExecutorService THREADS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("cutline").factory());
 
@@ -133,7 +129,7 @@ final class Database {
   <T extends @Nullable Object> T handling(
       Work<T> work, Runnable onTimeout, Callable<Boolean> isLost) throws Exception {
     try (KeepAlive keepAlive = new KeepAlive(handlerTimeout, onTimeout, isLost)) {
-      Work<T> pinged = connection -> keepAlive.during(connection, work);
+      Work<T> pinged = connection -> work.in(keepAlive.start(connection));
       return framework == null ? run(pinged) : framework.run(pinged);
     }
   }
@@ -173,10 +169,7 @@ final class Database {
     }
     try {
       update(
-          connection,
-          HANDLED
-              + (isDurable ? "on; " : "off; ")
-              + (framework == null ? "COMMIT" : AWAIT_FRAMEWORK));
+          connection, HANDLED + (isDurable ? "on" : "off") + (framework == null ? "; COMMIT" : ""));
     } catch (SQLException e) {
       if (NO_SUCH_CURSOR.equals(e.getSQLState())) {
         throw new IllegalStateException("a message handler ended its own transaction", e);

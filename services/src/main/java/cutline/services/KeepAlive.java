@@ -1,6 +1,5 @@
 package cutline.services;
 
-import cutline.services.Transactions.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,7 +32,6 @@ final class KeepAlive implements AutoCloseable {
   private final Runnable onTimeout;
   private final Callable<Boolean> isLost;
   private volatile @Nullable Connection connection;
-  private boolean isPinging = true;
   private @Nullable Future<?> ping;
   private long ticks;
 
@@ -44,17 +42,14 @@ final class KeepAlive implements AutoCloseable {
     this.isLost = isLost;
   }
 
-  /** Sends pings during {@code work}. The checks last longer, because a commit may hang, too. */
-  <T extends @Nullable Object> T during(Connection used, Work<T> work) throws Exception {
+  /**
+   * Pings {@code used} until {@link #close}, because a framework may take long before it commits. A
+   * ping is an empty statement, so it does no harm if it comes after the commit.
+   */
+  Connection start(Connection used) {
     connection = used;
     RUNNING.add(this);
-    try {
-      return work.in(used);
-    } finally {
-      synchronized (this) { // Waits for a running ping.
-        isPinging = false;
-      }
-    }
+    return used;
   }
 
   private void tick() {
@@ -72,9 +67,9 @@ final class KeepAlive implements AutoCloseable {
     }
   }
 
-  private synchronized boolean ping() throws SQLException {
+  private boolean ping() throws SQLException {
     Connection used = connection;
-    return isPinging && used != null && used.isValid(0);
+    return used != null && used.isValid(0);
   }
 
   /**

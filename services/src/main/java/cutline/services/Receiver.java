@@ -93,6 +93,15 @@ final class Receiver implements Service.Loop {
 
   @Override
   public void run() throws Exception {
+    try {
+      receive();
+    } catch (Exception e) {
+      refusals.postpones(Retries.ALL_PARTITIONS, e, now()).ifPresent(service::warn);
+      throw e;
+    }
+  }
+
+  private void receive() throws Exception {
     ServiceRow.State state = ServiceRow.state(database);
     service.check(state);
     if (!state.isActive()) {
@@ -231,11 +240,6 @@ final class Receiver implements Service.Loop {
     return service.isOpen() && !isReplaced;
   }
 
-  @Override
-  public boolean isOver() {
-    return isReplaced;
-  }
-
   /**
    * Ends the transaction of a handler that has not returned for minutes, and starts a new receiver.
    * The handler's message is set aside when it arrives again.
@@ -255,13 +259,13 @@ final class Receiver implements Service.Loop {
       service.warn("could not tell the next instance to set the message aside: " + e);
     }
     isReplaced = true;
+    service.startReceiver();
     hanging.thread().interrupt();
     try (Connection connection = hanging.connection()) { // Closing frees its place in the pool.
       connection.abort(Runnable::run);
     } catch (SQLException e) {
       // Ignore the error: the database will soon end the idle transaction anyway.
     }
-    service.startReceiver();
   }
 
   private boolean hasLostTransaction() throws Exception {
@@ -285,6 +289,9 @@ final class Receiver implements Service.Loop {
           connection -> isHandled.getAndSet(take(connection, record, numbered, null)),
           this::abandonHandler,
           this::hasLostTransaction);
+      if (isHandled.get()) {
+        refusals.end(Retries.ALL_PARTITIONS);
+      }
     } catch (Refused e) {
       throw e;
     } catch (Exception e) {

@@ -33,7 +33,7 @@ final class Relay implements Service.Loop {
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(20);
-  private static final int MAX_UNACKNOWLEDGED = 8 << 20;
+  static final int MAX_UNACKNOWLEDGED = 8 << 20;
 
   private static final class Channel {
     private long number;

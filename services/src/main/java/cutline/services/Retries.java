@@ -24,6 +24,9 @@ final class Retries {
   private static final Duration MAX_POSTPONEMENT = Duration.ofSeconds(30);
   private static final int MAX_CAUSES = 20;
 
+  /** Stands for a partition if the whole receiver has failed. */
+  static final int ALL_PARTITIONS = -1;
+
   static final String LOCK_TIMEOUT = "55P03";
 
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
@@ -126,7 +129,7 @@ final class Retries {
     blocked = null;
   }
 
-  /** Call this method when the message that failed last in a partition has been set aside. */
+  /** Call this method when a partition no longer waits, as after a message was set aside. */
   void end(int partition) {
     postponed.remove(partition);
     failures.remove(partition);

@@ -42,10 +42,6 @@ public final class Service implements AutoCloseable {
   /** Each loop has its own thread, which calls {@code run} again whenever it returns or throws. */
   interface Loop {
     void run() throws Exception;
-
-    default boolean isOver() {
-      return false;
-    }
   }
 
   /** Thrown if this service must no longer send or receive messages. */
@@ -136,7 +132,9 @@ public final class Service implements AutoCloseable {
 
   private void startThread(String what, Loop loop) {
     Thread.Builder builder = Thread.ofPlatform().daemon().name("%s-%s".formatted(name, what));
-    threads.put(what, builder.start(() -> repeat(what, loop)));
+    Thread thread = builder.unstarted(() -> repeat(what, loop));
+    threads.put(what, thread);
+    thread.start();
   }
 
   /** Kafka's clients hang if the clock is set back, so this makes the loops start new clients. */
@@ -152,7 +150,7 @@ public final class Service implements AutoCloseable {
   }
 
   private void repeat(String what, Loop loop) {
-    while (isOpen && !loop.isOver()) {
+    while (isOpen && Thread.currentThread().equals(threads.get(what))) { // It may be replaced.
       try {
         run(loop);
         continue;

@@ -31,7 +31,11 @@ final class ServiceRow {
       "(SELECT concat(system_identifier, '.', %s) FROM pg_control_system())".formatted(PROCESS);
 
   private static final String HAS_JOINED = "stopped IS NULL AND joined LIKE '%.' || " + PROCESS;
-  private static final String IS_VALID = "relay_until > clock_timestamp()";
+
+  /** An expiry time that is too far in the future was set while the server's clock was wrong. */
+  private static final String IS_VALID =
+      "relay_until < clock_timestamp() + interval '6 s' AND relay_until > clock_timestamp()";
+
   private static final int VERSION = 1;
   private static final String NO_RELAY = "relay = NULL, relay_until = '-infinity'";
 
@@ -282,11 +286,9 @@ final class ServiceRow {
      * another instance has the right, or if the service has stopped.
      */
     @Nullable State take(Duration lockTimeout) throws Exception {
-      // An expiry time that is too far in the future was set while the server's clock was wrong.
-      String isFree = "OR relay_until NOT BETWEEN clock_timestamp() AND clock_timestamp() + 2 * ";
       String sql =
           "SET LOCAL lock_timeout = %s; ".formatted(lockTimeout.toMillis())
-              + extension(", relay_ready = false", isFree + INTERVAL);
+              + extension(", relay_ready = false", "OR NOT (%s)".formatted(IS_VALID));
       return database.atOnce(State::of, sql, instance, 0).stream().findAny().orElse(null);
     }
 

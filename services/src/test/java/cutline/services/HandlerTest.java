@@ -23,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
@@ -367,6 +368,34 @@ class HandlerTest extends ServiceFixture {
         .isInstanceOf(SQLException.class);
     mayEnd.countDown();
     assertThat(slow.get()).isEqualTo(1);
+  }
+
+  /** Without pings, as in a frozen process, the transaction would end after the same time. */
+  @Test
+  void aFrameworkThatIsSlowToCommitKeepsItsTransaction() throws Exception {
+    DataSource source = database("framework");
+    Transactions slow =
+        new Transactions() {
+          @Override
+          public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+            try (OpenTransaction own = OpenTransaction.begin(source)) {
+              T result = work.in(own.connection());
+              String limit = "SHOW idle_in_transaction_session_timeout";
+              assertThat(Database.query(own.connection(), row -> row.getString(1), limit))
+                  .containsExactly("3s");
+              execute(source, "DO $$ BEGIN PERFORM pg_sleep(4); END $$");
+              own.connection().commit();
+              return result;
+            }
+          }
+        };
+    Database database = new Database(source, slow, Database.HANDLER_TIMEOUT);
+    database.handling(connection -> {
+      database.begin(connection, row -> row, "INSERT INTO effect VALUES ('one') RETURNING what");
+      database.handled(connection, true);
+      return 1;
+    });
+    awaitEffects(source, "one");
   }
 
   @Test

@@ -53,7 +53,8 @@ abstract class ServiceFixture {
   static final String JOINED = "SELECT name FROM cutline.service WHERE joined IS NOT NULL";
 
   private static final String MAKE_RELAY =
-      "UPDATE cutline.service SET relay = 'test', relay_until = 'infinity', relay_ready = true, joined = "
+      "UPDATE cutline.service SET relay = 'test', relay_until = clock_timestamp() + '3 s',"
+          + " relay_ready = true, joined = "
           + ServiceRow.SERVER;
 
   /** Starts a new epoch, so that no other test's services are in the control topic. */
@@ -78,6 +79,8 @@ abstract class ServiceFixture {
     Servers.POSTGRES.execute(
         "CREATE DATABASE \"%s\" OWNER %s TEMPLATE template0 %s"
             .formatted(name, PostgresCluster.SERVICE, options));
+    Servers.POSTGRES.execute(
+        "ALTER DATABASE \"%s\" SET search_path = public, pg_catalog".formatted(name));
     DataSource database = Servers.POSTGRES.database(name);
     new Database(database)
         .transaction(connection ->
@@ -90,7 +93,15 @@ abstract class ServiceFixture {
       execute(database, new String(file.readAllBytes(), StandardCharsets.UTF_8));
     }
     execute(database, "CREATE TABLE effect (what text UNIQUE)");
+    setClock(database, "pg_catalog.clock_timestamp()");
     return database;
+  }
+
+  /** Replaces the database's clock with an SQL expression. */
+  static void setClock(DataSource database, String time) throws SQLException {
+    execute(
+        database,
+        "CREATE OR REPLACE FUNCTION public.clock_timestamp() RETURNS timestamptz RETURN " + time);
   }
 
   static void execute(DataSource database, String sql) throws SQLException {
@@ -117,7 +128,10 @@ abstract class ServiceFixture {
     return service;
   }
 
-  /** Creates a service that has joined and may relay messages, but doesn't start its threads. */
+  /**
+   * Creates a service that has joined and may relay messages, but doesn't start its threads. Stops
+   * the database's clock, so that the right to relay doesn't expire.
+   */
   static Service idle(String name, DataSource database) throws Exception {
     Service service =
         new Service(
@@ -125,6 +139,7 @@ abstract class ServiceFixture {
             new Database(database),
             new Broker(Servers.KAFKA.settings()),
             ServiceFixture::store);
+    setClock(database, "timestamptz '2030-01-01'");
     execute(database, MAKE_RELAY);
     return service;
   }

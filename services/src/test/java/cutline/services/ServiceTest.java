@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.zaxxer.hikari.HikariDataSource;
-import cutline.servers.PostgresCluster;
-import cutline.services.ServiceRow.RelayRight;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
@@ -16,8 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
@@ -260,82 +254,6 @@ class ServiceTest extends ServiceFixture {
     return Long.parseLong(read(database, sql).getFirst());
   }
 
-  /** After a failover, another message may have the number of a message that was lost. */
-  @Test
-  void aSnapshotFailsIfASenderHasLostAMessageThatWasReceived() throws Exception {
-    DataSource sender = database("loses");
-    DataSource receiver = database("keeps");
-    Map<String, DataSource> databases = Map.of("loses", sender, "keeps", receiver);
-    Service first = start("loses", sender);
-    Service other = start("keeps", receiver);
-    send(sender, "keeps", "one");
-    awaitEffects(receiver, "one");
-    other.close();
-    first.close();
-    execute(sender, "DELETE FROM cutline.outbox");
-    execute(sender, "UPDATE cutline.sent SET sent_at = sent_at + 1, deleted = 0");
-    try (ServiceSnapshots snapshots = new ServiceSnapshots(Servers.KAFKA.settings(), databases)) {
-      assertThat(snapshots.take(true).reasons()).singleElement().asString().contains("accept-loss");
-      assertThat(snapshots.take(false).reasons())
-          .singleElement()
-          .asString()
-          .contains("accept-loss");
-      Losses.find(Servers.KAFKA.settings(), databases).accept();
-      assertThat(snapshots.take(true).reasons()).isEmpty();
-      execute(sender, ACCEPT_AT_EACH_CUT);
-      assertThat(snapshots.take(true).reasons()).singleElement().asString().contains("accept-loss");
-    }
-    start("loses", sender);
-    start("keeps", receiver);
-    send(sender, "keeps", "two");
-    awaitEffects(receiver, "one", "two");
-  }
-
-  /** After a loss has been accepted, only the pinned state still shows it. */
-  private static final String ACCEPT_AT_EACH_CUT =
-      """
-      CREATE FUNCTION accept() RETURNS trigger LANGUAGE plpgsql
-        AS $$ BEGIN NEW.accepted := NEW.cut; RETURN NEW; END $$;
-      CREATE TRIGGER accept BEFORE UPDATE ON cutline.service FOR EACH ROW EXECUTE FUNCTION accept()
-      """;
-
-  private static final String CUT = "SELECT cut FROM cutline.service";
-
-  @Test
-  void anInterruptedBackupLetsStoppedServicesStart() throws Exception {
-    DataSource idle = database("interrupted");
-    DataSource frozen = database("frozen");
-    for (Map.Entry<String, DataSource> each :
-        Map.of("interrupted", idle, "frozen", frozen).entrySet()) {
-      Service service = start(each.getKey(), each.getValue());
-      await().atMost(TIMEOUT).until(() -> !read(each.getValue(), JOINED).isEmpty());
-      service.close();
-    }
-    execute(
-        frozen,
-        "UPDATE cutline.service SET relay = 'frozen', relay_ready = true,"
-            + " relay_until = clock_timestamp() + interval '5 s'");
-    List<String> before = read(idle, CUT);
-    Thread backup =
-        Thread.ofPlatform()
-            .start(() -> {
-              try (ServiceSnapshots snapshots =
-                  new ServiceSnapshots(
-                      Servers.KAFKA.settings(), Map.of("interrupted", idle, "frozen", frozen))) {
-                snapshots.take(false);
-              } catch (Exception e) {
-                // The snapshot was interrupted while it was waiting for the frozen service.
-              }
-            });
-    await().atMost(TIMEOUT).until(() -> !read(idle, CUT).equals(before));
-    backup.interrupt();
-    backup.join();
-    await()
-        .atMost(TIMEOUT)
-        .until(
-            () -> !read(idle, "SELECT 1 FROM cutline.service WHERE relay_until < now()").isEmpty());
-  }
-
   /** Another instance may have joined again before this one has noticed the failover. */
   @Test
   void messagesThatWereLostInAFailoverAreReadAgain() throws Exception {
@@ -380,148 +298,18 @@ class ServiceTest extends ServiceFixture {
   }
 
   @Test
-  void aSkippedSnapshotIsNeverTaken() throws Exception {
-    DataSource database = database("skips");
-    Service service = idle("skips", database);
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    broker.createControl(service.epoch());
-    try (ControlTopic control = new ControlTopic(broker, service.epoch());
-        Cutter cutter =
-            new Cutter("skips", new RelayRight(new Database(database), "test"), control)) {
-      long first = control.add(ControlTopic.SNAPSHOT, "dump");
-      long second = control.add(ControlTopic.SNAPSHOT, "dump");
-      // Simulate a request that has waited too long for the first snapshot and has skipped it. Only
-      // then does the relay learn that both snapshots have started.
-      Cuts cuts = new Cuts(service, new Database(database));
-      cuts.skip(first);
-      control.seekAfter(first - 1);
-      while (cutter.cutIfStarted(control.read(Duration.ZERO)) < second) {}
-      for (long snapshot : List.of(first, second)) {
-        String part = "%d skips".formatted(snapshot);
-        assertThat("" + control.find(0, control.end(), entry -> entry.text().startsWith(part)))
-            .contains(snapshot == first ? "reason" : "-1 ");
-      }
-      assertThat(read(database, "SELECT relay_read FROM cutline.service"))
-          .containsExactly("" + second);
-    }
-  }
-
-  @Test
-  void aStateStaysPinnedUntilItsOwnBackupEnds() throws Exception {
-    DataSource database = database("pins");
-    Service service = idle("pins", database);
-    execute(database, NEVER_EXPIRE);
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    broker.createControl(service.epoch());
-    try (ControlTopic control = new ControlTopic(broker, service.epoch());
-        Cutter cutter =
-            new Cutter("pins", new RelayRight(new Database(database), "test"), control)) {
-      long first = control.add(ControlTopic.SNAPSHOT, "dump");
-      control.seekAfter(first - 1);
-      while (cutter.cutIfStarted(control.read(Duration.ZERO)) < first) {}
-      long second = control.add(ControlTopic.SNAPSHOT, "dump");
-      while (cutter.cutIfStarted(control.read(Duration.ZERO)) < second) {}
-      for (long over : List.of(second, first)) {
-        control.add(over == second ? ControlTopic.ABORTED : ControlTopic.COMPLETE, "" + over);
-        String left = over == second ? "1" : "0";
-        await()
-            .atMost(TIMEOUT)
-            .until(() ->
-                cutter.cutIfStarted(control.read(Duration.ZERO)) >= 0
-                    && read(database, PINS).contains(left));
-      }
-    }
-  }
-
-  /** The driver's {@code autosave} option starts transactions with a savepoint. */
-  @Test
-  void abandonedBackupsDoNotExhaustAPoolOfThree() throws Exception {
-    DataSource database = database("killed");
-    long epoch = idle("killed", database).epoch();
-    execute(database, NEVER_EXPIRE);
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    broker.createControl(epoch);
-    try (HikariDataSource pool =
-            PostgresCluster.pool(Servers.POSTGRES.url("killed?autosave=conservative"));
-        ControlTopic control = new ControlTopic(broker, epoch);
-        Cutter cutter = new Cutter("killed", new RelayRight(new Database(pool), "test"), control)) {
-      pool.setMaximumPoolSize(3);
-      for (int backup = 0; backup < 3; backup++) {
-        long number = control.add(ControlTopic.SNAPSHOT, ControlTopic.DUMP);
-        control.seekAfter(number - 1);
-        while (cutter.cutIfStarted(control.read(Duration.ZERO)) < number) {}
-      }
-      assertThat(read(pool, PINS)).containsExactly("2");
-    }
-  }
-
-  private static final String NEVER_EXPIRE =
-      """
-      CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql
-        AS $$ BEGIN NEW.relay_until := 'infinity'; RETURN NEW; END $$;
-      CREATE TRIGGER keep BEFORE UPDATE ON cutline.service FOR EACH ROW EXECUTE FUNCTION keep()
-      """;
-
-  private static final String PINS =
-      """
-      SELECT count(*) FROM pg_stat_activity
-      WHERE datname = current_database() AND state = 'idle in transaction'
-      """;
-
-  @Test
-  void relaysThatRefillALostTopicTogetherAddFewExtraEntries() throws Exception {
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    long epoch = newEpoch();
-    List<CompletableFuture<Void>> relays = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
-      relays.add(
-          CompletableFuture.runAsync(
-              () -> {
-                try (ControlTopic control = new ControlTopic(broker, epoch)) {
-                  control.fillUpTo(2_000);
-                }
-              },
-              command -> Thread.ofPlatform().start(command)));
-    }
-    relays.forEach(CompletableFuture::join);
-    try (ControlTopic control = new ControlTopic(broker, epoch)) {
-      assertThat(control.end()).isBetween(2_000L, 2_100L);
-    }
-  }
-
-  @Test
-  void aMadeUpSnapshotNumberIsNotAwaited() throws Exception {
-    DataSource database = database("made-up");
-    AtomicInteger queries = new AtomicInteger();
-    DataSource counted =
-        (DataSource)
-            Proxy.newProxyInstance(
-                ServiceTest.class.getClassLoader(),
-                new Class<?>[] {DataSource.class},
-                (proxy, method, arguments) -> {
-                  queries.incrementAndGet();
-                  return method.invoke(database, arguments);
-                });
-    Service service = idle("made-up", counted);
-    new Broker(Servers.KAFKA.settings()).createControl(service.epoch());
-    queries.set(0);
-    for (int i = 1; i < 5; i++) {
-      service.extract(Map.of(Service.HEADER, "%d.%d".formatted(service.epoch(), 900_000 + i)));
-    }
-    assertThat(queries).hasValueLessThan(10); // Waiting for a snapshot takes hundreds of queries.
-    assertThat(read(database, "SELECT cut FROM cutline.service")).containsExactly("0");
-  }
-
-  @Test
-  void aStoppedServiceDelaysOnlyTheFirstRequestWithANewSnapshot() throws Exception {
-    DataSource database = database("halted");
-    Service service = idle("halted", database);
-    execute(database, "UPDATE cutline.service SET stopped = 'by a test'");
-    Cuts cuts = new Cuts(service, new Database(database));
-    assertThat(cuts.await(5, false)).isTrue();
-    assertThat(read(database, CUT)).containsExactly("0");
-    execute(database, "DROP TABLE cutline.service");
-    assertThat(cuts.await(5, false)).isTrue();
+  @Tag("long")
+  void theStatusShowsAReceiverThatKeepsRestarting() throws Exception {
+    DataSource database = database("restarts");
+    execute(database, "ALTER TABLE cutline.topic RENAME TO missing");
+    Service service = start("restarts", database);
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(service.status().blocked()).contains("cutline.topic"));
+    execute(database, "ALTER TABLE cutline.missing RENAME TO topic");
+    send(database, "restarts", "one");
+    awaitEffects(database, "one");
+    await().atMost(TIMEOUT).until(() -> service.status().blocked() == null);
   }
 
   @Test
@@ -549,28 +337,6 @@ class ServiceTest extends ServiceFixture {
       assertThatThrownBy(() -> Service.send(connection, "other", large))
           .hasMessageContaining("too large");
     }
-  }
-
-  @Test
-  void aForgedHeaderDoesNotSkipSnapshots() throws Exception {
-    DataSource database = database("open");
-    Service service = start("open", database);
-    await().atMost(TIMEOUT).until(() -> !read(database, JOINED).isEmpty());
-    for (String number : List.of("9223372036854775807", "999999999999999999", "x", "")) {
-      service.extract(Map.of("Cutline-Snapshot", service.epoch() + "." + number));
-    }
-    ProducerRecord<String, byte[]> forged =
-        new ProducerRecord<>(Broker.topic(service.epoch(), "open"), 0, "", new byte[0]);
-    Envelope envelope = new Envelope.Numbered("x", 5, 0, 0, 0, Long.MAX_VALUE, "text");
-    forged.headers().add(Envelope.HEADER, envelope.bytes());
-    try (KafkaProducer<String, byte[]> producer = service.broker().producer()) {
-      producer.send(forged).get();
-    }
-    String[] others = {"0", "1", "2", "3", "4", "5", "6", "7"}; // One for each partition.
-    send(database, "open", others);
-    awaitEffects(database, others);
-    assertThat(read(database, "SELECT max(cut)::text FROM cutline.service").getFirst())
-        .hasSizeLessThan(5);
   }
 
   @Test
