@@ -115,6 +115,15 @@ final class ControlTopic implements AutoCloseable {
     }
   }
 
+  /** Throws if Kafka can't be reached. {@link #read} would just return nothing. */
+  void requireKafka() {
+    if (consumer.metrics().values().stream()
+        .filter(each -> each.metricName().name().equals("fetch-rate"))
+        .noneMatch(rate -> (double) rate.metricValue() > 0)) {
+      end(); // Ask only now, because the question would have to wait for a running fetch.
+    }
+  }
+
   /** Returns the number of the newest entry, or 0 if there is none. */
   long end() {
     return consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);

@@ -56,7 +56,7 @@ final class Database {
 
   private static final String HANDLED = "CLOSE cutline_handling; SET LOCAL synchronous_commit = ";
 
-  private static final String NO_SUCH_CURSOR = "34000";
+  static final String NO_SUCH_CURSOR = "34000";
 
   /** How the SQLSTATEs of errors in the data begin. */
   private static final String INVALID_DATA = "22";

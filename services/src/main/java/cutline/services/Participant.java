@@ -82,6 +82,7 @@ final class Participant implements AutoCloseable {
     if (now - renewAt < 0) {
       return false;
     }
+    control.requireKafka(); // Otherwise, another instance should take over.
     database.transaction(right::keep);
     renewAt = now + RENEWAL_INTERVAL.toNanos();
     return true;

@@ -95,7 +95,7 @@ final class Receiver implements Service.Loop {
   public void run() throws Exception {
     try {
       receive();
-    } catch (Exception e) {
+    } catch (Throwable e) {
       refusals.postpones(Retries.ALL_PARTITIONS, e, now()).ifPresent(service::warn);
       throw e;
     }
@@ -294,7 +294,7 @@ final class Receiver implements Service.Loop {
       }
     } catch (Refused e) {
       throw e;
-    } catch (Exception e) {
+    } catch (Throwable e) {
       // If there was a lock conflict before the handler was called, the message isn't to blame:
       // another instance is still handling the same partition.
       if (isHandled.get() || Retries.state(e).matches("40...|" + Retries.LOCK_TIMEOUT)) {

@@ -92,7 +92,8 @@ final class Retries {
 
   /** Returns whether to give up the message whose failed attempt was recorded last. */
   boolean isLast(@Nullable Throwable why, Duration attempt, Duration now) {
-    if (attempts < MAX_ATTEMPTS) {
+    // A handler that has ended its transaction may have left changes, which a retry would repeat.
+    if (attempts < MAX_ATTEMPTS && !state(why).equals(Database.NO_SUCH_CURSOR)) {
       return false;
     }
     if (!state(why).matches(TEMPORARY)) {

@@ -48,6 +48,11 @@ class RetriesTest {
   }
 
   @Test
+  void aHandlerThatHasEndedItsTransactionIsNotRetried() {
+    assertThat(attempts(1, new SQLException("no cursor", Database.NO_SUCH_CURSOR))).isEqualTo(1);
+  }
+
+  @Test
   void conflictsAreRetriedForMinutesInTotal() {
     assertThat(attempts(1, conflict)).isGreaterThan(60);
     assertThat(refusals.blocked()).contains("conflict");

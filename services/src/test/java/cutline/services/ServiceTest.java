@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import cutline.servers.KafkaBroker;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
@@ -310,6 +311,20 @@ class ServiceTest extends ServiceFixture {
     send(database, "restarts", "one");
     awaitEffects(database, "one");
     await().atMost(TIMEOUT).until(() -> service.status().blocked() == null);
+  }
+
+  /** Another instance may still reach Kafka, and must make the service's cuts. */
+  @Test
+  @Tag("long")
+  void anIdleInstanceThatCannotReachKafkaGivesUpTheRightToRelay() throws Exception {
+    DataSource source = database("cut-off");
+    Database database = new Database(source);
+    try (KafkaBroker own = new KafkaBroker()) {
+      closeLater(Service.start("cut-off", source, own.settings(), ServiceFixture::store));
+      await().atMost(TIMEOUT).until(() -> ServiceRow.state(database).isActive());
+      own.kill();
+      await().atMost(TIMEOUT).until(() -> !ServiceRow.state(database).isActive());
+    }
   }
 
   @Test

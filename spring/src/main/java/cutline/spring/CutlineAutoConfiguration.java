@@ -61,7 +61,7 @@ public class CutlineAutoConfiguration {
         database,
         new HandlerTransactions(database, transactions),
         properties.kafka(String.join(",", kafka)),
-        handler);
+        new SpringHandler(database, handler));
   }
 
   /** Creates Cutline's tables after the application's own, with a separate migration history. */

@@ -1,0 +1,136 @@
+package shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import cutline.servers.KafkaBroker;
+import cutline.servers.PostgresCluster;
+import cutline.services.Message;
+import cutline.services.MessageHandler;
+import cutline.services.Service;
+import cutline.spring.Messages;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Whatever a handler does through Spring, each message takes effect once, or is set aside. */
+class ListenersTest {
+
+  private static final List<String> BAD =
+      List.of("commit twice", "hide an error", "roll back", "hide a rollback");
+
+  @EnableAutoConfiguration
+  static class Careless implements MessageHandler {
+
+    final List<String> committed = new CopyOnWriteArrayList<>();
+    private final JdbcTemplate database;
+    private final ApplicationEventPublisher events;
+    private final TransactionTemplate transaction;
+
+    Careless(
+        JdbcTemplate database, ApplicationEventPublisher events, TransactionTemplate transaction) {
+      this.database = database;
+      this.events = events;
+      this.transaction = transaction;
+    }
+
+    @Override
+    public void handle(Connection connection, String sender, Message message) {
+      store(message.type());
+      events.publishEvent(message);
+      if (message.type().equals("commit twice")) {
+        database.execute((ConnectionCallback<Boolean>) this::commitAnyway);
+      } else if (message.type().equals("hide a rollback")) {
+        transaction.executeWithoutResult(inner -> inner.setRollbackOnly());
+      }
+    }
+
+    private boolean commitAnyway(Connection connection) throws SQLException {
+      try {
+        connection.commit();
+      } catch (SQLException e) {
+        connection.rollback();
+        store("second try");
+        connection.commit();
+      }
+      return true;
+    }
+
+    @TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT)
+    void beforeCommit(Message message) {
+      try {
+        if (message.type().equals("roll back")) {
+          database.execute("ROLLBACK");
+        }
+        store(message.type().equals("hide an error") ? null : "listener");
+      } catch (DataAccessException e) {
+        // Hide the error, although PostgreSQL will now roll back instead of committing.
+      }
+    }
+
+    @TransactionalEventListener
+    void afterCommit(Message message) {
+      committed.add(message.type());
+    }
+
+    private void store(String text) {
+      database.update("INSERT INTO effect VALUES (?)", text);
+    }
+  }
+
+  @Test
+  void listenersAndTemplatesFollowTheRulesForHandlers() throws Exception {
+    try (PostgresCluster postgres = new PostgresCluster();
+        KafkaBroker kafka = new KafkaBroker();
+        ConfigurableApplicationContext application = start(postgres, kafka)) {
+      JdbcTemplate database = application.getBean(JdbcTemplate.class);
+      database.execute("CREATE TABLE effect (what text NOT NULL)");
+      BAD.forEach(type -> send(application, type));
+      send(application, "good");
+      Service service = application.getBean(Service.class);
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> service.status().unconfirmed() == 0);
+      assertThat(database.queryForList("SELECT type FROM cutline.set_aside", String.class))
+          .containsExactlyInAnyOrderElementsOf(BAD);
+      assertThat(database.queryForList("SELECT what FROM effect", String.class))
+          .containsExactlyInAnyOrder("good", "listener");
+      assertThat(application.getBean(Careless.class).committed).containsExactly("good");
+    }
+  }
+
+  private static void send(ConfigurableApplicationContext application, String type) {
+    Message message = new Message(type, type, new byte[0]);
+    application
+        .getBean(TransactionTemplate.class)
+        .executeWithoutResult(status -> application.getBean(Messages.class).send("careless", message));
+  }
+
+  private static ConfigurableApplicationContext start(PostgresCluster postgres, KafkaBroker kafka)
+      throws SQLException {
+    postgres.execute("CREATE DATABASE careless");
+    return new SpringApplicationBuilder(Careless.class)
+        .web(WebApplicationType.NONE)
+        .run(
+            "--spring.application.name=careless",
+            "--spring.flyway.locations=classpath:none",
+            "--spring.jpa.hibernate.ddl-auto=none",
+            "--spring.datasource.url=" + postgres.url("careless"),
+            "--spring.datasource.username=" + PostgresCluster.USER,
+            "--spring.kafka.bootstrap-servers=" + kafka.settings().get("bootstrap.servers"));
+  }
+}

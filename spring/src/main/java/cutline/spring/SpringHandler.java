@@ -1,0 +1,80 @@
+package cutline.spring;
+
+import cutline.services.Message;
+import cutline.services.MessageHandler;
+import java.sql.Connection;
+import java.util.List;
+import javax.sql.DataSource;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
+
+/**
+ * Applies the rules for handlers to Spring's part of the work. {@code JdbcTemplate} gets the
+ * handler's connection, which can't end the transaction. Listeners for the time before the commit
+ * run as part of the handler, so that the library notices if one of them has hidden an error.
+ */
+record SpringHandler(DataSource database, MessageHandler handler) implements MessageHandler {
+
+  /** Listeners that have done their work before the commit, and must not repeat it. */
+  private record Prepared(List<TransactionSynchronization> listeners)
+      implements TransactionSynchronization {
+
+    @Override
+    public void suspend() {
+      listeners.forEach(TransactionSynchronization::suspend);
+    }
+
+    @Override
+    public void resume() {
+      listeners.forEach(TransactionSynchronization::resume);
+    }
+
+    @Override
+    public void afterCommit() {
+      TransactionSynchronizationUtils.invokeAfterCommit(listeners);
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      TransactionSynchronizationUtils.invokeAfterCompletion(listeners, status);
+    }
+  }
+
+  @Override
+  public void handle(Connection connection, String sender, Message message) throws Exception {
+    ConnectionHolder own = new ConnectionHolder(connection, true);
+    ConnectionHolder original = bind(own);
+    try {
+      if (original.hasTimeout()) {
+        own.setTimeoutInMillis(original.getTimeToLiveInMillis());
+      }
+      handler.handle(connection, sender, message);
+      if (!own.isRollbackOnly()) {
+        prepareCommit();
+      }
+      if (own.isRollbackOnly()) { // A listener may have failed, too.
+        original.setRollbackOnly();
+      }
+    } finally {
+      bind(original);
+    }
+  }
+
+  /** Returns the connection that was bound until now. */
+  private ConnectionHolder bind(ConnectionHolder next) {
+    Object before = TransactionSynchronizationManager.unbindResource(database);
+    TransactionSynchronizationManager.bindResource(database, next);
+    return (ConnectionHolder) before;
+  }
+
+  private static void prepareCommit() {
+    TransactionSynchronizationUtils.triggerBeforeCommit(false);
+    TransactionSynchronizationUtils.triggerBeforeCompletion();
+    Prepared prepared = new Prepared(TransactionSynchronizationManager.getSynchronizations());
+    TransactionSynchronizationManager.clearSynchronization();
+    TransactionSynchronizationManager.initSynchronization();
+    TransactionSynchronizationManager.registerSynchronization(prepared);
+  }
+}
