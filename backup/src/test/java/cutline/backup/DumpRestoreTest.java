@@ -104,6 +104,19 @@ class DumpRestoreTest {
   }
 
   @Test
+  void aPoolerThatSharesSessionsIsRefused() throws Exception {
+    server.execute("CREATE DATABASE pooled");
+    server.execute("ALTER DATABASE pooled SET search_path = public, pg_catalog");
+    Services.Database place = place(server, "pooled");
+    new PostgresTool(place).run("psql", "--command=CREATE TABLE price ()");
+    DatabaseDump.prepare("orders", place).close();
+    String oneSession = "CREATE FUNCTION pg_backend_pid() RETURNS integer RETURN 7";
+    new PostgresTool(place).run("psql", "--command=" + oneSession);
+    assertThatThrownBy(() -> DatabaseDump.prepare("orders", place))
+        .hasMessageContaining("connect to PostgreSQL directly");
+  }
+
+  @Test
   void aDumpThatWouldLackRowsIsRefused() throws Exception {
     server.execute("CREATE DATABASE reloads");
     Services.Database place = place(server, "reloads");
