@@ -9,6 +9,12 @@ import cutline.services.Message;
 import cutline.services.MessageHandler;
 import cutline.services.Service;
 import cutline.spring.Messages;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.Id;
+import jakarta.persistence.PersistenceContext;
+import jakarta.persistence.PostPersist;
+import jakarta.persistence.Transient;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -31,7 +37,19 @@ import org.springframework.transaction.support.TransactionTemplate;
 class ListenersTest {
 
   private static final List<String> BAD =
-      List.of("commit twice", "hide an error", "roll back", "hide a rollback");
+      List.of("commit twice", "hide an error", "roll back", "hide a rollback", "hide it in JPA");
+
+  /** JPA calls back only when it writes the entity, which is normally during the commit. */
+  @Entity(name = "audit")
+  static class Audit {
+    @Id long id;
+    @Transient Runnable callback;
+
+    @PostPersist
+    void written() {
+      callback.run();
+    }
+  }
 
   @EnableAutoConfiguration
   static class Careless implements MessageHandler {
@@ -40,6 +58,7 @@ class ListenersTest {
     private final JdbcTemplate database;
     private final ApplicationEventPublisher events;
     private final TransactionTemplate transaction;
+    @PersistenceContext private EntityManager entities;
 
     Careless(
         JdbcTemplate database, ApplicationEventPublisher events, TransactionTemplate transaction) {
@@ -56,6 +75,10 @@ class ListenersTest {
         database.execute((ConnectionCallback<Boolean>) this::commitAnyway);
       } else if (message.type().equals("hide a rollback")) {
         transaction.executeWithoutResult(inner -> inner.setRollbackOnly());
+      } else if (message.type().equals("hide it in JPA")) {
+        Audit audit = new Audit();
+        audit.callback = this::hideAnError;
+        entities.persist(audit);
       }
     }
 
@@ -72,11 +95,16 @@ class ListenersTest {
 
     @TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT)
     void beforeCommit(Message message) {
+      switch (message.type()) {
+        case "roll back" -> database.execute("ROLLBACK");
+        case "hide an error" -> hideAnError();
+        default -> store("listener");
+      }
+    }
+
+    private void hideAnError() {
       try {
-        if (message.type().equals("roll back")) {
-          database.execute("ROLLBACK");
-        }
-        store(message.type().equals("hide an error") ? null : "listener");
+        store(null);
       } catch (DataAccessException e) {
         // Hide the error, although PostgreSQL will now roll back instead of committing.
       }
@@ -98,15 +126,16 @@ class ListenersTest {
         KafkaBroker kafka = new KafkaBroker();
         ConfigurableApplicationContext application = start(postgres, kafka)) {
       JdbcTemplate database = application.getBean(JdbcTemplate.class);
-      database.execute("CREATE TABLE effect (what text NOT NULL)");
+      database.execute("CREATE TABLE effect (what text NOT NULL); CREATE TABLE audit (id bigint)");
       BAD.forEach(type -> send(application, type));
       send(application, "good");
       Service service = application.getBean(Service.class);
-      await()
-          .atMost(Duration.ofMinutes(2))
-          .until(() -> service.status().unconfirmed() == 0);
+      await().atMost(Duration.ofMinutes(2)).until(() -> service.status().unconfirmed() == 0);
       assertThat(database.queryForList("SELECT type FROM cutline.set_aside", String.class))
           .containsExactlyInAnyOrderElementsOf(BAD);
+      assertThat(database.queryForList("SELECT reason FROM cutline.set_aside", String.class))
+          .filteredOn(reason -> reason.contains("current transaction is aborted"))
+          .hasSize(2);
       assertThat(database.queryForList("SELECT what FROM effect", String.class))
           .containsExactlyInAnyOrder("good", "listener");
       assertThat(application.getBean(Careless.class).committed).containsExactly("good");
@@ -115,9 +144,10 @@ class ListenersTest {
 
   private static void send(ConfigurableApplicationContext application, String type) {
     Message message = new Message(type, type, new byte[0]);
+    Messages messages = application.getBean(Messages.class);
     application
         .getBean(TransactionTemplate.class)
-        .executeWithoutResult(status -> application.getBean(Messages.class).send("careless", message));
+        .executeWithoutResult(status -> messages.send("careless", message));
   }
 
   private static ConfigurableApplicationContext start(PostgresCluster postgres, KafkaBroker kafka)

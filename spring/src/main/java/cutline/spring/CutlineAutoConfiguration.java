@@ -61,7 +61,7 @@ public class CutlineAutoConfiguration {
         database,
         new HandlerTransactions(database, transactions),
         properties.kafka(String.join(",", kafka)),
-        new SpringHandler(database, handler));
+        new SpringHandler(database, transactions, handler));
   }
 
   /** Creates Cutline's tables after the application's own, with a separate migration history. */

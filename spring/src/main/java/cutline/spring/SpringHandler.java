@@ -6,16 +6,21 @@ import java.sql.Connection;
 import java.util.List;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Applies the rules for handlers to Spring's part of the work. {@code JdbcTemplate} gets the
  * handler's connection, which can't end the transaction. Listeners for the time before the commit
  * run as part of the handler, so that the library notices if one of them has hidden an error.
  */
-record SpringHandler(DataSource database, MessageHandler handler) implements MessageHandler {
+record SpringHandler(
+    DataSource database, PlatformTransactionManager transactions, MessageHandler handler)
+    implements MessageHandler {
 
   /** Listeners that have done their work before the commit, and must not repeat it. */
   private record Prepared(List<TransactionSynchronization> listeners)
@@ -69,8 +74,10 @@ record SpringHandler(DataSource database, MessageHandler handler) implements Mes
     return (ConnectionHolder) before;
   }
 
-  private static void prepareCommit() {
+  private void prepareCommit() {
     TransactionSynchronizationUtils.triggerBeforeCommit(false);
+    // This joins the message's transaction. JPA's callbacks may hide errors, too.
+    new TransactionTemplate(transactions).executeWithoutResult(TransactionStatus::flush);
     TransactionSynchronizationUtils.triggerBeforeCompletion();
     Prepared prepared = new Prepared(TransactionSynchronizationManager.getSynchronizations());
     TransactionSynchronizationManager.clearSynchronization();
