@@ -7,6 +7,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
@@ -63,23 +64,25 @@ final class LockWatch implements AutoCloseable {
     Thread.ofPlatform().daemon().start(() -> run(database, connection));
   }
 
+  /** Starts again if the watch is interrupted, as by a job that ends all long statements. */
   private void run(Services.Database database, Connection first) {
-    try {
-      for (Connection next = first; !watch(next); next = database.connect()) {
-        Thread.sleep(RETRY_DELAY);
-      }
-    } catch (SQLException | InterruptedException e) {
-      // If the server is down, the dump fails, too, and says why.
-      if (e instanceof SQLException failed && !isInterrupted(failed)) {
-        System.getLogger(LockWatch.class.getName())
-            .log(Level.WARNING, "the dump can't give way to other statements: " + e.getMessage());
+    for (Connection next = first; !reason.isDone(); next = null) {
+      try {
+        watch(next == null ? database.connect() : next);
+        reason.complete(null);
+      } catch (SQLException e) {
+        if (isInterrupted(e)) {
+          LockSupport.parkNanos(RETRY_DELAY.toNanos());
+        } else {
+          System.getLogger(LockWatch.class.getName())
+              .log(Level.WARNING, "the dump can't give way to other statements: " + e.getMessage());
+          reason.complete(null);
+        }
       }
     }
-    reason.complete(null);
   }
 
-  /** Returns false if the watch must start again, as after a job has ended all long statements. */
-  private boolean watch(Connection connection) throws SQLException {
+  private void watch(Connection connection) throws SQLException {
     try (connection;
         Statement statement = connection.createStatement()) {
       connection.setNetworkTimeout(Runnable::run, 0);
@@ -88,19 +91,16 @@ final class LockWatch implements AutoCloseable {
       statement.execute(WATCH);
     } catch (PSQLException e) {
       ServerErrorMessage error = e.getServerErrorMessage();
-      if (isInterrupted(e)) {
-        return false;
-      } else if (error == null || !GAVE_WAY.equals(e.getSQLState())) {
+      if (error == null || !GAVE_WAY.equals(e.getSQLState())) {
         throw e;
       }
       reason.complete(error.getMessage());
     }
-    return true;
   }
 
-  /** Returns whether the connection was lost, or an administrator has intervened. */
+  /** Returns whether the connection was lost or refused, or an administrator has intervened. */
   private static boolean isInterrupted(SQLException e) {
-    return ("" + e.getSQLState()).matches("(08|57)...");
+    return ("" + e.getSQLState()).matches("(08|53|57)...");
   }
 
   /** Returns why the dump was ended; {@code null} if it wasn't. Release the locks first. */
@@ -114,6 +114,6 @@ final class LockWatch implements AutoCloseable {
   /** Waits briefly for the watch to end, so that it leaves no connection behind. */
   @Override
   public void close() {
-    reason();
+    reason.complete(reason());
   }
 }

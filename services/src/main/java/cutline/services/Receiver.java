@@ -289,9 +289,6 @@ final class Receiver implements Service.Loop {
           connection -> isHandled.getAndSet(take(connection, record, numbered, null)),
           this::abandonHandler,
           this::hasLostTransaction);
-      if (isHandled.get()) {
-        refusals.end(Retries.ALL_PARTITIONS);
-      }
     } catch (Refused e) {
       throw e;
     } catch (Throwable e) {

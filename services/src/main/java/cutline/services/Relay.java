@@ -92,9 +92,13 @@ final class Relay implements Service.Loop {
 
   @Override
   public void run() throws Exception {
-    service.check(ServiceRow.state(database));
-    ServiceRow.State state = right.take(TAKEOVER_TIMEOUT);
-    if (state == null) {
+    ServiceRow.State state = ServiceRow.state(database);
+    service.check(state);
+    boolean isWanted = !state.isRelayed() && state.stopped() == null;
+    if (isWanted) { // If Kafka doesn't answer, leave the right to another instance.
+      service.broker().createControl(service.epoch());
+    }
+    if (!isWanted || (state = right.take(TAKEOVER_TIMEOUT)) == null) {
       Thread.sleep(STANDBY_INTERVAL);
       return;
     }

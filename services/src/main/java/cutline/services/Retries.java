@@ -93,11 +93,11 @@ final class Retries {
   /** Returns whether to give up the message whose failed attempt was recorded last. */
   boolean isLast(@Nullable Throwable why, Duration attempt, Duration now) {
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
-    if (attempts < MAX_ATTEMPTS && !state(why).equals(Database.NO_SUCH_CURSOR)) {
-      return false;
-    }
-    if (!state(why).matches(TEMPORARY)) {
+    if (state(why).equals(Database.NO_SUCH_CURSOR)
+        || attempt.compareTo(Database.HANDLER_TIMEOUT) >= 0) {
       return true;
+    } else if (attempts < MAX_ATTEMPTS || !state(why).matches(TEMPORARY)) {
+      return attempts >= MAX_ATTEMPTS;
     }
     if (now.minus(lastAt).compareTo(MAX_RETRY_TIME) > 0) {
       waited = Duration.ZERO;
@@ -130,7 +130,7 @@ final class Retries {
     blocked = null;
   }
 
-  /** Call this method when a partition no longer waits, as after a message was set aside. */
+  /** Call this method when the message that failed last in a partition has been set aside. */
   void end(int partition) {
     postponed.remove(partition);
     failures.remove(partition);

@@ -53,6 +53,13 @@ class RetriesTest {
   }
 
   @Test
+  void aStatementThatHasUsedUpTheTimeForAHandlerIsNotRetried() {
+    SQLException timeout = new SQLException("statement timeout", "57014");
+    refusals.delays(0, 1, timeout, Database.HANDLER_TIMEOUT, now);
+    assertThat(refusals.isLast(timeout, Database.HANDLER_TIMEOUT, now)).isTrue();
+  }
+
+  @Test
   void conflictsAreRetriedForMinutesInTotal() {
     assertThat(attempts(1, conflict)).isGreaterThan(60);
     assertThat(refusals.blocked()).contains("conflict");

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
@@ -325,6 +326,24 @@ class ServiceTest extends ServiceFixture {
       own.kill();
       await().atMost(TIMEOUT).until(() -> !ServiceRow.state(database).isActive());
     }
+  }
+
+  @Test
+  void anInstanceThatCannotReachKafkaDoesNotTakeTheRightToRelay() throws Exception {
+    DataSource source = database("no-kafka");
+    idle("no-kafka", source);
+    execute(source, "UPDATE cutline.service SET relay_until = '-infinity'");
+    Database database = new Database(source);
+    Broker away =
+        new Broker(
+            Map.of(
+                "bootstrap.servers", "127.0.0.1:1",
+                "request.timeout.ms", 100,
+                "default.api.timeout.ms", 100));
+    Service service = new Service("no-kafka", database, away, ServiceFixture::store);
+    assertThatThrownBy(new Relay(service, database, "away")::run)
+        .hasRootCauseInstanceOf(TimeoutException.class);
+    assertThat(read(source, "SELECT relay FROM cutline.service")).containsExactly("test");
   }
 
   @Test
