@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class HandlerConnection implements AutoCloseable {
 
   /** Matches the spaces, semicolons and comments before a statement. */
-  private static final String SKIP = "(?:\\s++|;|--[^\n]*+\n|/\\*(?:(?!\\*/).)*+\\*/)*+";
+  private static final String SKIP = "(?:\\s++|;|--[^\n\r]*+|/\\*(?:(?!\\*/).)*+\\*/)*+";
 
   private static final Pattern ENDS =
       pattern(

@@ -21,7 +21,6 @@ final class Retries {
   private static final int MAX_PAUSE_FACTOR = 10;
   private static final Duration REPORT_DELAY = Duration.ofSeconds(5);
   private static final Duration POSTPONED_REPORT_DELAY = Duration.ofSeconds(10);
-  private static final Duration MAX_POSTPONEMENT = Duration.ofSeconds(30);
   private static final int MAX_CAUSES = 20;
 
   /** Stands for a partition if the whole receiver has failed. */
@@ -87,7 +86,9 @@ final class Retries {
 
   /** Forgets partitions that are no longer postponed, such as those that have been reassigned. */
   void forgetOld(Duration now) {
-    postponed.values().removeIf(each -> now.minus(each.last()).compareTo(MAX_POSTPONEMENT) > 0);
+    postponed
+        .values()
+        .removeIf(each -> now.minus(each.last()).compareTo(POSTPONED_REPORT_DELAY) > 0);
   }
 
   /** Returns whether to give up the message whose failed attempt was recorded last. */
