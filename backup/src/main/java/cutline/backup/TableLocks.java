@@ -51,6 +51,7 @@ record TableLocks(Connection connection, LockWatch watch) implements AutoCloseab
    */
   static TableLocks take(Services.Database database) throws SQLException {
     Connection connection = database.connect();
+    LockWatch watch = null;
     try (Statement statement = connection.createStatement()) {
       // Look for tables before the transaction, because the transaction must not have a snapshot
       // yet.
@@ -59,11 +60,14 @@ record TableLocks(Connection connection, LockWatch watch) implements AutoCloseab
       statement.execute(
           "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = '5s';"
               + " SET LOCAL idle_in_transaction_session_timeout = 0");
-      LockWatch watch = new LockWatch(database);
+      watch = new LockWatch(database);
       statement.execute("LOCK TABLE %s IN ACCESS SHARE MODE".formatted(tables));
       return new TableLocks(connection, watch);
     } catch (SQLException e) {
       connection.close();
+      if (watch != null) {
+        watch.close();
+      }
       throw e;
     }
   }

@@ -19,16 +19,20 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
+import javax.sql.DataSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -54,7 +58,6 @@ class ListenersTest {
   @EnableAutoConfiguration
   static class Careless implements MessageHandler {
 
-    final List<String> committed = new CopyOnWriteArrayList<>();
     private final JdbcTemplate database;
     private final ApplicationEventPublisher events;
     private final TransactionTemplate transaction;
@@ -112,7 +115,9 @@ class ListenersTest {
 
     @TransactionalEventListener
     void afterCommit(Message message) {
-      committed.add(message.type());
+      TransactionTemplate next = new TransactionTemplate(transaction.getTransactionManager());
+      next.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+      next.executeWithoutResult(status -> store("after " + message.type()));
     }
 
     private void store(String text) {
@@ -120,25 +125,26 @@ class ListenersTest {
     }
   }
 
-  @Test
-  void listenersAndTemplatesFollowTheRulesForHandlers() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void listenersAndTemplatesFollowTheRulesForHandlers(boolean usesJpa) throws Exception {
+    List<String> bad = BAD.stream().filter(type -> usesJpa || !type.endsWith("JPA")).toList();
     try (PostgresCluster postgres = new PostgresCluster();
         KafkaBroker kafka = new KafkaBroker();
-        ConfigurableApplicationContext application = start(postgres, kafka)) {
+        ConfigurableApplicationContext application = start(postgres, kafka, usesJpa)) {
       JdbcTemplate database = application.getBean(JdbcTemplate.class);
       database.execute("CREATE TABLE effect (what text NOT NULL); CREATE TABLE audit (id bigint)");
-      BAD.forEach(type -> send(application, type));
+      bad.forEach(type -> send(application, type));
       send(application, "good");
       Service service = application.getBean(Service.class);
       await().atMost(Duration.ofMinutes(2)).until(() -> service.status().unconfirmed() == 0);
       assertThat(database.queryForList("SELECT type FROM cutline.set_aside", String.class))
-          .containsExactlyInAnyOrderElementsOf(BAD);
+          .containsExactlyInAnyOrderElementsOf(bad);
       assertThat(database.queryForList("SELECT reason FROM cutline.set_aside", String.class))
           .filteredOn(reason -> reason.contains("current transaction is aborted"))
-          .hasSize(2);
+          .hasSize(usesJpa ? 2 : 1);
       assertThat(database.queryForList("SELECT what FROM effect", String.class))
-          .containsExactlyInAnyOrder("good", "listener");
-      assertThat(application.getBean(Careless.class).committed).containsExactly("good");
+          .containsExactlyInAnyOrder("good", "listener", "after good");
     }
   }
 
@@ -150,11 +156,20 @@ class ListenersTest {
         .executeWithoutResult(status -> messages.send("careless", message));
   }
 
-  private static ConfigurableApplicationContext start(PostgresCluster postgres, KafkaBroker kafka)
-      throws SQLException {
+  private static ConfigurableApplicationContext start(
+      PostgresCluster postgres, KafkaBroker kafka, boolean usesJpa) throws SQLException {
     postgres.execute("CREATE DATABASE careless");
     return new SpringApplicationBuilder(Careless.class)
         .web(WebApplicationType.NONE)
+        .initializers(
+            (GenericApplicationContext beans) -> {
+              if (!usesJpa) {
+                beans.registerBean(
+                    "transactionManager",
+                    JdbcTransactionManager.class,
+                    () -> new JdbcTransactionManager(beans.getBean(DataSource.class)));
+              }
+            })
         .run(
             "--spring.application.name=careless",
             "--spring.flyway.locations=classpath:none",

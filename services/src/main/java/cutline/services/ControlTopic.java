@@ -120,7 +120,7 @@ final class ControlTopic implements AutoCloseable {
     if (consumer.metrics().values().stream()
         .filter(each -> each.metricName().name().equals("fetch-rate"))
         .noneMatch(rate -> (double) rate.metricValue() > 0)) {
-      end(); // Ask only now, because the question would have to wait for a running fetch.
+      consumer.listTopics(); // Any broker can answer, but a running fetch would delay the answer.
     }
   }
 

@@ -148,7 +148,7 @@ final class Database {
   /** Calls a handler in a {@link #handling} transaction. Its statements may take minutes. */
   void call(MessageHandler handler, Connection connection, String sender, Message message)
       throws Exception {
-    connection.setNetworkTimeout(Runnable::run, (int) handlerTimeout.toMillis());
+    connection.setNetworkTimeout(Runnable::run, 2 * (int) handlerTimeout.toMillis());
     try (HandlerConnection own = new HandlerConnection(connection)) {
       handler.handle(own.connection(), sender, message);
     } catch (VirtualMachineError e) {

@@ -105,6 +105,7 @@ final class Receiver implements Service.Loop {
     ServiceRow.State state = ServiceRow.state(database);
     service.check(state);
     if (!state.isActive()) {
+      refusals.forgetOld(now());
       Thread.sleep(POLL_TIMEOUT);
       return;
     }

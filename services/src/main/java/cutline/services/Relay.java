@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the messages in the outbox. A message's number is committed before the message is sent, so
@@ -94,11 +95,8 @@ final class Relay implements Service.Loop {
   public void run() throws Exception {
     ServiceRow.State state = ServiceRow.state(database);
     service.check(state);
-    boolean isWanted = !state.isRelayed() && state.stopped() == null;
-    if (isWanted) { // If Kafka doesn't answer, leave the right to another instance.
-      service.broker().createControl(service.epoch());
-    }
-    if (!isWanted || (state = right.take(TAKEOVER_TIMEOUT)) == null) {
+    state = state.isRelayed() || state.stopped() != null ? null : takeOver();
+    if (state == null) {
       Thread.sleep(STANDBY_INTERVAL);
       return;
     }
@@ -109,6 +107,11 @@ final class Relay implements Service.Loop {
     } finally { // Let another instance relay.
       right.release();
     }
+  }
+
+  private ServiceRow.@Nullable State takeOver() throws Exception {
+    service.broker().createControl(service.epoch()); // Without Kafka, leave it to another instance.
+    return right.take(TAKEOVER_TIMEOUT);
   }
 
   private void relay(ServiceRow.State state) throws Exception {

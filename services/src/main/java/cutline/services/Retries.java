@@ -27,6 +27,7 @@ final class Retries {
   static final int ALL_PARTITIONS = -1;
 
   static final String LOCK_TIMEOUT = "55P03";
+  private static final String CANCELED = "57014";
 
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
   private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03";
@@ -93,12 +94,12 @@ final class Retries {
 
   /** Returns whether to give up the message whose failed attempt was recorded last. */
   boolean isLast(@Nullable Throwable why, Duration attempt, Duration now) {
+    boolean isTooSlow = state(why).equals(CANCELED) && attempt.compareTo(MAX_RETRY_TIME) > 0;
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
-    if (state(why).equals(Database.NO_SUCH_CURSOR)
-        || attempt.compareTo(Database.HANDLER_TIMEOUT) >= 0) {
+    if (attempts < MAX_ATTEMPTS && !isTooSlow && !state(why).equals(Database.NO_SUCH_CURSOR)) {
+      return false;
+    } else if (!state(why).matches(TEMPORARY)) {
       return true;
-    } else if (attempts < MAX_ATTEMPTS || !state(why).matches(TEMPORARY)) {
-      return attempts >= MAX_ATTEMPTS;
     }
     if (now.minus(lastAt).compareTo(MAX_RETRY_TIME) > 0) {
       waited = Duration.ZERO;

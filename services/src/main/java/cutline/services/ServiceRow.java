@@ -34,7 +34,7 @@ final class ServiceRow {
 
   /** An expiry time that is too far in the future was set while the server's clock was wrong. */
   private static final String IS_VALID =
-      "relay_until < clock_timestamp() + interval '6 s' AND relay_until > clock_timestamp()";
+      "relay_until BETWEEN clock_timestamp() AND clock_timestamp() + 2 * " + RelayRight.INTERVAL;
 
   private static final int VERSION = 1;
   private static final String NO_RELAY = "relay = NULL, relay_until = '-infinity'";
@@ -266,9 +266,10 @@ final class ServiceRow {
    */
   record RelayRight(Database database, String instance) {
 
-    static final Duration TERM = Duration.ofSeconds(3);
+    private static final int SECONDS = 3;
+    static final Duration TERM = Duration.ofSeconds(SECONDS);
 
-    private static final String INTERVAL = "interval '%s ms'".formatted(TERM.toMillis());
+    private static final String INTERVAL = "interval '" + SECONDS + " s'";
     private static final String IS_KEPT = "AND %s AND %s".formatted(HAS_JOINED, IS_VALID);
     private static final String LOCK = State.QUERY + " WHERE relay = ? " + IS_KEPT;
 
@@ -305,7 +306,8 @@ final class ServiceRow {
     /** Extends the right, and locks the row until the transaction ends. */
     State keep(Connection connection) throws SQLException, Lost {
       // Change the row rarely: while a dump is running, the database keeps all versions of the row.
-      String sql = "%s + 0.8 * %s FOR NO KEY UPDATE".formatted(LOCK, INTERVAL);
+      String sql =
+          LOCK + " AND relay_until > clock_timestamp() + 0.8 * " + INTERVAL + " FOR NO KEY UPDATE";
       List<State> fresh = Database.query(connection, State::of, sql, instance);
       return require(
           fresh.isEmpty()

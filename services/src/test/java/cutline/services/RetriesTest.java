@@ -55,6 +55,9 @@ class RetriesTest {
   @Test
   void aStatementThatHasUsedUpTheTimeForAHandlerIsNotRetried() {
     SQLException timeout = new SQLException("statement timeout", "57014");
+    SQLException frozen = new SQLException("idle in transaction", "25P03");
+    refusals.delays(0, 1, frozen, Database.HANDLER_TIMEOUT, now);
+    assertThat(refusals.isLast(frozen, Database.HANDLER_TIMEOUT, now)).isFalse();
     refusals.delays(0, 1, timeout, Database.HANDLER_TIMEOUT, now);
     assertThat(refusals.isLast(timeout, Database.HANDLER_TIMEOUT, now)).isTrue();
   }

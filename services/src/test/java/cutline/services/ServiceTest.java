@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.servers.KafkaBroker;
+import cutline.services.ServiceRow.RelayRight;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
@@ -324,7 +325,10 @@ class ServiceTest extends ServiceFixture {
       closeLater(Service.start("cut-off", source, own.settings(), ServiceFixture::store));
       await().atMost(TIMEOUT).until(() -> ServiceRow.state(database).isActive());
       own.kill();
-      await().atMost(TIMEOUT).until(() -> !ServiceRow.state(database).isActive());
+      await()
+          .atMost(TIMEOUT)
+          .during(RelayRight.TERM.multipliedBy(3))
+          .until(() -> !ServiceRow.state(database).isActive());
     }
   }
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
@@ -29,6 +30,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.PlatformTransactionManager;
 
 /** Starts a {@link Service} for an application that has a {@link MessageHandler}. */
@@ -47,10 +49,14 @@ public class CutlineAutoConfiguration {
       CutlineProperties properties,
       @Value("${spring.application.name:}") String application,
       Environment environment,
-      DataSource database,
+      DataSource source,
       PlatformTransactionManager transactions,
       MessageHandler handler)
       throws Exception {
+    DataSource database = // Transaction managers use the proxy's target, too.
+        source instanceof TransactionAwareDataSourceProxy proxy
+            ? Objects.requireNonNull(proxy.getTargetDataSource())
+            : source;
     String name = properties.service();
     List<String> kafka =
         Binder.get(environment)

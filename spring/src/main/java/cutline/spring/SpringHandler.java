@@ -8,6 +8,7 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
@@ -56,14 +57,18 @@ record SpringHandler(
         own.setTimeoutInMillis(original.getTimeToLiveInMillis());
       }
       handler.handle(connection, sender, message);
-      if (!own.isRollbackOnly()) {
-        prepareCommit();
-      }
-      if (own.isRollbackOnly()) { // A listener may have failed, too.
-        original.setRollbackOnly();
-      }
+      requireCommittable(own);
+      prepareCommit();
+      requireCommittable(own);
     } finally {
       bind(original);
+    }
+  }
+
+  private static void requireCommittable(ConnectionHolder transaction) {
+    if (transaction.isRollbackOnly()) {
+      throw new UnexpectedRollbackException(
+          "a transactional method has failed, so the message's transaction can't be committed");
     }
   }
 
