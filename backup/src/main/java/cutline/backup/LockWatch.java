@@ -57,6 +57,7 @@ final class LockWatch implements AutoCloseable {
       """;
 
   private final CompletableFuture<@Nullable String> reason = new CompletableFuture<>();
+  private volatile @Nullable Statement running;
 
   /** Call this after the dump's transaction has begun. The watch ends with that transaction. */
   LockWatch(Services.Database database) throws SQLException {
@@ -88,6 +89,7 @@ final class LockWatch implements AutoCloseable {
       connection.setNetworkTimeout(Runnable::run, 0);
       connection.setAutoCommit(false);
       statement.setQueryTimeout(0);
+      running = statement;
       statement.execute(WATCH);
     } catch (PSQLException e) {
       ServerErrorMessage error = e.getServerErrorMessage();
@@ -114,6 +116,14 @@ final class LockWatch implements AutoCloseable {
   /** Waits briefly for the watch to end, so that it leaves no connection behind. */
   @Override
   public void close() {
-    reason.complete(reason());
+    boolean isLate = reason.complete(reason());
+    Statement watch = running;
+    try {
+      if (isLate && watch != null) { // If the server's clock was set back, the watch oversleeps.
+        watch.cancel();
+      }
+    } catch (SQLException e) {
+      // Ignore the error: the watch has just ended.
+    }
   }
 }

@@ -35,6 +35,8 @@ final class HandlerConnection implements AutoCloseable {
   /** The SQLSTATE of a refused commit. The transaction is over, so nothing refuses the next one. */
   private static final String REFUSED_COMMIT = "2D000";
 
+  private static final String MUST_NOT_END = "a message handler must not end its own transaction";
+
   /** From objects of these types, a handler could get the unprotected connection. */
   private static final List<Class<?>> WRAPPED =
       List.of(Statement.class, ResultSet.class, DatabaseMetaData.class);
@@ -45,7 +47,7 @@ final class HandlerConnection implements AutoCloseable {
   private final ReadWriteLock running = new ReentrantReadWriteLock();
 
   private boolean isClosed;
-  private volatile boolean hasTriedToCommit;
+  private volatile boolean hasTriedToEnd;
 
   HandlerConnection(Connection connection) {
     this.connection = connection;
@@ -64,6 +66,9 @@ final class HandlerConnection implements AutoCloseable {
     running.writeLock().lock();
     try {
       isClosed = true;
+      if (hasTriedToEnd) { // The handler may have hidden the refusal of a rollback.
+        throw new IllegalStateException(MUST_NOT_END);
+      }
     } finally {
       running.writeLock().unlock();
     }
@@ -101,7 +106,7 @@ final class HandlerConnection implements AutoCloseable {
                 : result;
           } catch (InvocationTargetException e) {
             if (Retries.state(e.getCause()).equals(REFUSED_COMMIT)) {
-              hasTriedToCommit = true;
+              hasTriedToEnd = true;
             }
             throw e.getCause();
           } finally {
@@ -116,8 +121,9 @@ final class HandlerConnection implements AutoCloseable {
     String sql = hasSql && arguments != null ? "" + arguments[0] : "";
     if (ends(method, arguments)
         || ENDS.matcher(sql).matches()
-        || (hasTriedToCommit && !method.equals("close"))) {
-      throw new IllegalStateException("a message handler must not end its own transaction");
+        || (hasTriedToEnd && !method.equals("close"))) {
+      hasTriedToEnd = true;
+      throw new IllegalStateException(MUST_NOT_END);
     } else if (CLOSES_ALL.matcher(sql).matches()) {
       throw new IllegalStateException(
           "a message handler must close its cursors by name: CLOSE ALL would close Cutline's, too");

@@ -120,6 +120,18 @@ class HandlerTest extends ServiceFixture {
     awaitEffects(database, "one", "two");
   }
 
+  @Test
+  void aHandlerThatHidesTheRefusalOfItsRollbackFails() throws Exception {
+    Database database = new Database(database("hides-rollback"));
+    MessageHandler handler =
+        (own, _, _) -> assertThatThrownBy(own::rollback).hasMessageContaining("must not end");
+    try (OpenTransaction transaction = database.open()) {
+      assertThatThrownBy(
+              () -> database.call(handler, transaction.connection(), "a", message("b", "c")))
+          .isInstanceOf(IllegalStateException.class);
+    }
+  }
+
   private static void commitAnyway(Connection connection) throws SQLException {
     try {
       connection.commit();
