@@ -2,10 +2,7 @@ package cutline.backup;
 
 import cutline.backup.BackupException.Kind;
 import cutline.services.ServicePart;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 
@@ -15,43 +12,12 @@ import java.util.Map;
  */
 record DatabaseDump(Services.Database database, TableLocks locks) implements AutoCloseable {
 
-  /** A busy pooler may use the same session a few times by chance. */
-  private static final int PROBES = 5;
-
   static DatabaseDump prepare(String service, Services.Database database) throws BackupException {
     try {
-      if (sharesSessions(database)) {
-        throw new BackupException(
-            Kind.CONFIGURATION,
-            "the URL of %s leads to a connection pooler, which would pass pg_dump's settings on to"
-                    .formatted(service)
-                + " other programs: connect to PostgreSQL directly");
-      }
+      Poolers.refuse(service, database);
       return new DatabaseDump(database, TableLocks.take(database));
     } catch (SQLException e) {
       throw Services.databaseFailed(service, e);
-    }
-  }
-
-  /** Returns whether connections lack sessions of their own, as in PgBouncer's transaction mode. */
-  private static boolean sharesSessions(Services.Database database) throws SQLException {
-    try (Connection one = database.connect();
-        Connection other = database.connect()) {
-      int session = session(one);
-      for (int i = 0; i < PROBES; i++) {
-        if (session(one) != session || session(other) == session) {
-          return true;
-        }
-      }
-      return false;
-    }
-  }
-
-  private static int session(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT pg_backend_pid()")) {
-      row.next();
-      return row.getInt(1);
     }
   }
 

@@ -78,6 +78,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
     Manifest.Service saved = Objects.requireNonNull(manifest.services().get(name));
     try {
       if (saved.file() != null && isEmpty(name, database)) {
+        Poolers.refuse(name, database.isMissing() ? database.maintenance() : database);
         try {
           restore(database, saved, backup.file(saved.file()));
         } catch (BackupException e) {

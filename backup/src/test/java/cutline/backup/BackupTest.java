@@ -132,6 +132,11 @@ class BackupTest {
     assertThatThrownBy(() ->
             backup.restore(services(server, "empty", PostgresCluster.USER), false, Progress.NONE))
         .hasMessageContaining("use an empty database");
+    ServiceBank.databases(server, "pooled", SERVICES);
+    Services pooled = services(server, "pooled", PostgresCluster.USER);
+    DumpRestoreTest.imitatePooler(Objects.requireNonNull(pooled.services().get("bank0")));
+    assertThatThrownBy(() -> backup.restore(pooled, false, Progress.NONE))
+        .hasMessageContaining("the URL of bank0 leads to a connection pooler");
     SortedMap<String, DataSource> again = ServiceBank.databases(server, "again", SERVICES);
     try (ServiceBank restored = new ServiceBank(again, kafka.settings())) {
       Services target = services(server, "again", PostgresCluster.USER);

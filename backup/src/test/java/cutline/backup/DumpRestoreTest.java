@@ -103,15 +103,24 @@ class DumpRestoreTest {
     }
   }
 
+  /** Makes all connections to a database seem to have the same session. */
+  static void imitatePooler(Services.Database database) throws Exception {
+    try (Connection connection = database.connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE FUNCTION pg_backend_pid() RETURNS integer RETURN 7");
+      statement.execute(
+          "ALTER DATABASE %s SET search_path = public, pg_catalog"
+              .formatted(connection.getCatalog()));
+    }
+  }
+
   @Test
   void aPoolerThatSharesSessionsIsRefused() throws Exception {
     server.execute("CREATE DATABASE pooled");
-    server.execute("ALTER DATABASE pooled SET search_path = public, pg_catalog");
     Services.Database place = place(server, "pooled");
     new PostgresTool(place).run("psql", "--command=CREATE TABLE price ()");
     DatabaseDump.prepare("orders", place).close();
-    String oneSession = "CREATE FUNCTION pg_backend_pid() RETURNS integer RETURN 7";
-    new PostgresTool(place).run("psql", "--command=" + oneSession);
+    imitatePooler(place);
     assertThatThrownBy(() -> DatabaseDump.prepare("orders", place))
         .hasMessageContaining("connect to PostgreSQL directly");
   }
