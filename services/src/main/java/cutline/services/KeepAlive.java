@@ -57,7 +57,8 @@ final class KeepAlive implements AutoCloseable {
       if (++ticks * TICK_MILLIS > timeout.toMillis() && RUNNING.remove(this)) {
         Database.THREADS.execute(onTimeout);
       } else if (ticks % TICKS_PER_CHECK == 0) {
-        Database.THREADS.execute(this::check);
+        boolean isSilent = ping != null && !ping.isDone();
+        Database.THREADS.execute(() -> check(isSilent));
       } else if (ticks > 1 && (ping == null || ping.isDone())) {
         // A ping waits until the current statement ends. If it fails, the next statement does, too.
         ping = Database.THREADS.submit(this::ping);
@@ -74,11 +75,11 @@ final class KeepAlive implements AutoCloseable {
 
   /**
    * Closes a connection that has silently died, as after a failover. Otherwise, the handler would
-   * wait for minutes for a reply from the database.
+   * wait for minutes for a reply. If pings are answered, a framework may be busy after its commit.
    */
-  private void check() {
+  private void check(boolean isSilent) {
     try {
-      Connection used = isLost.call() ? connection : null;
+      Connection used = isLost.call() && isSilent ? connection : null;
       if (used != null) {
         used.abort(Runnable::run);
       }

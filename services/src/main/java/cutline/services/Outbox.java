@@ -4,7 +4,6 @@ import cutline.services.Received.Position;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -219,13 +218,5 @@ final class Outbox {
   static long countUnnumbered(Connection connection, long max) throws SQLException {
     String sql = "SELECT count(*) FROM (SELECT FROM cutline.outbox WHERE number IS NULL LIMIT ?) o";
     return Database.number(connection, sql, max);
-  }
-
-  /** Returns how long the oldest message has been waiting; zero if there is none. */
-  static Duration age(Connection connection) throws SQLException {
-    String sql =
-        "SELECT (SELECT (extract(epoch FROM clock_timestamp() - at) * 1000)::bigint"
-            + " FROM cutline.outbox ORDER BY id LIMIT 1)";
-    return Duration.ofMillis(Database.number(connection, sql));
   }
 }

@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -233,13 +232,6 @@ final class ServiceRow {
   static int resume(Connection connection, long newest) throws SQLException {
     set(connection, NO_RELAY + ", stopped = NULL, accepted = accepted + 1");
     return skipCut(connection, newest);
-  }
-
-  /** Returns when the last complete backup was taken; {@code null} if there is none. */
-  static @Nullable Instant backedUp(Connection connection) throws SQLException {
-    String sql = "SELECT (extract(epoch FROM backed_up) * 1000)::bigint FROM cutline.service";
-    long millis = Database.number(connection, sql);
-    return millis == 0 ? null : Instant.ofEpochMilli(millis);
   }
 
   static int setBackedUp(Connection connection, long atMillis) throws SQLException {

@@ -41,10 +41,6 @@ final class SetAside {
     return Database.update(connection, sql, origin.peer(), origin.partition(), number);
   }
 
-  static long count(Connection connection) throws SQLException {
-    return Database.number(connection, "SELECT count(*) FROM cutline.set_aside");
-  }
-
   static void put(
       Database database,
       Connection connection,

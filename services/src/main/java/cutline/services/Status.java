@@ -1,7 +1,9 @@
 package cutline.services;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -34,17 +36,28 @@ public record Status(
   private static final String NO_RELAY =
       "no instance is sending this service's messages: it may be starting, or unable to reach Kafka";
 
+  private static final String QUERY =
+      ServiceRow.State.and(
+          """
+          (SELECT coalesce(sum(number - deleted), 0) FROM cutline.sent) AS sent,
+          (SELECT extract(epoch FROM clock_timestamp() - at) * 1000 FROM cutline.outbox ORDER BY id LIMIT 1) AS age,
+          (SELECT count(*) FROM cutline.set_aside) AS set_aside, backed_up\
+          """);
+
   static Status of(Connection connection, @Nullable String blocked) throws SQLException {
-    long unconfirmed =
-        Sent.all(connection).values().stream()
-            .mapToLong(position -> position.number() - position.deleted())
-            .sum();
-    ServiceRow.State state = ServiceRow.state(connection);
+    long unnumbered = Outbox.countUnnumbered(connection, MAX_UNNUMBERED);
+    return Database.one(connection, row -> of(row, unnumbered, blocked), QUERY);
+  }
+
+  private static Status of(ResultSet row, long unnumbered, @Nullable String blocked)
+      throws SQLException {
+    ServiceRow.State state = ServiceRow.State.of(row);
+    Timestamp backedUp = row.getTimestamp("backed_up");
     return new Status(
-        unconfirmed + Outbox.countUnnumbered(connection, MAX_UNNUMBERED),
-        Outbox.age(connection),
-        SetAside.count(connection),
-        ServiceRow.backedUp(connection),
+        unnumbered + row.getLong("sent"),
+        Duration.ofMillis(row.getLong("age")),
+        row.getLong("set_aside"),
+        backedUp == null ? null : backedUp.toInstant(),
         state.stopped(),
         blocked == null && !state.isRelayed() ? NO_RELAY : blocked);
   }

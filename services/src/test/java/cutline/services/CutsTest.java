@@ -131,15 +131,21 @@ class CutsTest extends ServiceFixture {
             () -> !read(idle, "SELECT 1 FROM cutline.service WHERE relay_until < now()").isEmpty());
   }
 
+  private static ControlTopic control(Service service) throws Exception {
+    service.broker().createControl(service.epoch());
+    return new ControlTopic(service.broker(), service.epoch());
+  }
+
+  private static Cutter cutter(Service service, DataSource database, ControlTopic control) {
+    return new Cutter(service.name(), new RelayRight(new Database(database), "test"), control);
+  }
+
   @Test
   void aSkippedSnapshotIsNeverTaken() throws Exception {
     DataSource database = database("skips");
     Service service = idle("skips", database);
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    broker.createControl(service.epoch());
-    try (ControlTopic control = new ControlTopic(broker, service.epoch());
-        Cutter cutter =
-            new Cutter("skips", new RelayRight(new Database(database), "test"), control)) {
+    try (ControlTopic control = control(service);
+        Cutter cutter = cutter(service, database, control)) {
       long first = control.add(ControlTopic.SNAPSHOT, "dump");
       long second = control.add(ControlTopic.SNAPSHOT, "dump");
       // Simulate a request that has waited too long for the first snapshot and has skipped it. Only
@@ -162,11 +168,8 @@ class CutsTest extends ServiceFixture {
   void aStateStaysPinnedUntilItsOwnBackupEnds() throws Exception {
     DataSource database = database("pins");
     Service service = idle("pins", database);
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    broker.createControl(service.epoch());
-    try (ControlTopic control = new ControlTopic(broker, service.epoch());
-        Cutter cutter =
-            new Cutter("pins", new RelayRight(new Database(database), "test"), control)) {
+    try (ControlTopic control = control(service);
+        Cutter cutter = cutter(service, database, control)) {
       long first = control.add(ControlTopic.SNAPSHOT, "dump");
       control.seekAfter(first - 1);
       while (cutter.cutIfStarted(control.read(Duration.ZERO)) < first) {}
@@ -188,13 +191,11 @@ class CutsTest extends ServiceFixture {
   @Test
   void abandonedBackupsDoNotExhaustAPoolOfThree() throws Exception {
     DataSource database = database("killed");
-    long epoch = idle("killed", database).epoch();
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    broker.createControl(epoch);
+    Service service = idle("killed", database);
     try (HikariDataSource pool =
             PostgresCluster.pool(Servers.POSTGRES.url("killed?autosave=conservative"));
-        ControlTopic control = new ControlTopic(broker, epoch);
-        Cutter cutter = new Cutter("killed", new RelayRight(new Database(pool), "test"), control)) {
+        ControlTopic control = control(service);
+        Cutter cutter = cutter(service, pool, control)) {
       pool.setMaximumPoolSize(3);
       for (int backup = 0; backup < 3; backup++) {
         long number = control.add(ControlTopic.SNAPSHOT, ControlTopic.DUMP);

@@ -1,0 +1,200 @@
+package cutline.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import cutline.servers.PostgresCluster;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+
+/** Frozen instances and hanging handlers lose their locks, but slow handlers keep them. */
+class TimeLimitsTest extends ServiceFixture {
+
+  /** An unfinished COPY leaves the server in the same state as half of a batch does. */
+  @Test
+  void anInstanceThatFreezesInTheMiddleOfABatchLosesItsLocks() throws Exception {
+    DataSource database = database("half-batch");
+    start("half-batch", database);
+    send(database, "half-batch", "Aa");
+    awaitEffects(database, "Aa");
+    Connection frozen =
+        DriverManager.getConnection(
+            Servers.POSTGRES.url("half-batch"), PostgresCluster.SERVICE, null);
+    try {
+      frozen.setAutoCommit(false);
+      run(frozen, "UPDATE cutline.received SET sent_at = sent_at");
+      frozen.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY effect FROM STDIN");
+      send(database, "half-batch", "BB"); // The same hash code, and so the same partition.
+      awaitEffects(database, "Aa", "BB");
+    } finally {
+      frozen.abort(Runnable::run);
+    }
+  }
+
+  @Test
+  void aRelayThatFreezesInTheMiddleOfAStatementLosesItsLocks() throws Exception {
+    DataSource database = database("half-statement");
+    Service service = idle("half-statement", database);
+    execute(database, "UPDATE cutline.service SET joined = NULL, relay_until = '-infinity'");
+    Connection frozen =
+        DriverManager.getConnection(
+            Servers.POSTGRES.url(service.name()), PostgresCluster.SERVICE, null);
+    try {
+      frozen.setAutoCommit(false);
+      run(frozen, "SELECT FROM cutline.service FOR NO KEY UPDATE");
+      frozen.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY effect FROM STDIN");
+      start(service.name(), database);
+      send(database, service.name(), "one");
+      awaitEffects(database, "one");
+    } finally {
+      frozen.abort(Runnable::run);
+    }
+  }
+
+  @Test
+  void aMessageWhoseHandlerNeverReturnsIsSetAside() throws Exception {
+    DataSource source = database("hangs");
+    Duration maxHandling = Duration.ofSeconds(5);
+    Database database = new Database(source, null, maxHandling);
+    Map<String, Object> settings = new HashMap<>(Servers.KAFKA.settings());
+    // Let Kafka reassign a hanging handler's messages after 6 seconds. The default is 5 minutes.
+    settings.put("max.poll.interval.ms", "6000");
+    CountDownLatch never = new CountDownLatch(1);
+    Service service =
+        closeLater(
+            Service.start(
+                "hangs",
+                database,
+                settings,
+                (connection, sender, message) -> {
+                  store(connection, sender, message);
+                  while (text(message).equals("hangs") && never.getCount() > 0) {
+                    try {
+                      never.await();
+                    } catch (InterruptedException e) {
+                      // Ignore the interrupt, to simulate a handler that can't be stopped.
+                    }
+                  }
+                }));
+    send(source, "hangs", "one", "hangs", "two");
+    awaitEffects(source, "one", "two");
+    await().atMost(TIMEOUT).until(() -> service.status().setAside() == 1);
+    var pool = source.unwrap(HikariDataSource.class).getHikariPoolMXBean();
+    await().atMost(TIMEOUT).until(() -> pool.getActiveConnections() == 0);
+    never.countDown();
+  }
+
+  @Tag("long")
+  @Test
+  void theStatusShowsASlowHandler() throws Exception {
+    DataSource database = database("slow-handler");
+    CountDownLatch mayEnd = new CountDownLatch(1);
+    Service service = start("slow-handler", database, (_, _, _) -> mayEnd.await());
+    send(database, "slow-handler", "one");
+    await()
+        .atMost(TIMEOUT.plusSeconds(20))
+        .untilAsserted(() -> assertThat(service.status().blocked()).contains("has been running"));
+    mayEnd.countDown();
+    await().atMost(TIMEOUT).until(() -> service.status().blocked() == null);
+  }
+
+  @Test
+  void aFrozenProcessLosesItsLocksButASlowHandlerKeepsThem() throws Exception {
+    DataSource source = database("frozen-handler");
+    Database database = new Database(source);
+    execute(source, "INSERT INTO effect VALUES ('frozen'), ('slow')");
+    String change = "UPDATE effect SET what = what WHERE what = '%s'";
+    CountDownLatch isSlow = new CountDownLatch(1);
+    CountDownLatch mayEnd = new CountDownLatch(1);
+    CompletableFuture<Integer> slow =
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return database.handling(connection -> {
+              database.begin(connection, row -> row, "SELECT 1");
+              run(connection, change.formatted("slow"));
+              isSlow.countDown();
+              mayEnd.await();
+              database.handled(connection, true);
+              return 1;
+            });
+          } catch (Exception e) {
+            throw new AssertionError(e);
+          }
+        });
+    isSlow.await();
+    assertThatThrownBy(() ->
+            database.transaction(connection -> {
+              run(connection, change.formatted("frozen"));
+              // The inner transaction waits for the outer transaction's lock. To the database, the
+              // outer transaction looks idle, so the database ends it.
+              return database.transaction(other -> {
+                run(other, change.formatted("frozen"));
+                return 1;
+              });
+            }))
+        .isInstanceOf(SQLException.class);
+    mayEnd.countDown();
+    assertThat(slow.get()).isEqualTo(1);
+  }
+
+  /** Without pings, as in a frozen process, the transaction would end after the same time. */
+  @Test
+  void aFrameworkThatIsSlowToCommitKeepsItsTransaction() throws Exception {
+    DataSource source = database("framework");
+    Transactions slow =
+        new Transactions() {
+          @Override
+          public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+            try (OpenTransaction own = OpenTransaction.begin(source)) {
+              T result = work.in(own.connection());
+              String limit = "SHOW idle_in_transaction_session_timeout";
+              assertThat(Database.query(own.connection(), row -> row.getString(1), limit))
+                  .containsExactly("3s");
+              execute(source, "DO $$ BEGIN PERFORM pg_sleep(4); END $$");
+              own.connection().commit();
+              return result;
+            }
+          }
+        };
+    Database database = new Database(source, slow, Database.HANDLER_TIMEOUT);
+    database.handling(connection -> {
+      database.begin(connection, row -> row, "INSERT INTO effect VALUES ('one') RETURNING what");
+      database.handled(connection, true);
+      return 1;
+    });
+    awaitEffects(source, "one");
+  }
+
+  @Tag("long")
+  @Test
+  void aFrameworkThatIsSlowAfterItsCommitKeepsItsConnection() throws Exception {
+    DataSource source = database("after-commit");
+    CountDownLatch checks = new CountDownLatch(2); // The second check shows that the first is over.
+    try (Connection connection = source.getConnection();
+        KeepAlive keepAlive =
+            new KeepAlive(
+                Database.HANDLER_TIMEOUT,
+                () -> {},
+                () -> {
+                  checks.countDown();
+                  return true; // The transaction has ended, as it has after a commit.
+                })) {
+      keepAlive.start(connection);
+      await().atMost(TIMEOUT).until(() -> checks.getCount() == 0);
+      assertThat(connection.isValid(0)).isTrue();
+    }
+  }
+}
