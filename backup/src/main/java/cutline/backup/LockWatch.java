@@ -32,6 +32,7 @@ final class LockWatch implements AutoCloseable {
   private static final String WATCH =
       """
       SET LOCAL statement_timeout = 0;
+      SET LOCAL ROLE NONE; -- Only the role that has logged in may end its sessions.
       DO $$ -- lock watch
       DECLARE
         own text := current_setting('application_name');

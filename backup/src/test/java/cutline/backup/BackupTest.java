@@ -158,12 +158,13 @@ class BackupTest {
   @Test
   void aDumpGivesWayToStatementsThatWaitForIt() throws Exception {
     PostgresCluster server = server("");
-    server.execute("CREATE DATABASE busy");
+    server.execute("CREATE ROLE reader IN ROLE pg_read_all_data ROLE backup");
+    server.execute("ALTER ROLE backup SET role = reader");
     server.execute("CREATE TABLE price AS SELECT 1 AS price");
     Services.Database database =
         new Services.Database(
             server.url(PostgresCluster.USER + "?ApplicationName=other&autosave=always"),
-            PostgresCluster.USER);
+            PostgresCluster.BACKUP);
     try (TableLocks locks = TableLocks.take(database);
         Connection connection =
             DriverManager.getConnection(

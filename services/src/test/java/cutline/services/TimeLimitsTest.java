@@ -11,6 +11,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -23,20 +24,14 @@ import org.postgresql.PGConnection;
 /** Frozen instances and hanging handlers lose their locks, but slow handlers keep them. */
 class TimeLimitsTest extends ServiceFixture {
 
-  /** An unfinished COPY leaves the server in the same state as half of a batch does. */
   @Test
   void anInstanceThatFreezesInTheMiddleOfABatchLosesItsLocks() throws Exception {
     DataSource database = database("half-batch");
     start("half-batch", database);
     send(database, "half-batch", "Aa");
     awaitEffects(database, "Aa");
-    Connection frozen =
-        DriverManager.getConnection(
-            Servers.POSTGRES.url("half-batch"), PostgresCluster.SERVICE, null);
+    Connection frozen = freeze("half-batch", "UPDATE cutline.received SET sent_at = sent_at");
     try {
-      frozen.setAutoCommit(false);
-      run(frozen, "UPDATE cutline.received SET sent_at = sent_at");
-      frozen.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY effect FROM STDIN");
       send(database, "half-batch", "BB"); // The same hash code, and so the same partition.
       awaitEffects(database, "Aa", "BB");
     } finally {
@@ -49,19 +44,45 @@ class TimeLimitsTest extends ServiceFixture {
     DataSource database = database("half-statement");
     Service service = idle("half-statement", database);
     execute(database, "UPDATE cutline.service SET joined = NULL, relay_until = '-infinity'");
-    Connection frozen =
-        DriverManager.getConnection(
-            Servers.POSTGRES.url(service.name()), PostgresCluster.SERVICE, null);
+    Connection frozen = freeze(service.name(), "SELECT FROM cutline.service FOR NO KEY UPDATE");
     try {
-      frozen.setAutoCommit(false);
-      run(frozen, "SELECT FROM cutline.service FOR NO KEY UPDATE");
-      frozen.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY effect FROM STDIN");
       start(service.name(), database);
       send(database, service.name(), "one");
       awaitEffects(database, "one");
     } finally {
       frozen.abort(Runnable::run);
     }
+  }
+
+  @Test
+  void aFrozenInstanceIsEndedAlthoughTheInstancesUseOtherRoles() throws Exception {
+    database("roles");
+    Servers.POSTGRES.execute("CREATE ROLE shared ROLE service");
+    Servers.POSTGRES.execute("GRANT pg_signal_backend TO backup");
+    for (String role : List.of(PostgresCluster.SERVICE, PostgresCluster.BACKUP)) {
+      try (Connection other =
+          DriverManager.getConnection(Servers.POSTGRES.url("roles"), role, null)) {
+        if (role.equals(PostgresCluster.SERVICE)) {
+          run(other, "SET ROLE shared");
+        }
+        Connection frozen = freeze("roles", "SELECT FROM cutline.service");
+        try {
+          await().atMost(TIMEOUT).until(() -> ServiceRow.endFrozen(other) > 0);
+        } finally {
+          frozen.abort(Runnable::run);
+        }
+      }
+    }
+  }
+
+  /** An unfinished COPY leaves the server in the same state as half of a statement does. */
+  private static Connection freeze(String database, String lock) throws SQLException {
+    Connection frozen =
+        DriverManager.getConnection(Servers.POSTGRES.url(database), PostgresCluster.SERVICE, null);
+    frozen.setAutoCommit(false);
+    run(frozen, lock);
+    frozen.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY effect FROM STDIN");
+    return frozen;
   }
 
   @Test
