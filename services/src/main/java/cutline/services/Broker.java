@@ -117,7 +117,7 @@ final class Broker {
     // Moving a partition takes a few heartbeats. Meanwhile, all other partitions are read.
     defaults.put("heartbeat.interval.ms", HEARTBEAT_MILLIS);
     defaults.put("partition.assignment.strategy", CooperativeStickyAssignor.class.getName());
-    defaults.put("metrics.sample.window.ms", 2_000); // See ControlTopic.requireKafka.
+    defaults.put("metrics.sample.window.ms", 2_000); // See ControlTopic.requireBroker.
     // A busy consumer delays all others when one joins.
     defaults.put("max.poll.interval.ms", (int) MAX_POLL_INTERVAL.toMillis());
     Map<String, Object> required = new HashMap<>(Map.of("group.id", group));

@@ -9,6 +9,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -47,6 +48,7 @@ final class ControlTopic implements AutoCloseable {
   private final TopicPartition partition;
   private final KafkaProducer<String, byte[]> producer;
   private final KafkaConsumer<String, byte[]> consumer;
+  private long lastRead;
 
   ControlTopic(Broker broker, long epoch) {
     this.epoch = epoch;
@@ -58,6 +60,7 @@ final class ControlTopic implements AutoCloseable {
 
   void seekAfter(long number) {
     consumer.seek(partition, number);
+    lastRead = number;
   }
 
   /**
@@ -71,6 +74,10 @@ final class ControlTopic implements AutoCloseable {
   List<Entry> read(Duration atMost) {
     List<Entry> entries = new ArrayList<>();
     for (ConsumerRecord<String, byte[]> record : consumer.poll(atMost)) {
+      if (record.offset() < lastRead) { // Old entries must not be mistaken for news.
+        throw new KafkaException("the newest entries in %s were lost".formatted(partition.topic()));
+      }
+      lastRead = record.offset() + 1;
       if (record.key() != null && record.value() != null) {
         String text = new String(record.value(), StandardCharsets.UTF_8);
         entries.add(new Entry(record.offset() + 1, record.key(), text, record.timestamp()));
@@ -115,12 +122,12 @@ final class ControlTopic implements AutoCloseable {
     }
   }
 
-  /** Throws if Kafka can't be reached. {@link #read} would just return nothing. */
-  void requireKafka() {
+  /** Throws if the topic's broker can't be reached. {@link #read} would just return nothing. */
+  void requireBroker() {
     if (consumer.metrics().values().stream()
         .filter(each -> each.metricName().name().equals("fetch-rate"))
         .noneMatch(rate -> (double) rate.metricValue() > 0)) {
-      consumer.listTopics(); // Any broker can answer, but a running fetch would delay the answer.
+      end(); // Ask only if no fetch has completed, because a running fetch delays the answer.
     }
   }
 

@@ -281,7 +281,7 @@ final class Membership {
       right.renew();
       control.add(ControlTopic.OBJECTION, words("" + entry.number(), identity.address()));
     } else if (entry.kind().equals(ControlTopic.JOIN)) {
-      Join join = Join.of(entry); // If Kafka has lost newer entries, this may be our own.
+      Join join = Join.of(entry);
       if (!join.server().equals(identity.server())
           && join.equals(owner(entries(0, control.end())))) {
         throw new Service.Stopped(

@@ -82,7 +82,7 @@ final class Participant implements AutoCloseable {
     if (now - renewAt < 0) {
       return false;
     }
-    control.requireKafka(); // Otherwise, another instance should take over.
+    control.requireBroker(); // A relay that can't read claims couldn't object to a copy.
     database.transaction(right::keep);
     renewAt = now + RENEWAL_INTERVAL.toNanos();
     return true;

@@ -1,6 +1,7 @@
 package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -230,6 +231,20 @@ class CutsTest extends ServiceFixture {
     relays.forEach(CompletableFuture::join);
     try (ControlTopic control = new ControlTopic(broker, epoch)) {
       assertThat(control.end()).isBetween(2_000L, 2_100L);
+    }
+  }
+
+  /** Kafka's client starts again at the beginning, where a service's old joins would stop it. */
+  @Test
+  void oldEntriesAreNotReadAgainIfKafkaHasLostTheNewestOnes() throws Exception {
+    try (ControlTopic control =
+        new ControlTopic(new Broker(Servers.KAFKA.settings()), newEpoch())) {
+      control.seekAfter(control.add(ControlTopic.ABORTED, "1") + 1);
+      assertThatThrownBy(
+              () -> {
+                while (control.read(Duration.ofMillis(100)).isEmpty()) {}
+              })
+          .hasMessageContaining("were lost");
     }
   }
 

@@ -243,7 +243,6 @@ class MembershipTest extends ServiceFixture {
     awaitEffects(database, "one");
   }
 
-  /** After Kafka has lost the end of the control topic, a relay reads it from the beginning. */
   @Test
   void aDatabaseDoesNotMistakeItsOwnEntryForAnotherDatabase() throws Exception {
     DataSource source = database("reread");

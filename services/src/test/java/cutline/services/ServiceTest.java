@@ -328,7 +328,8 @@ class ServiceTest extends ServiceFixture {
       await()
           .atMost(TIMEOUT)
           .during(RelayRight.TERM.multipliedBy(3))
-          .until(() -> !ServiceRow.state(database).isActive());
+          .until(() ->
+              read(source, "SELECT 1 FROM cutline.service WHERE relay_until > now()").isEmpty());
     }
   }
 
