@@ -36,6 +36,9 @@ final class Relay implements Service.Loop {
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(20);
   static final int MAX_UNACKNOWLEDGED = 8 << 20;
 
+  /** Delays the resending of large messages, whose copies would otherwise fill a slow network. */
+  private static final long DELAY_NANOS_PER_BYTE = 50_000;
+
   private static final class Channel {
     private long number;
     private long sentAt;
@@ -49,7 +52,8 @@ final class Relay implements Service.Loop {
     private long sentBefore;
 
     private long retryDelay = RETRY_DELAY.toNanos();
-    private long retryAt;
+    private long waitingSince;
+    private long maxBytes;
 
     private Channel(Position stored) {
       number = stored.number();
@@ -65,7 +69,7 @@ final class Relay implements Service.Loop {
           sent = Math.max(upTo, sentBefore);
         }
         retryDelay = RETRY_DELAY.toNanos();
-        retryAt = now + retryDelay;
+        waitingSince = now;
       }
     }
   }
@@ -110,7 +114,7 @@ final class Relay implements Service.Loop {
   }
 
   private ServiceRow.@Nullable State takeOver() throws Exception {
-    service.broker().createControl(service.epoch()); // Without Kafka, leave it to another instance.
+    service.broker().createControl(service.epoch()); // Throws if Kafka can't be reached.
     return right.take(TAKEOVER_TIMEOUT);
   }
 
@@ -201,8 +205,10 @@ final class Relay implements Service.Loop {
       return;
     }
     if (channel.sent == channel.deleted) {
-      channel.retryAt = System.nanoTime() + channel.retryDelay;
+      channel.waitingSince = System.nanoTime();
+      channel.maxBytes = 0;
     }
+    channel.maxBytes = Math.max(channel.maxBytes, row.bytes());
     channel.sent++;
     sentAt = System.nanoTime();
     Message message = row.message();
@@ -265,7 +271,8 @@ final class Relay implements Service.Loop {
         .forEach((name, position) -> channel(name).confirmed(position.deleted(), now));
     for (Map.Entry<ChannelName, Channel> each : channels.entrySet()) {
       Channel channel = each.getValue();
-      boolean isLate = channel.sent > channel.deleted && now - channel.retryAt >= 0;
+      long delay = channel.retryDelay + channel.maxBytes * DELAY_NANOS_PER_BYTE;
+      boolean isLate = channel.sent > channel.deleted && now - channel.waitingSince >= delay;
       if (isLate) {
         channel.sentBefore = Math.max(channel.sentBefore, channel.sent);
         channel.sent = channel.deleted;
