@@ -103,7 +103,7 @@ final class LockWatch implements AutoCloseable {
 
   /** Returns whether the connection was lost or refused, or an administrator has intervened. */
   private static boolean isInterrupted(SQLException e) {
-    return ("" + e.getSQLState()).matches("(08|57)...");
+    return ("" + e.getSQLState()).matches("(08|57)...|53300");
   }
 
   /** Returns why the dump was ended; {@code null} if it wasn't. Release the locks first. */

@@ -14,7 +14,7 @@ final class Poolers {
 
   private Poolers() {}
 
-  /** Throws if connections lack sessions of their own, as in PgBouncer's transaction mode. */
+  /** Throws if connections share sessions, as in PgBouncer's transaction mode. */
   static void refuse(String service, Services.Database database)
       throws SQLException, BackupException {
     try (Connection one = database.connect();

@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
@@ -40,6 +41,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Whatever a handler does through Spring, each message takes effect once, or is set aside. */
 class ListenersTest {
 
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String TABLES = "CREATE TABLE effect (what text NOT NULL); CREATE TABLE audit (id bigint)";
   private static final List<String> BAD =
       List.of("commit twice", "hide an error", "roll back", "hide a rollback", "hide it in JPA");
 
@@ -133,11 +136,11 @@ class ListenersTest {
         KafkaBroker kafka = new KafkaBroker();
         ConfigurableApplicationContext application = start(postgres, kafka, usesJpa)) {
       JdbcTemplate database = application.getBean(JdbcTemplate.class);
-      database.execute("CREATE TABLE effect (what text NOT NULL); CREATE TABLE audit (id bigint)");
+      database.execute(TABLES);
       bad.forEach(type -> send(application, type));
       send(application, "good");
       Service service = application.getBean(Service.class);
-      await().atMost(Duration.ofMinutes(2)).until(() -> service.status().unconfirmed() == 0);
+      await().atMost(TIMEOUT).until(() -> service.status().unconfirmed() == 0);
       assertThat(database.queryForList("SELECT type FROM cutline.set_aside", String.class))
           .containsExactlyInAnyOrderElementsOf(bad);
       assertThat(database.queryForList("SELECT reason FROM cutline.set_aside", String.class))
@@ -145,6 +148,34 @@ class ListenersTest {
           .hasSize(usesJpa ? 2 : 1);
       assertThat(database.queryForList("SELECT what FROM effect", String.class))
           .containsExactlyInAnyOrder("good", "listener", "after good");
+    }
+  }
+
+  /** Spring registers listeners after it has created all beans, so they would miss the events. */
+  @Test
+  void messagesWaitUntilTheApplicationIsRunning() throws Exception {
+    try (PostgresCluster postgres = new PostgresCluster();
+        KafkaBroker kafka = new KafkaBroker();
+        ConfigurableApplicationContext application = start(postgres, kafka, true, SlowBean.class)) {
+      Service service = application.getBean(Service.class);
+      await().atMost(TIMEOUT).until(() -> service.status().unconfirmed() == 0);
+      assertThat(application.getBean(JdbcTemplate.class).queryForList("SELECT what FROM effect", String.class))
+          .containsExactlyInAnyOrder("early", "listener", "after early");
+    }
+  }
+
+  /** Sends a message, and delays the application's start for long enough to receive it. */
+  static class SlowBean {
+    SlowBean(Service service, Messages messages, JdbcTemplate database, TransactionTemplate transaction) {
+      database.execute(TABLES);
+      transaction.executeWithoutResult(
+          status -> messages.send("careless", new Message("early", null, new byte[0])));
+      String count = "SELECT count(*) FROM cutline.%s";
+      await().atMost(TIMEOUT).until(() -> database.queryForObject(count.formatted("sent"), Long.class) > 0);
+      await()
+          .during(Duration.ofSeconds(5))
+          .atMost(TIMEOUT)
+          .until(() -> database.queryForObject(count.formatted("received"), Long.class) == 0);
     }
   }
 
@@ -157,9 +188,10 @@ class ListenersTest {
   }
 
   private static ConfigurableApplicationContext start(
-      PostgresCluster postgres, KafkaBroker kafka, boolean usesJpa) throws SQLException {
+      PostgresCluster postgres, KafkaBroker kafka, boolean usesJpa, Class<?>... beanClasses) throws SQLException {
     postgres.execute("CREATE DATABASE careless");
     return new SpringApplicationBuilder(Careless.class)
+        .sources(beanClasses)
         .web(WebApplicationType.NONE)
         .initializers(
             (GenericApplicationContext beans) -> {

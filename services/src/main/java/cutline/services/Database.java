@@ -63,7 +63,6 @@ final class Database {
 
   private static final int MAX_ASCII = 127;
 
-  /** How long a handler may take. Kafka's {@code max.poll.interval.ms} has the same default. */
   static final Duration HANDLER_TIMEOUT = Duration.ofMinutes(5);
 
   /** Runs work that mostly waits, while the caller does something else. */
@@ -88,6 +87,10 @@ final class Database {
     this.source = source;
     this.framework = framework;
     this.handlerTimeout = handlerTimeout;
+  }
+
+  boolean canHandle() {
+    return framework == null || framework.isReady();
   }
 
   OpenTransaction open() throws SQLException {
@@ -124,7 +127,7 @@ final class Database {
 
   /**
    * Runs a transaction for message handlers. {@code work} must call {@link #handled} after the last
-   * handler. If the handlers take too long, {@code onTimeout} runs on another thread.
+   * handler. If the handlers take too long, {@code onTimeout} runs, and the connection is closed.
    */
   <T extends @Nullable Object> T handling(
       Work<T> work, Runnable onTimeout, Callable<Boolean> isLost) throws Exception {
@@ -134,7 +137,6 @@ final class Database {
     }
   }
 
-  /** Runs a transaction for message handlers that nobody waits for. */
   <T extends @Nullable Object> T handling(Work<T> work) throws Exception {
     return handling(work, () -> {}, () -> false);
   }
@@ -257,6 +259,7 @@ final class Database {
   private static PreparedStatement prepared(
       Connection connection, String sql, @Nullable Object... arguments) throws SQLException {
     PreparedStatement statement = connection.prepareStatement(sql);
+    statement.setFetchSize(0); // Rows that are fetched later would be lost by a COMMIT in sql.
     for (int i = 0; i < arguments.length; i++) {
       statement.setObject(i + 1, arguments[i]);
     }

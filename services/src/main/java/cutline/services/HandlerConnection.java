@@ -66,7 +66,7 @@ final class HandlerConnection implements AutoCloseable {
     running.writeLock().lock();
     try {
       isClosed = true;
-      if (hasTriedToEnd) { // The handler may have hidden the refusal of a rollback.
+      if (hasTriedToEnd) { // The handler may have caught the exception from rollback().
         throw new IllegalStateException(MUST_NOT_END);
       }
     } finally {

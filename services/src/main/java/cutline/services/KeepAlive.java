@@ -55,7 +55,7 @@ final class KeepAlive implements AutoCloseable {
   private void tick() {
     try {
       if (++ticks * TICK_MILLIS > timeout.toMillis() && RUNNING.remove(this)) {
-        Database.THREADS.execute(onTimeout);
+        Database.THREADS.execute(this::giveUp);
       } else if (ticks % TICKS_PER_CHECK == 0) {
         boolean isSilent = ping != null && !ping.isDone();
         Database.THREADS.execute(() -> check(isSilent));
@@ -73,9 +73,20 @@ final class KeepAlive implements AutoCloseable {
     return used != null && used.isValid(0);
   }
 
+  private void giveUp() {
+    onTimeout.run();
+    try (Connection used = connection) { // Closing frees its place in the pool.
+      if (used != null) {
+        used.abort(Runnable::run);
+      }
+    } catch (SQLException e) {
+      // Ignore the error: the database will soon end the idle transaction anyway.
+    }
+  }
+
   /**
-   * Closes a connection that has silently died, as after a failover. Otherwise, the handler would
-   * wait for minutes for a reply. If pings are answered, a framework may be busy after its commit.
+   * Closes a connection that has silently died, as after a failover. A connection that answers
+   * pings stays open, because a framework may have committed and still be using it.
    */
   private void check(boolean isSilent) {
     try {

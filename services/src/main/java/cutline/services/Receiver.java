@@ -36,7 +36,7 @@ final class Receiver implements Service.Loop {
 
   private static final String SLOW = "a message handler has been running for more than 20 seconds";
 
-  private record Running(Thread thread, Connection connection, ChannelName origin, long number) {}
+  private record Running(Thread thread, ChannelName origin, long number) {}
 
   private static final class Refused extends Exception {
     private static final long serialVersionUID = 1;
@@ -104,7 +104,7 @@ final class Receiver implements Service.Loop {
   private void receive() throws Exception {
     ServiceRow.State state = ServiceRow.state(database);
     service.check(state);
-    if (!state.isActive()) {
+    if (!state.isActive() || !isOpen()) {
       refusals.forgetOld(now());
       Thread.sleep(POLL_TIMEOUT);
       return;
@@ -238,12 +238,12 @@ final class Receiver implements Service.Loop {
   }
 
   private boolean isOpen() {
-    return service.isOpen() && !isReplaced;
+    return service.isOpen() && !isReplaced && database.canHandle();
   }
 
   /**
-   * Ends the transaction of a handler that has not returned for minutes, and starts a new receiver.
-   * The handler's message is set aside when it arrives again.
+   * Starts a new receiver, because a handler has not returned for minutes. The handler's message is
+   * set aside when it arrives again.
    */
   private void abandonHandler() {
     Running hanging = running;
@@ -262,11 +262,6 @@ final class Receiver implements Service.Loop {
     isReplaced = true;
     service.startReceiver();
     hanging.thread().interrupt();
-    try (Connection connection = hanging.connection()) { // Closing frees its place in the pool.
-      connection.abort(Runnable::run);
-    } catch (SQLException e) {
-      // Ignore the error: the database will soon end the idle transaction anyway.
-    }
   }
 
   private boolean hasLostTransaction() throws Exception {
@@ -344,7 +339,7 @@ final class Receiver implements Service.Loop {
       String why = reason == null ? arrival.reason() : reason;
       try {
         if (why == null) {
-          running = new Running(Thread.currentThread(), connection, origin, numbered.number());
+          running = new Running(Thread.currentThread(), origin, numbered.number());
           database.call(handler, connection, origin.peer(), message(record, numbered));
         } else {
           SetAside.put(

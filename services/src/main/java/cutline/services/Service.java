@@ -200,11 +200,17 @@ public final class Service implements AutoCloseable {
   }
 
   /**
-   * Passes the set-aside messages to the handler again. A message that fails again stays set aside,
-   * and so do later messages with the same key. Returns how many messages succeeded.
+   * Passes the set-aside messages to the handler again. A message that fails again stays set aside
+   * with its new reason, and so do later messages with the same key. Returns how many messages
+   * succeeded.
    */
   public int retry() throws Exception {
-    return SetAside.retry(database, handler);
+    return SetAside.retry(
+        database,
+        (connection, sender, message) -> {
+          check(ServiceRow.state(connection));
+          handler.handle(connection, sender, message);
+        });
   }
 
   public Status status() throws Exception {

@@ -172,7 +172,8 @@ final class ServiceRow {
         """
         SET LOCAL ROLE NONE; -- Sessions belong to the role that has logged in.
         SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
-        WHERE datname = current_database() AND (usename = session_user OR pg_has_role('pg_signal_backend', 'USAGE'))
+        WHERE datname = current_database() AND (usename = session_user OR pg_has_role('pg_signal_backend', 'USAGE')
+            AND usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))
           AND state = 'active' AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
           AND pid IN (SELECT pid FROM pg_locks JOIN pg_class ON oid = relation
             WHERE relnamespace = 'cutline'::regnamespace AND relname IN ('service', 'received', 'set_aside'))

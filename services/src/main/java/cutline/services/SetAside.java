@@ -89,6 +89,9 @@ final class SetAside {
           }
         } catch (Throwable e) {
           refused.add(each.order());
+          String why = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
+          database.transaction(
+              own -> Database.update(own, why, database.storable(own, Retries.text(e)), each.id()));
         }
       }
     } while (taken > before);

@@ -21,4 +21,7 @@ public interface Transactions {
    * @throws Exception if {@code work} or the commit fails, in which case nothing is committed
    */
   <T extends @Nullable Object> T run(Work<T> work) throws Exception;
+
+  /** Returns false while the application is starting or stopping. Its messages then wait. */
+  boolean isReady();
 }

@@ -91,7 +91,7 @@ class TimeLimitsTest extends ServiceFixture {
     Duration maxHandling = Duration.ofSeconds(5);
     Database database = new Database(source, null, maxHandling);
     Map<String, Object> settings = new HashMap<>(Servers.KAFKA.settings());
-    // Let Kafka reassign a hanging handler's messages after 6 seconds. The default is 5 minutes.
+    // Let Kafka reassign a hanging handler's messages after 6 seconds instead of 40.
     settings.put("max.poll.interval.ms", "6000");
     CountDownLatch never = new CountDownLatch(1);
     Service service =
@@ -116,6 +116,26 @@ class TimeLimitsTest extends ServiceFixture {
     var pool = source.unwrap(HikariDataSource.class).getHikariPoolMXBean();
     await().atMost(TIMEOUT).until(() -> pool.getActiveConnections() == 0);
     never.countDown();
+  }
+
+  @Test
+  void aRetryEndsAHandlerThatKeepsItsConnectionBusy() throws Exception {
+    DataSource source = database("polls");
+    execute(
+        source,
+        "INSERT INTO cutline.set_aside (sender, type, headers, payload, reason) VALUES ('', '', '{}', '', '')");
+    long until = System.nanoTime() + TIMEOUT.toNanos();
+    MessageHandler polling =
+        (connection, _, _) -> {
+          while (System.nanoTime() - until < 0) {
+            run(connection, "SELECT pg_sleep(0.05)");
+          }
+        };
+    assertThat(SetAside.retry(new Database(source, null, Duration.ofSeconds(1)), polling)).isZero();
+    assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
+        .singleElement()
+        .asString()
+        .contains("Exception");
   }
 
   @Tag("long")
@@ -189,6 +209,11 @@ class TimeLimitsTest extends ServiceFixture {
               return result;
             }
           }
+
+          @Override
+          public boolean isReady() {
+            return true;
+          }
         };
     Database database = new Database(source, slow, Database.HANDLER_TIMEOUT);
     database.handling(connection -> {
@@ -201,7 +226,7 @@ class TimeLimitsTest extends ServiceFixture {
 
   @Tag("long")
   @Test
-  void aFrameworkThatIsSlowAfterItsCommitKeepsItsConnection() throws Exception {
+  void aConnectionWithoutATransactionIsClosedOnlyIfItIsSilent() throws Exception {
     DataSource source = database("after-commit");
     CountDownLatch checks = new CountDownLatch(2); // The second check shows that the first is over.
     try (Connection connection = source.getConnection();
@@ -216,6 +241,9 @@ class TimeLimitsTest extends ServiceFixture {
       keepAlive.start(connection);
       await().atMost(TIMEOUT).until(() -> checks.getCount() == 0);
       assertThat(connection.isValid(0)).isTrue();
+      assertThatThrownBy(
+              () -> run(connection, "SELECT pg_sleep(%d)".formatted(TIMEOUT.toSeconds())))
+          .isInstanceOf(SQLException.class);
     }
   }
 }

@@ -26,10 +26,11 @@ import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.env.Environment;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.PlatformTransactionManager;
 
@@ -44,11 +45,12 @@ public class CutlineAutoConfiguration {
   }
 
   @Bean
+  @Lazy(false)
   @DependsOnDatabaseInitialization
   Service cutlineService(
       CutlineProperties properties,
       @Value("${spring.application.name:}") String application,
-      Environment environment,
+      ConfigurableApplicationContext context,
       DataSource source,
       PlatformTransactionManager transactions,
       MessageHandler handler)
@@ -59,13 +61,13 @@ public class CutlineAutoConfiguration {
             : source;
     String name = properties.service();
     List<String> kafka =
-        Binder.get(environment)
+        Binder.get(context.getEnvironment())
             .bind("spring.kafka.bootstrap-servers", Bindable.listOf(String.class))
             .orElse(List.of("localhost:9092"));
     return Service.start(
         name == null ? application : name,
         database,
-        new HandlerTransactions(database, transactions),
+        new HandlerTransactions(database, transactions, context),
         properties.kafka(String.join(",", kafka)),
         new SpringHandler(database, transactions, handler));
   }

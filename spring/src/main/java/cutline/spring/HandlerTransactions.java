@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -15,7 +16,10 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Handles messages in Spring transactions, so that handlers can use repositories and JPA. */
-record HandlerTransactions(DataSource database, PlatformTransactionManager transactions)
+record HandlerTransactions(
+    DataSource database,
+    PlatformTransactionManager transactions,
+    ConfigurableApplicationContext application)
     implements Transactions {
 
   /** How long to wait for the database until the handler starts. TCP may wait for hours. */
@@ -34,8 +38,24 @@ record HandlerTransactions(DataSource database, PlatformTransactionManager trans
     }
   }
 
+  /**
+   * While beans are being created or destroyed, a handler's events may not reach their listeners.
+   */
+  @Override
+  public boolean isReady() {
+    return !application.isClosed() && application.isRunning();
+  }
+
+  private void requireReady() {
+    if (!isReady()) {
+      throw new IllegalStateException(
+          "messages can be handled only while the application is running");
+    }
+  }
+
   @Override
   public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+    requireReady();
     TransactionStatus transaction =
         transactions.getTransaction(
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW));
@@ -49,6 +69,7 @@ record HandlerTransactions(DataSource database, PlatformTransactionManager trans
           new TimeoutReset(connection, connection.getNetworkTimeout()));
       connection.setNetworkTimeout(Runnable::run, (int) NETWORK_TIMEOUT.toMillis());
       T result = work.in(connection);
+      requireReady();
       transactions.commit(transaction);
       return result;
     } catch (Throwable e) {
