@@ -31,6 +31,7 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
       new PostgresTool(database)
           .run(
               "pg_dump",
+              "--dbname=" + PostgresTool.TIMEOUTS,
               "--format=custom",
               "--snapshot=" + part.exported(),
               "--lock-wait-timeout=5000",

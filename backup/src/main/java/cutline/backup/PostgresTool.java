@@ -32,6 +32,13 @@ final class PostgresTool {
       exit $status
       """;
 
+  /**
+   * Options for {@code --dbname}. They end a connection within a minute if the server's machine has
+   * vanished. By default, that takes two hours.
+   */
+  static final String TIMEOUTS =
+      "keepalives_idle=20 keepalives_interval=10 keepalives_count=4 connect_timeout=60";
+
   private final Map<String, String> environment;
   private final int version;
 

@@ -95,6 +95,7 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
 
     private Properties properties() {
       Properties properties = new Properties();
+      properties.setProperty("socketTimeout", "60"); // In seconds. The URL can override it.
       if (user != null) {
         properties.setProperty("user", user);
       }
