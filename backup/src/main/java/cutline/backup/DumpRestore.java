@@ -119,7 +119,8 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
             "--quiet",
             "--output=/dev/null",
             "--set=ON_ERROR_STOP=1",
-            "--dbname=%s dbname='%s'".formatted(PostgresTool.TIMEOUTS, where.replaceAll("[\\\\']", "\\\\$0")));
+            "--dbname=%s dbname='%s'"
+                .formatted(PostgresTool.TIMEOUTS, where.replaceAll("[\\\\']", "\\\\$0")));
     FutureTask<String> errors = new FutureTask<>(() -> PostgresTool.text(psql.getErrorStream()));
     Thread.ofPlatform().daemon().start(errors);
     String failure = "";

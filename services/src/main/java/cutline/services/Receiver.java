@@ -55,7 +55,7 @@ final class Receiver implements Service.Loop {
   private final MessageHandler handler;
   private final Cuts cuts;
   private final Confirmations confirmations;
-  private final Retries refusals = new Retries();
+  private final Retries retries;
   private long polledAt;
   private boolean hasIgnored;
 
@@ -89,6 +89,7 @@ final class Receiver implements Service.Loop {
     this.cuts = cuts;
     this.handler = handler;
     confirmations = new Confirmations(service, database);
+    retries = new Retries(service::warn);
   }
 
   @Override
@@ -96,7 +97,7 @@ final class Receiver implements Service.Loop {
     try {
       receive();
     } catch (Throwable e) {
-      refusals.postpones(Retries.ALL_PARTITIONS, e, now()).ifPresent(service::warn);
+      retries.postpone(Retries.ALL_PARTITIONS, e, now());
       throw e;
     }
   }
@@ -105,7 +106,7 @@ final class Receiver implements Service.Loop {
     ServiceRow.State state = ServiceRow.state(database);
     service.check(state);
     if (!state.isActive() || !isOpen()) {
-      refusals.forgetOld(now());
+      retries.forgetOld(now());
       Thread.sleep(POLL_TIMEOUT);
       return;
     }
@@ -127,7 +128,7 @@ final class Receiver implements Service.Loop {
         consumer.poll(POLL_TIMEOUT).forEach(records::add);
         records.removeIf(confirmations::isRepeated);
         take(records, consumer, producer);
-        refusals.forgetOld(now());
+        retries.forgetOld(now());
         confirmations.sendIfDue(producer);
         if (isOpen() && !positions.storeIfDue()) {
           return; // The next run starts at the positions in the new database.
@@ -163,15 +164,17 @@ final class Receiver implements Service.Loop {
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
         service.endFrozen(e);
-        if (!e.isToBlame) {
-          refusals.postpones(record.partition(), e.getCause(), now()).ifPresent(service::warn);
-          postpone(records, consumer);
-        } else if (isLast(record, e, began)) {
-          setAside(record, e.getCause());
-          records.remove();
-          refusals.end(record.partition());
+        if (e.isToBlame) {
+          Duration attempt = now().minus(began);
+          pause = retries.fail(record.partition(), record.offset(), e.getCause(), attempt, now());
         } else {
-          pause = refusals.pause();
+          retries.postpone(record.partition(), e.getCause(), now());
+          postpone(records, consumer);
+        }
+        if (pause == null) {
+          setAside(record, e.getCause());
+          retries.end(records.remove().partition());
+          pause = Duration.ZERO;
         }
       }
       if (!pause.isZero() || System.nanoTime() - polledAt > MAX_POLL_INTERVAL.toNanos()) {
@@ -181,7 +184,7 @@ final class Receiver implements Service.Loop {
   }
 
   private void removeHandled(Queue<ConsumerRecord<String, byte[]>> records) {
-    refusals.handled(records.element().partition(), records.remove().offset());
+    retries.handled(records.element().partition(), records.remove().offset());
   }
 
   private void ignore(long snapshot) {
@@ -190,16 +193,6 @@ final class Receiver implements Service.Loop {
           "ignoring messages that mention snapshots that never started, such as " + snapshot);
       hasIgnored = true;
     }
-  }
-
-  private boolean isLast(ConsumerRecord<String, byte[]> record, Refused refused, Duration began) {
-    Duration now = now();
-    Duration attempt = now.minus(began);
-    Throwable why = refused.getCause();
-    if (refusals.delays(record.partition(), record.offset(), why, attempt, now)) {
-      service.warn("" + refusals.blocked());
-    }
-    return refusals.isLast(why, attempt, now);
   }
 
   /**
@@ -275,7 +268,7 @@ final class Receiver implements Service.Loop {
   }
 
   @Nullable String blocked() {
-    return slow != null && slow.equals(running) ? SLOW : refusals.blocked();
+    return slow != null && slow.equals(running) ? SLOW : retries.blocked();
   }
 
   private void handle(ConsumerRecord<String, byte[]> record, Numbered numbered) throws Exception {

@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,39 +50,57 @@ final class Retries {
 
   private final Map<Integer, Postponed> postponed = new ConcurrentHashMap<>();
 
-  private int attempts;
+  private final Consumer<String> log;
   private Duration waited = Duration.ZERO;
   private Duration lastAt = Duration.ZERO;
   private volatile @Nullable String blocked;
 
-  /**
-   * Records a failed attempt to handle a message. Returns true when it is time to log {@link
-   * #blocked}, because other messages have been waiting for a few seconds.
-   */
-  boolean delays(
+  /** {@code log} receives the reason when messages have been waiting for a few seconds. */
+  Retries(Consumer<String> log) {
+    this.log = log;
+  }
+
+  /** Records a failed attempt. Returns the pause before the next; {@code null} to give up. */
+  @Nullable Duration fail(
       int partition, long offset, @Nullable Throwable why, Duration attempt, Duration now) {
     Failure last = failures.get(partition);
     if (last == null || last.offset() != offset) {
       last = new Failure(offset, 0, now.minus(attempt));
       blocked = null;
     }
-    attempts = last.attempts() + 1;
+    int attempts = last.attempts() + 1;
     failures.put(partition, new Failure(offset, attempts, last.since()));
-    if (now.minus(last.since()).compareTo(REPORT_DELAY) < 0) {
-      return false;
+    if (now.minus(last.since()).compareTo(REPORT_DELAY) >= 0) {
+      String reason =
+          "a message can't be handled, and other messages are waiting for it: " + text(why);
+      if (blocked == null) {
+        log.accept(reason);
+      }
+      blocked = reason;
     }
-    boolean isNew = blocked == null;
-    blocked = "a message can't be handled, and other messages are waiting for it: " + text(why);
-    return isNew;
+    Duration pause = PAUSE.multipliedBy(Math.min(attempts, MAX_PAUSE_FACTOR));
+    boolean isTooSlow = state(why).equals(CANCELED) && attempt.compareTo(MAX_RETRY_TIME) > 0;
+    // A handler that has ended its transaction may have left changes, which a retry would repeat.
+    if (attempts < MAX_ATTEMPTS && !isTooSlow && !state(why).equals(Database.NO_SUCH_CURSOR)) {
+      return pause;
+    }
+    return state(why).matches(TEMPORARY) && hasTime(attempt.plus(pause), now) ? pause : null;
   }
 
-  /** Records that a partition has to wait. Returns the reason when it is time to log it. */
-  Optional<String> postpones(int partition, @Nullable Throwable why, Duration now) {
+  private boolean hasTime(Duration spent, Duration now) {
+    waited = now.minus(lastAt).compareTo(MAX_RETRY_TIME) > 0 ? spent : waited.plus(spent);
+    lastAt = now;
+    return waited.compareTo(MAX_RETRY_TIME) <= 0;
+  }
+
+  void postpone(int partition, @Nullable Throwable why, Duration now) {
     Postponed before = postponed.getOrDefault(partition, new Postponed(now, now, ""));
     Postponed after =
         new Postponed(before.since(), now, "messages have been waiting for seconds: " + text(why));
     postponed.put(partition, after);
-    return Optional.of(after.reason()).filter(reason -> after.isLong() && !before.isLong());
+    if (after.isLong() && !before.isLong()) {
+      log.accept(after.reason());
+    }
   }
 
   /** Forgets partitions that are no longer postponed, such as those that have been reassigned. */
@@ -90,27 +108,6 @@ final class Retries {
     postponed
         .values()
         .removeIf(each -> now.minus(each.last()).compareTo(POSTPONED_REPORT_DELAY) > 0);
-  }
-
-  /** Returns whether to give up the message whose failed attempt was recorded last. */
-  boolean isLast(@Nullable Throwable why, Duration attempt, Duration now) {
-    boolean isTooSlow = state(why).equals(CANCELED) && attempt.compareTo(MAX_RETRY_TIME) > 0;
-    // A handler that has ended its transaction may have left changes, which a retry would repeat.
-    if (attempts < MAX_ATTEMPTS && !isTooSlow && !state(why).equals(Database.NO_SUCH_CURSOR)) {
-      return false;
-    } else if (!state(why).matches(TEMPORARY)) {
-      return true;
-    }
-    if (now.minus(lastAt).compareTo(MAX_RETRY_TIME) > 0) {
-      waited = Duration.ZERO;
-    }
-    lastAt = now;
-    waited = waited.plus(attempt).plus(pause());
-    return waited.compareTo(MAX_RETRY_TIME) > 0;
-  }
-
-  Duration pause() {
-    return PAUSE.multipliedBy(Math.min(attempts, MAX_PAUSE_FACTOR));
   }
 
   @Nullable String blocked() {

@@ -1,7 +1,6 @@
 package cutline.services;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.time.Duration;
@@ -46,19 +45,18 @@ public record Status(
 
   static Status of(Connection connection, @Nullable String blocked) throws SQLException {
     long unnumbered = Outbox.countUnnumbered(connection, MAX_UNNUMBERED);
-    return Database.one(connection, row -> of(row, unnumbered, blocked), QUERY);
-  }
-
-  private static Status of(ResultSet row, long unnumbered, @Nullable String blocked)
-      throws SQLException {
-    ServiceRow.State state = ServiceRow.State.of(row);
-    Timestamp backedUp = row.getTimestamp("backed_up");
-    return new Status(
-        unnumbered + row.getLong("sent"),
-        Duration.ofMillis(row.getLong("age")),
-        row.getLong("set_aside"),
-        backedUp == null ? null : backedUp.toInstant(),
-        state.stopped(),
-        blocked == null && !state.isRelayed() ? NO_RELAY : blocked);
+    Database.Row<Status> status =
+        row -> {
+          ServiceRow.State state = ServiceRow.State.of(row);
+          Timestamp backedUp = row.getTimestamp("backed_up");
+          return new Status(
+              unnumbered + row.getLong("sent"),
+              Duration.ofMillis(row.getLong("age")),
+              row.getLong("set_aside"),
+              backedUp == null ? null : backedUp.toInstant(),
+              state.stopped(),
+              blocked == null && !state.isRelayed() ? NO_RELAY : blocked);
+        };
+    return Database.one(connection, status, QUERY);
   }
 }

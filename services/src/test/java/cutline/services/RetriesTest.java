@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RetriesTest {
@@ -11,14 +13,14 @@ class RetriesTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private final SQLException conflict = new SQLException("conflict", "40001");
 
-  private final Retries refusals = new Retries();
+  private final List<String> log = new ArrayList<>();
+  private final Retries retries = new Retries(log::add);
   private Duration now = Duration.ZERO;
 
   /** Lets an attempt fail after one second. */
   private boolean isLast(int partition, long offset, Exception failure) {
     now = now.plus(SECOND);
-    refusals.delays(partition, offset, failure, SECOND, now);
-    return refusals.isLast(failure, SECOND, now);
+    return retries.fail(partition, offset, failure, SECOND, now) == null;
   }
 
   /** Returns how many times a message is tried if every attempt fails after one second. */
@@ -32,13 +34,15 @@ class RetriesTest {
 
   @Test
   void aPartitionThatWaitsForALockIsReportedOnceWhileOthersContinue() {
-    assertThat(refusals.postpones(0, conflict, now)).isEmpty();
-    assertThat(refusals.postpones(0, conflict, now.plusSeconds(11))).isPresent();
-    assertThat(refusals.postpones(0, conflict, now.plusSeconds(12))).isEmpty();
-    refusals.handled(1, 1);
-    assertThat(refusals.blocked()).contains("conflict");
-    refusals.handled(0, 1);
-    assertThat(refusals.blocked()).isNull();
+    retries.postpone(0, conflict, now);
+    assertThat(log).isEmpty();
+    retries.postpone(0, conflict, now.plusSeconds(11));
+    retries.postpone(0, conflict, now.plusSeconds(12));
+    assertThat(log).hasSize(1);
+    retries.handled(1, 1);
+    assertThat(retries.blocked()).contains("conflict");
+    retries.handled(0, 1);
+    assertThat(retries.blocked()).isNull();
   }
 
   @Test
@@ -56,16 +60,14 @@ class RetriesTest {
   void aStatementThatHasUsedUpTheTimeForAHandlerIsNotRetried() {
     SQLException timeout = new SQLException("statement timeout", "57014");
     SQLException frozen = new SQLException("idle in transaction", "25P03");
-    refusals.delays(0, 1, frozen, Database.HANDLER_TIMEOUT, now);
-    assertThat(refusals.isLast(frozen, Database.HANDLER_TIMEOUT, now)).isFalse();
-    refusals.delays(0, 1, timeout, Database.HANDLER_TIMEOUT, now);
-    assertThat(refusals.isLast(timeout, Database.HANDLER_TIMEOUT, now)).isTrue();
+    assertThat(retries.fail(0, 1, frozen, Database.HANDLER_TIMEOUT, now)).isPositive();
+    assertThat(retries.fail(0, 1, timeout, Database.HANDLER_TIMEOUT, now)).isNull();
   }
 
   @Test
   void conflictsAreRetriedForMinutesInTotal() {
     assertThat(attempts(1, conflict)).isGreaterThan(60);
-    assertThat(refusals.blocked()).contains("conflict");
+    assertThat(retries.blocked()).contains("conflict");
     assertThat(attempts(2, new IllegalStateException(conflict))).isEqualTo(5);
     now = now.plus(Retries.MAX_RETRY_TIME).plus(SECOND);
     assertThat(attempts(3, conflict)).isGreaterThan(60);
@@ -77,7 +79,7 @@ class RetriesTest {
       for (int attempt = 0; attempt < 50; attempt++) {
         assertThat(isLast(0, outage, conflict)).isFalse();
       }
-      refusals.handled(0, outage);
+      retries.handled(0, outage);
     }
   }
 
@@ -87,7 +89,7 @@ class RetriesTest {
     for (int attempt = 1; attempt < 5; attempt++) {
       assertThat(isLast(0, 7, new IllegalStateException())).isFalse();
       assertThat(isLast(1, 3, new IllegalStateException())).isFalse();
-      refusals.handled(2, attempt);
+      retries.handled(2, attempt);
     }
     assertThat(isLast(0, 7, new IllegalStateException())).isTrue();
     assertThat(isLast(1, 3, new IllegalStateException())).isTrue();

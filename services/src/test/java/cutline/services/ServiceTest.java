@@ -18,10 +18,12 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -313,6 +315,32 @@ class ServiceTest extends ServiceFixture {
     send(database, "restarts", "one");
     awaitEffects(database, "one");
     await().atMost(TIMEOUT).until(() -> service.status().blocked() == null);
+  }
+
+  /** Otherwise, the copies would fill a slow network, and confirmations would come even later. */
+  @Test
+  @Tag("long")
+  void largeMessagesAreSentAgainLaterThanSmallOnes() throws Exception {
+    DataSource source = database("large");
+    Service service = start("large", source);
+    service.broker().create(service.epoch(), "absent");
+    new Database(source)
+        .transaction(connection -> {
+          Service.send(connection, "absent", new Message("", "0", new byte[850_000]));
+          Service.send(connection, "absent", new Message("", "1", new byte[1]));
+          return null;
+        });
+    TopicPartition large = new TopicPartition(Broker.topic(service.epoch(), "absent"), 0);
+    TopicPartition small = new TopicPartition(large.topic(), 1);
+    try (KafkaConsumer<String, byte[]> consumer = service.broker().consumer("none")) {
+      Map<TopicPartition, Long> copies =
+          await()
+              .atMost(TIMEOUT)
+              .until(
+                  () -> consumer.endOffsets(List.of(large, small)),
+                  ends -> ends.getOrDefault(small, 0L) >= 3);
+      assertThat(copies.get(large)).isEqualTo(1);
+    }
   }
 
   /** Another instance may still reach Kafka, and must make the service's cuts. */
