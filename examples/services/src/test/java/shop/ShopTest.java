@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -35,12 +36,15 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import shop.orders.OrdersApplication;
 import shop.payments.PaymentsApplication;
@@ -154,10 +158,31 @@ class ShopTest {
     }
   }
 
+  @RestController
+  static class Later {
+    @GetMapping("/later")
+    Callable<String> later() {
+      return () -> "answer";
+    }
+  }
+
+  @Test
+  void anAsynchronousAnswerHasItsBodyAndTheHeader() {
+    ResponseEntity<String> answer =
+        client
+            .get()
+            .uri(url(payments) + "/later")
+            .header(Service.HEADER, "1.0")
+            .retrieve()
+            .toEntity(String.class);
+    assertThat(answer.getBody()).isEqualTo("answer");
+    assertThat(answer.getHeaders().getFirst(Service.HEADER)).isNotNull();
+  }
+
   private static ConfigurableApplicationContext start(Class<?> application, String name, String url)
       throws SQLException {
     postgres.execute("CREATE DATABASE " + name);
-    return new SpringApplicationBuilder(application)
+    return new SpringApplicationBuilder(application, Later.class)
         .properties("spring.config.name=" + name)
         .run(
             "--server.port=0",

@@ -41,7 +41,14 @@ public class CutlineAutoConfiguration {
 
   @Bean
   Messages cutlineMessages(DataSource database, PlatformTransactionManager transactions) {
-    return new Messages(database, transactions);
+    return new Messages(target(database), transactions);
+  }
+
+  /** Transaction managers use the proxy's target, too. */
+  private static DataSource target(DataSource source) {
+    return source instanceof TransactionAwareDataSourceProxy proxy
+        ? Objects.requireNonNull(proxy.getTargetDataSource())
+        : source;
   }
 
   @Bean
@@ -55,10 +62,7 @@ public class CutlineAutoConfiguration {
       PlatformTransactionManager transactions,
       MessageHandler handler)
       throws Exception {
-    DataSource database = // Transaction managers use the proxy's target, too.
-        source instanceof TransactionAwareDataSourceProxy proxy
-            ? Objects.requireNonNull(proxy.getTargetDataSource())
-            : source;
+    DataSource database = target(source);
     String name = properties.service();
     List<String> kafka =
         Binder.get(context.getEnvironment())

@@ -46,6 +46,14 @@ record HandlerTransactions(
     return !application.isClosed() && application.isRunning();
   }
 
+  /** Throws if the current transaction would commit another database, or none at all. */
+  static void requireTransactionIn(DataSource database) {
+    if (!TransactionSynchronizationManager.hasResource(database)) {
+      throw new IllegalStateException(
+          "the application's transaction manager must use the database that contains Cutline's tables");
+    }
+  }
+
   private void requireReady() {
     if (!isReady()) {
       throw new IllegalStateException(
@@ -60,10 +68,7 @@ record HandlerTransactions(
         transactions.getTransaction(
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW));
     try {
-      if (!TransactionSynchronizationManager.hasResource(database)) {
-        throw new IllegalStateException(
-            "the application's transaction manager must use the database that contains Cutline's tables");
-      }
+      requireTransactionIn(database);
       Connection connection = DataSourceUtils.getConnection(database);
       TransactionSynchronizationManager.registerSynchronization(
           new TimeoutReset(connection, connection.getNetworkTimeout()));

@@ -25,11 +25,13 @@ public class Messages {
    */
   private final ThreadLocal<Deque<Boolean>> ended = ThreadLocal.withInitial(ArrayDeque::new);
 
+  private final DataSource source;
   private final JdbcTemplate database;
   private final TransactionTemplate transaction;
 
-  Messages(DataSource database, PlatformTransactionManager transactions) {
-    this.database = new JdbcTemplate(database);
+  Messages(DataSource source, PlatformTransactionManager transactions) {
+    this.source = source;
+    database = new JdbcTemplate(source);
     transaction = new TransactionTemplate(transactions);
     transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_MANDATORY);
     if (transactions instanceof ConfigurableTransactionManager manager) {
@@ -75,6 +77,7 @@ public class Messages {
    * @throws org.springframework.transaction.IllegalTransactionStateException if there is no
    *     transaction, or if the transaction has already ended, as in a {@code
    *     TransactionalEventListener} that runs after the commit
+   * @throws IllegalStateException if the transaction doesn't use the service's database
    */
   public void send(String receiver, Message message) {
     if (Boolean.TRUE.equals(ended.get().peek())) {
@@ -87,6 +90,9 @@ public class Messages {
           Service.send(connection, receiver, message);
           return true;
         };
-    transaction.execute(status -> database.execute(send));
+    transaction.execute(status -> {
+      HandlerTransactions.requireTransactionIn(source);
+      return database.execute(send);
+    });
   }
 }

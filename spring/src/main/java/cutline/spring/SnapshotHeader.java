@@ -15,6 +15,7 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.util.ContentCachingResponseWrapper;
+import org.springframework.web.util.WebUtils;
 
 /**
  * Adds the newest snapshot's number to HTTP requests and replies between services. Incoming
@@ -22,6 +23,12 @@ import org.springframework.web.util.ContentCachingResponseWrapper;
  * {@code RestClient.Builder.requestInterceptor}.
  */
 public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRequestInterceptor {
+
+  private static final class HeldReply extends ContentCachingResponseWrapper {
+    private HeldReply(HttpServletResponse response) {
+      super(response);
+    }
+  }
 
   /** Looked up only when needed, because the service's message handler may depend on this bean. */
   private final ObjectProvider<Service> service;
@@ -45,11 +52,9 @@ public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRe
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
     extract(request.getHeader(Service.HEADER));
-    ContentCachingResponseWrapper reply =
-        response instanceof ContentCachingResponseWrapper wrapped
-            ? wrapped
-            : new ContentCachingResponseWrapper(response);
-    chain.doFilter(request, reply);
+    HeldReply earlier = WebUtils.getNativeResponse(response, HeldReply.class);
+    HeldReply reply = earlier == null ? new HeldReply(response) : earlier;
+    chain.doFilter(request, earlier == null ? reply : response);
     if (!isAsyncStarted(request)) { // An async reply passes through this filter again later.
       newest().forEach(reply::setHeader);
       reply.copyBodyToResponse();
