@@ -3,6 +3,7 @@
 import { randomUUID } from "node:crypto";
 import pg from "pg";
 
+// Must not commit or roll back. To try again later, throw.
 async function handle(db, message) {
   const text = `Your order is coming ${message.payload.toString()}.`;
   await db.query("INSERT INTO letter VALUES ($1, $2)", [message.key, text]);
@@ -14,23 +15,34 @@ async function handle(db, message) {
   ]);
 }
 
-const db = new pg.Client();
-await db.connect();
-await db.query("LISTEN cutline_inbox");
-await db.query("SET idle_in_transaction_session_timeout = '10s'"); // In case this process freezes.
-let wake = () => {};
-db.on("notification", () => wake());
+async function connect() {
+  const db = new pg.Client({ query_timeout: 60_000 });
+  db.on("error", console.error); // The next query fails, too.
+  db.on("notification", () => wake());
+  await db.connect();
+  await db.query("LISTEN cutline_inbox");
+  await db.query("SET idle_in_transaction_session_timeout = '10s'"); // In case this process freezes.
+  return db;
+}
 
+let wake = () => {};
+let db = await connect();
 while (true) {
   const notified = new Promise((resolve) => (wake = resolve));
   await db.query("BEGIN"); // One transaction takes the message and handles it.
-  const [message] = (await db.query("SELECT * FROM cutline.receive()")).rows;
+  const [message] = (await db.query("SELECT *, txid_current() AS txid FROM cutline.receive()")).rows;
   try {
-    if (message) await handle(db, message);
+    if (message) {
+      await handle(db, message);
+      const { rows } = await db.query("SELECT txid_current()"); // Fails if handle has hidden an SQL error.
+      if (rows[0].txid_current !== message.txid) throw new Error("handle has ended its transaction");
+    }
     await db.query("COMMIT");
   } catch (error) {
+    if (!message) throw error;
     console.error(error);
-    await db.query("ROLLBACK"); // The message is back in the inbox. Let others go first.
+    db.end(); // The connection may be lost, for example if handle was idle for too long.
+    db = await connect(); // The message is back in the inbox. Let others go first.
     await db.query("UPDATE cutline.inbox SET retry_at = now() + '1 min' WHERE id = $1", [message.id]);
   }
   if (!message) {

@@ -8,28 +8,38 @@ from psycopg2.extras import NamedTupleCursor
 
 
 def handle(sql, message):
+    """Must not commit or roll back. To try again later, raise an exception."""
     cents = int(bytes(message.payload).decode())
     sql.execute("INSERT INTO parcel VALUES (%s, %s)", [message.key, cents])
     sql.execute("SELECT cutline.send('mail', 'order-shipped', %s, %s)", [message.key, "by bicycle"])
 
 
-db = psycopg2.connect("", cursor_factory=NamedTupleCursor)
-with db, db.cursor() as sql:
-    sql.execute("LISTEN cutline_inbox")
-    sql.execute("SET idle_in_transaction_session_timeout = '10s'")  # In case this process freezes.
+def connect():
+    db = psycopg2.connect("keepalives_idle=20 tcp_user_timeout=60000", cursor_factory=NamedTupleCursor)
+    with db, db.cursor() as sql:
+        sql.execute("LISTEN cutline_inbox")
+        sql.execute("SET idle_in_transaction_session_timeout = '10s'")  # In case this process freezes.
+    return db
 
+
+db = connect()
 while True:
     message = None
     try:
         with db, db.cursor() as sql:  # One transaction takes the message and handles it.
-            sql.execute("SELECT * FROM cutline.receive()")
+            sql.execute("SELECT *, txid_current() AS txid FROM cutline.receive()")
             message = sql.fetchone()
             if message:
                 handle(sql, message)
+                sql.execute("SELECT txid_current()")  # This fails if handle has hidden an SQL error.
+                if sql.fetchone()[0] != message.txid:
+                    raise RuntimeError("handle has ended its transaction")
     except Exception:
         if not message:
             raise
         traceback.print_exc()
+        db.close()  # The connection may be lost, for example if handle was idle for too long.
+        db = connect()
         with db, db.cursor() as sql:  # The message is back in the inbox. Let others go first.
             sql.execute("UPDATE cutline.inbox SET retry_at = now() + '1 min' WHERE id = %s", [message.id])
     if not message and not db.notifies:

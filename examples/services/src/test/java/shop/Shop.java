@@ -81,13 +81,16 @@ final class Shop implements AutoCloseable {
   /** Starts the programs that aren't running, as a process supervisor would. */
   void start() throws IOException {
     for (String name : PROGRAMS) {
-      if (!running.containsKey(name) || !running.get(name).isAlive()) {
-        String service = name.replace("-sidecar", "");
-        ProcessBuilder program = program(command(name));
-        program.environment().putAll(environment(service));
-        program.redirectOutput(Redirect.appendTo(LOGS.resolve(name + ".log").toFile()));
-        running.put(name, program.start());
-      }
+      start(name);
+    }
+  }
+
+  void start(String name) throws IOException {
+    if (!running.containsKey(name) || !running.get(name).isAlive()) {
+      ProcessBuilder program = program(command(name));
+      program.environment().putAll(environment(name.replace("-sidecar", "")));
+      program.redirectOutput(Redirect.appendTo(LOGS.resolve(name + ".log").toFile()));
+      running.put(name, program.start());
     }
   }
 

@@ -1,0 +1,42 @@
+package shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import cutline.servers.PostgresCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Tests the loops in Python and JavaScript that take messages from the inbox. */
+class LoopsTest {
+
+  private static final String INBOX =
+      """
+      ALTER TABLE %s ADD CHECK (CASE WHEN order_id = 1 THEN pg_terminate_backend(pg_backend_pid()) END);
+      INSERT INTO cutline.inbox (sender, key, type, headers, payload)
+      SELECT '', key, '', '{}', '999' FROM generate_series(1, 2) key
+      """;
+
+  @Test
+  void aMessageThatLosesTheConnectionIsPostponed(@TempDir Path directory) throws Exception {
+    try (Shop shop = new Shop(directory)) {
+      for (var service : Map.of("shipping", "parcel", "mail", "letter").entrySet()) {
+        JdbcTemplate database = shop.database(service.getKey(), PostgresCluster.SERVICE);
+        database.execute(INBOX.formatted(service.getValue()));
+        shop.start(service.getKey());
+        String handled = "SELECT order_id FROM " + service.getValue();
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .until(() -> database.queryForList(handled, Long.class).equals(List.of(2L)));
+        assertThat(database.queryForList("TABLE cutline.inbox"))
+            .singleElement()
+            .satisfies(message -> assertThat(message.get("retry_at")).isNotNull());
+      }
+    }
+  }
+}
