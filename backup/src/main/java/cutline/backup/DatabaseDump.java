@@ -31,7 +31,7 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
       new PostgresTool(database)
           .run(
               "pg_dump",
-              "--dbname=" + PostgresTool.TIMEOUTS,
+              "--dbname=tcp_user_timeout=60000 " + PostgresTool.TIMEOUTS,
               "--format=custom",
               "--snapshot=" + part.exported(),
               "--lock-wait-timeout=5000",

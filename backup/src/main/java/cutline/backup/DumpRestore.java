@@ -121,8 +121,7 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
             "--set=ON_ERROR_STOP=1",
             "--dbname=%s dbname='%s'"
                 .formatted(PostgresTool.TIMEOUTS, where.replaceAll("[\\\\']", "\\\\$0")));
-    FutureTask<String> errors = new FutureTask<>(() -> PostgresTool.text(psql.getErrorStream()));
-    Thread.ofPlatform().daemon().start(errors);
+    FutureTask<String> errors = PostgresTool.errors(psql);
     String failure = "";
     try (OutputStream out = psql.getOutputStream()) {
       script.writeTo(out);

@@ -11,6 +11,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 
 /**
  * Runs PostgreSQL's client programs, such as {@code pg_dump}. Their major version must be the same
@@ -33,8 +36,8 @@ final class PostgresTool {
       """;
 
   /**
-   * Options for {@code --dbname}. They end a connection within a minute if the server's machine has
-   * vanished. By default, that takes two hours.
+   * Options for {@code --dbname}. They end an idle connection within a minute if the server's
+   * machine has vanished. By default, that takes two hours.
    */
   static final String TIMEOUTS =
       "keepalives_idle=20 keepalives_interval=10 keepalives_count=4 connect_timeout=60";
@@ -84,17 +87,27 @@ final class PostgresTool {
     guarded.addAll(command);
     Process process = started(guarded);
     try {
+      FutureTask<String> errors = errors(process);
       String output = text(process.getInputStream());
-      String error = text(process.getErrorStream());
       if (process.waitFor() != 0) {
+        List<String> lines = errors.get().lines().toList();
         throw new BackupException(
             Kind.SERVER,
-            error.isEmpty() ? command.getFirst() + " failed" : error.lines().findFirst().get());
+            Stream.concat(lines.stream().filter(line -> line.contains("error:")), lines.stream())
+                .findFirst()
+                .orElse(command.getFirst() + " failed"));
       }
       return output;
-    } catch (IOException e) {
+    } catch (IOException | ExecutionException e) {
       throw new BackupException(Kind.SERVER, command.getFirst() + ": " + e.getMessage());
     }
+  }
+
+  /** Reads the error output on another thread, because the program would block on a full pipe. */
+  static FutureTask<String> errors(Process process) {
+    FutureTask<String> errors = new FutureTask<>(() -> text(process.getErrorStream()));
+    Thread.ofPlatform().daemon().start(errors);
+    return errors;
   }
 
   static String text(InputStream in) throws IOException {

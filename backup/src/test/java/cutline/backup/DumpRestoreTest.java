@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +103,15 @@ class DumpRestoreTest {
       assertThat(DumpedRoles.read(place(another, "missing").connect())).isEqualTo(roles);
       assertThat(refused).isEmpty();
     }
+  }
+
+  @Test
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aProgramWithMuchErrorOutputEndsWithItsError() {
+    String warning = "--command=DO $$ BEGIN RAISE WARNING '%', repeat('x', 200000); END $$";
+    assertThatThrownBy(() ->
+            new PostgresTool(place(server, "postgres")).run("psql", warning, "--file=missing"))
+        .hasMessageStartingWith("psql: error: missing");
   }
 
   /** Makes all connections to a database seem to have the same session. */
