@@ -1,6 +1,7 @@
 package shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.servers.KafkaBroker;
@@ -42,7 +43,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 class ListenersTest {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final String TABLES = "CREATE TABLE effect (what text NOT NULL); CREATE TABLE audit (id bigint)";
+  private static final String TABLES =
+      "CREATE TABLE effect (what text NOT NULL); CREATE TABLE audit (id bigint)";
   private static final List<String> BAD =
       List.of("commit twice", "hide an error", "roll back", "hide a rollback", "hide it in JPA");
 
@@ -159,23 +161,25 @@ class ListenersTest {
         ConfigurableApplicationContext application = start(postgres, kafka, true, SlowBean.class)) {
       Service service = application.getBean(Service.class);
       await().atMost(TIMEOUT).until(() -> service.status().unconfirmed() == 0);
-      assertThat(application.getBean(JdbcTemplate.class).queryForList("SELECT what FROM effect", String.class))
+      JdbcTemplate database = application.getBean(JdbcTemplate.class);
+      assertThat(database.queryForList("SELECT what FROM effect", String.class))
           .containsExactlyInAnyOrder("early", "listener", "after early");
     }
   }
 
   /** Sends a message, and delays the application's start for long enough to receive it. */
   static class SlowBean {
-    SlowBean(Service service, Messages messages, JdbcTemplate database, TransactionTemplate transaction) {
+    SlowBean(
+        Service service, Messages messages, JdbcTemplate database, TransactionTemplate transaction) {
+      assertThatThrownBy(service::retry).hasMessageContaining("is running");
       database.execute(TABLES);
       transaction.executeWithoutResult(
           status -> messages.send("careless", new Message("early", null, new byte[0])));
-      String count = "SELECT count(*) FROM cutline.%s";
-      await().atMost(TIMEOUT).until(() -> database.queryForObject(count.formatted("sent"), Long.class) > 0);
+      await().atMost(TIMEOUT).until(() -> !database.queryForList("TABLE cutline.sent").isEmpty());
       await()
           .during(Duration.ofSeconds(5))
           .atMost(TIMEOUT)
-          .until(() -> database.queryForObject(count.formatted("received"), Long.class) == 0);
+          .until(() -> database.queryForList("TABLE cutline.received").isEmpty());
     }
   }
 
@@ -188,7 +192,8 @@ class ListenersTest {
   }
 
   private static ConfigurableApplicationContext start(
-      PostgresCluster postgres, KafkaBroker kafka, boolean usesJpa, Class<?>... beanClasses) throws SQLException {
+      PostgresCluster postgres, KafkaBroker kafka, boolean usesJpa, Class<?>... beanClasses)
+      throws SQLException {
     postgres.execute("CREATE DATABASE careless");
     return new SpringApplicationBuilder(Careless.class)
         .sources(beanClasses)

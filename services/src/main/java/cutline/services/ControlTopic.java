@@ -74,7 +74,7 @@ final class ControlTopic implements AutoCloseable {
   List<Entry> read(Duration atMost) {
     List<Entry> entries = new ArrayList<>();
     for (ConsumerRecord<String, byte[]> record : consumer.poll(atMost)) {
-      if (record.offset() < lastRead) { // Old entries must not be mistaken for news.
+      if (record.offset() < lastRead) { // Don't treat old entries as new ones.
         throw new KafkaException("the newest entries in %s were lost".formatted(partition.topic()));
       }
       lastRead = record.offset() + 1;

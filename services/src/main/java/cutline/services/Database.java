@@ -259,7 +259,7 @@ final class Database {
   private static PreparedStatement prepared(
       Connection connection, String sql, @Nullable Object... arguments) throws SQLException {
     PreparedStatement statement = connection.prepareStatement(sql);
-    statement.setFetchSize(0); // Rows that are fetched later would be lost by a COMMIT in sql.
+    statement.setFetchSize(0); // Fetch all rows at once, because sql may end with a COMMIT.
     for (int i = 0; i < arguments.length; i++) {
       statement.setObject(i + 1, arguments[i]);
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -334,6 +335,9 @@ final class Receiver implements Service.Loop {
         if (why == null) {
           running = new Running(Thread.currentThread(), origin, numbered.number());
           database.call(handler, connection, origin.peer(), message(record, numbered));
+          if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
+            throw new TimeoutException("the handler did not return in time");
+          }
         } else {
           SetAside.put(
               database, connection, origin, numbered.number(), message(record, numbered), why);

@@ -205,6 +205,9 @@ public final class Service implements AutoCloseable {
    * succeeded.
    */
   public int retry() throws Exception {
+    if (!database.canHandle()) {
+      throw new IllegalStateException("call retry() only while the application is running");
+    }
     return SetAside.retry(
         database,
         (connection, sender, message) -> {

@@ -76,7 +76,7 @@ final class StandIn implements AutoCloseable {
       ready.get(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS);
       return null;
     } catch (TimeoutException e) {
-      return "it is not running, and could not be represented in time";
+      return "it is not running, and the backup could not act for it in time";
     } catch (ExecutionException e) {
       return "" + (e.getCause() == null ? e : e.getCause()).getMessage();
     }

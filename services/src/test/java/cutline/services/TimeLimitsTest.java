@@ -102,17 +102,20 @@ class TimeLimitsTest extends ServiceFixture {
                 settings,
                 (connection, sender, message) -> {
                   store(connection, sender, message);
-                  while (text(message).equals("hangs") && never.getCount() > 0) {
+                  while (text(message).startsWith("hangs") && never.getCount() > 0) {
                     try {
                       never.await();
                     } catch (InterruptedException e) {
-                      // Ignore the interrupt, to simulate a handler that can't be stopped.
+                      if (text(message).endsWith("interrupted")) {
+                        return; // The other handler can't be stopped at all.
+                      }
                     }
                   }
                 }));
-    send(source, "hangs", "one", "hangs", "two");
+    send(source, "hangs", "one", "hangs", "hangs until it is interrupted", "two");
     awaitEffects(source, "one", "two");
-    await().atMost(TIMEOUT).until(() -> service.status().setAside() == 1);
+    await().atMost(TIMEOUT).until(() -> service.status().setAside() == 2);
+    awaitEffects(source, "one", "two");
     var pool = source.unwrap(HikariDataSource.class).getHikariPoolMXBean();
     await().atMost(TIMEOUT).until(() -> pool.getActiveConnections() == 0);
     never.countDown();
@@ -135,7 +138,7 @@ class TimeLimitsTest extends ServiceFixture {
     assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
         .singleElement()
         .asString()
-        .contains("Exception");
+        .containsAnyOf("I/O error", "closed");
   }
 
   @Tag("long")
