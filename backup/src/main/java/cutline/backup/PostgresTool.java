@@ -93,7 +93,8 @@ final class PostgresTool {
         List<String> lines = errors.get().lines().toList();
         throw new BackupException(
             Kind.SERVER,
-            Stream.concat(lines.stream().filter(line -> line.contains("error:")), lines.stream())
+            Stream.concat(
+                    lines.stream().filter(line -> line.matches("(?i).*error:.*")), lines.stream())
                 .findFirst()
                 .orElse(command.getFirst() + " failed"));
       }

@@ -110,8 +110,9 @@ class DumpRestoreTest {
   void aProgramWithMuchErrorOutputEndsWithItsError() {
     String warning = "--command=DO $$ BEGIN RAISE WARNING '%', repeat('x', 200000); END $$";
     assertThatThrownBy(() ->
-            new PostgresTool(place(server, "postgres")).run("psql", warning, "--file=missing"))
-        .hasMessageStartingWith("psql: error: missing");
+            new PostgresTool(place(server, "postgres"))
+                .run("psql", warning, "--command=TABLE missing"))
+        .hasMessageStartingWith("ERROR");
   }
 
   /** Makes all connections to a database seem to have the same session. */
