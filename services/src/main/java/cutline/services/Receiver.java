@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -37,7 +36,7 @@ final class Receiver implements Service.Loop {
 
   private static final String SLOW = "a message handler has been running for more than 20 seconds";
 
-  private record Running(Thread thread, ChannelName origin, long number) {}
+  private record Running(ChannelName origin, long number) {}
 
   private static final class Refused extends Exception {
     private static final long serialVersionUID = 1;
@@ -81,7 +80,6 @@ final class Receiver implements Service.Loop {
   /** The last handler that was still running at a check, after 20 seconds or more. */
   private volatile @Nullable Running slow;
 
-  /** Whether another receiver has replaced this one, because a handler didn't return. */
   private volatile boolean isReplaced;
 
   Receiver(Service service, Database database, Cuts cuts, MessageHandler handler) {
@@ -253,9 +251,11 @@ final class Receiver implements Service.Loop {
     } catch (Exception e) {
       service.warn("could not tell the next instance to set the message aside: " + e);
     }
+    service.replaceReceiver();
+  }
+
+  void retire() {
     isReplaced = true;
-    service.startReceiver();
-    hanging.thread().interrupt();
   }
 
   private boolean hasLostTransaction() throws Exception {
@@ -333,10 +333,10 @@ final class Receiver implements Service.Loop {
       String why = reason == null ? arrival.reason() : reason;
       try {
         if (why == null) {
-          running = new Running(Thread.currentThread(), origin, numbered.number());
+          running = new Running(origin, numbered.number());
           database.call(handler, connection, origin.peer(), message(record, numbered));
           if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
-            throw new TimeoutException("the handler did not return in time");
+            throw new InterruptedException("the handler was interrupted");
           }
         } else {
           SetAside.put(

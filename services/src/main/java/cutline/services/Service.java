@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -125,9 +126,13 @@ public final class Service implements AutoCloseable {
     receiver = new Receiver(this, database, cuts, handler);
   }
 
-  void startReceiver() {
+  /** Interrupts the old receiver. If its handler is running, that handler can no longer commit. */
+  synchronized void replaceReceiver() {
+    Thread old = Objects.requireNonNull(threads.get("receiver"));
+    receiver.retire();
     receiver = new Receiver(this, database, cuts, handler);
     startThread("receiver", receiver);
+    old.interrupt();
   }
 
   private void startThread(String what, Loop loop) {
@@ -144,7 +149,8 @@ public final class Service implements AutoCloseable {
       now = System.currentTimeMillis();
       if (now < before) {
         warn("this machine's clock was set back");
-        threads.values().forEach(Thread::interrupt);
+        Objects.requireNonNull(threads.get("relay")).interrupt();
+        replaceReceiver();
       }
     }
   }

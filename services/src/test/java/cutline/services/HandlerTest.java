@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -177,6 +178,32 @@ class HandlerTest extends ServiceFixture {
             assertThatThrownBy(() -> run(connection, "INSERT INTO effect VALUES ('late')"))
                 .hasMessageContaining("the message handler has ended"));
     awaitEffects(database, "good");
+  }
+
+  /** The receiver is replaced if the clock is set back. */
+  @Test
+  void aHandlerThatReturnsWhenItIsInterruptedIsCalledAgain() throws Exception {
+    DataSource database = database("returns");
+    CountDownLatch firstCall = new CountDownLatch(1);
+    Service service =
+        start(
+            "returns",
+            database,
+            (connection, sender, message) -> {
+              try {
+                if (firstCall.getCount() > 0) {
+                  firstCall.countDown();
+                  Thread.sleep(TIMEOUT);
+                }
+                store(connection, sender, message);
+              } catch (InterruptedException e) {
+                // Hide the interrupt, as a careless handler might.
+              }
+            });
+    send(database, "returns", "one");
+    await().atMost(TIMEOUT).until(() -> firstCall.getCount() == 0);
+    service.replaceReceiver();
+    awaitEffects(database, "one");
   }
 
   @Test
