@@ -206,9 +206,11 @@ public final class Service implements AutoCloseable {
   }
 
   /**
-   * Passes the set-aside messages to the handler again. A message that fails again stays set aside
-   * with its new reason, and so do later messages with the same key. Returns how many messages
-   * succeeded.
+   * Passes the set-aside messages to the handler again. A message that fails again gets a new
+   * reason and stays set aside. Later messages with the same key stay, too.
+   *
+   * @return how many messages succeeded
+   * @throws IllegalStateException if a framework's application is starting or stopping
    */
   public int retry() throws Exception {
     if (!database.canHandle()) {
