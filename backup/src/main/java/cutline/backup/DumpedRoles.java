@@ -47,8 +47,11 @@ final class DumpedRoles {
         FROM roles JOIN pg_auth_members m ON member = roles.oid, to_jsonb(m) j
       UNION ALL SELECT rolname, 3, format('ALTER ROLE %I SET %I TO ', rolname, split_part(s, '=', 1))
           || CASE WHEN s ~ '^(search_path|temp_tablespaces|.*_preload_libraries)='
-            THEN substr(s, strpos(s, '=') + 1) ELSE quote_literal(substr(s, strpos(s, '=') + 1)) END
-        FROM roles, unnest(rolconfig) s
+              THEN regexp_replace(v, '^("")?$', quote_literal('')) -- Lists are stored in quoted form.
+            WHEN v ~ '[[:cntrl:]]' -- A manifest must not contain these. JSON escapes them as E'' does.
+              THEN format($$E'%s'$$, replace(substr(left(to_json(v)::text, -1), 2), $$'$$, $$''$$))
+            ELSE quote_literal(v) END
+        FROM roles, unnest(rolconfig) s, substr(s, strpos(s, '=') + 1) v
       ORDER BY 1, 2, 3
       """;
 
@@ -59,6 +62,11 @@ final class DumpedRoles {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(ROLES)) {
       while (row.next()) {
+        if (row.getString(3).codePoints().anyMatch(Character::isISOControl)) {
+          throw new SQLException( // A restore would refuse the manifest.
+              "remove the control characters from the name or the settings of the role "
+                  + row.getString(1).replaceAll("\\p{Cc}", "?"));
+        }
         roles.computeIfAbsent(row.getString(1), role -> new ArrayList<>()).add(row.getString(3));
       }
     }

@@ -71,6 +71,8 @@ class DumpRestoreTest {
     assertThat(roles)
         .containsKeys("maker", "app writers", "orders", "auditor")
         .doesNotContainKeys("postgres", "pg_read_all_data");
+    assertThat(roles.get("orders"))
+        .contains("ALTER ROLE orders SET \"app.key\" TO E'\\\"it''s\\\"\\n\\t\\\\secret'");
     try (Connection connection = place(another, "postgres").connect()) {
       assertThat(DumpedRoles.create(connection, roles, refused::add))
           .containsExactlyInAnyOrder("maker", "app writers", "orders", "auditor");

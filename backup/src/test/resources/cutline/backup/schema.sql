@@ -11,6 +11,8 @@ GRANT maker TO auditor WITH INHERIT FALSE, SET FALSE;
 \endif
 ALTER ROLE orders SET search_path = "$user", shop, public;
 ALTER ROLE orders SET app.greeting = 'it''s me';
+ALTER ROLE orders SET app.key = E'"it''s"\n\t\\secret';
+ALTER ROLE auditor SET search_path = '';
 ALTER DATABASE origin OWNER TO maker;
 ALTER DATABASE origin SET search_path = shop, public;
 ALTER ROLE orders IN DATABASE origin SET work_mem = '5MB';
