@@ -33,6 +33,10 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
 
   private static final int MAX_ATTEMPTS = 5;
 
+  /** Servers that were made from the same image have the same identifier. */
+  private static final String SERVER =
+      "SELECT system_identifier || ' ' || extract(epoch FROM pg_postmaster_start_time()) FROM pg_control_system()";
+
   /** Doubles after each attempt. After a failover, services need up to a minute to recover. */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
@@ -68,8 +72,7 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
     for (Map.Entry<String, Services.Database> each : services.services().entrySet()) {
       try (Connection connection = each.getValue().connect();
           Statement statement = connection.createStatement();
-          ResultSet row =
-              statement.executeQuery("SELECT system_identifier FROM pg_control_system()")) {
+          ResultSet row = statement.executeQuery(SERVER)) {
         row.next();
         String neighbour = servers.put(row.getString(1), each.getKey());
         if (pin == Pin.LSN && neighbour != null) {
