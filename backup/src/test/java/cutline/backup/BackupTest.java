@@ -147,11 +147,14 @@ class BackupTest {
       assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
           .hasMessageContaining("has been used since");
     }
+    assertThatThrownBy(() -> Backup.take(services, backups, Pin.DUMP, Progress.NONE))
+        .hasMessageContaining("restored to other databases");
     Manifest other = Manifest.complete("9000.1", "2026-01-01T00:00:00Z", 1, Map.of());
     try (UnfinishedBackup unfinished = new UnfinishedBackup(backups, other.id())) {
       unfinished.finish(other);
     }
-    assertThatThrownBy(() -> Backup.take(services, backups, Pin.DUMP, Progress.NONE))
+    Services moved = services(server, "again", PostgresCluster.BACKUP);
+    assertThatThrownBy(() -> Backup.take(moved, backups, Pin.DUMP, Progress.NONE))
         .hasMessageContaining("9000.1 belongs to other services");
   }
 

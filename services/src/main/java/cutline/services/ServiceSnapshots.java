@@ -58,7 +58,8 @@ public final class ServiceSnapshots implements AutoCloseable {
    * @param databases each service's database. The user needs the privileges to read all tables and
    *     to update {@code cutline.service}
    * @throws IllegalStateException if a database belongs to another service or has never been used,
-   *     or if only some of the databases were restored from a backup
+   *     if only some of the databases were restored from a backup, or if the services have been
+   *     restored to other databases
    */
   public ServiceSnapshots(Map<String, ?> kafka, Map<String, DataSource> databases)
       throws Exception {
@@ -67,6 +68,11 @@ public final class ServiceSnapshots implements AutoCloseable {
     epoch = states.getFirst().epoch();
     announced = announced(states);
     broker = Broker.patient(kafka);
+    if (states.stream().noneMatch(ServiceRow.State::isActive) && broker.newestEpoch(true) > epoch) {
+      throw new IllegalStateException(
+          "the services have been restored to other databases, so back up those. If you have"
+              + " returned to these databases, start a service first");
+    }
     broker.createControl(epoch);
     control = new ControlTopic(broker, epoch);
   }
