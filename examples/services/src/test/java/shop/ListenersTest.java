@@ -2,7 +2,12 @@ package shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.registerSynchronization;
 
 import cutline.servers.KafkaBroker;
 import cutline.servers.PostgresCluster;
@@ -19,6 +24,7 @@ import jakarta.persistence.Transient;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -34,9 +40,10 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Whatever a handler does through Spring, each message takes effect once, or is set aside. */
@@ -121,7 +128,7 @@ class ListenersTest {
     @TransactionalEventListener
     void afterCommit(Message message) {
       TransactionTemplate next = new TransactionTemplate(transaction.getTransactionManager());
-      next.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+      next.setPropagationBehavior(PROPAGATION_REQUIRES_NEW);
       next.executeWithoutResult(status -> store("after " + message.type()));
     }
 
@@ -167,6 +174,40 @@ class ListenersTest {
     }
   }
 
+  /** Otherwise, a pool without auto-commit would roll the message back without a word. */
+  @Test
+  void aMessageCannotBeSentAfterItsTransactionHasEnded() throws Exception {
+    try (PostgresCluster postgres = new PostgresCluster();
+        KafkaBroker kafka = new KafkaBroker();
+        ConfigurableApplicationContext application = start(postgres, kafka, false)) {
+      List<Throwable> refusals = new ArrayList<>();
+      TransactionSynchronization late =
+          new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean isReadOnly) {
+              throw new ArithmeticException();
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+              for (int propagation :
+                  List.of(PROPAGATION_REQUIRES_NEW, PROPAGATION_NESTED, PROPAGATION_REQUIRED)) {
+                refusals.add(catchThrowable(() -> send(application, "late", propagation)));
+              }
+            }
+          };
+      TransactionTemplate transaction = application.getBean(TransactionTemplate.class);
+      assertThatThrownBy(() ->
+              transaction.executeWithoutResult(status -> registerSynchronization(late)))
+          .isInstanceOf(ArithmeticException.class);
+      assertThat(refusals.removeFirst()).isNull();
+      assertThat(refusals)
+          .hasSize(2)
+          .allSatisfy(refusal -> assertThat(refusal).hasMessageContaining("has already ended"));
+      send(application, "in time");
+    }
+  }
+
   /** Sends a message, and delays the application's start for long enough to receive it. */
   static class SlowBean {
     SlowBean(
@@ -184,11 +225,17 @@ class ListenersTest {
   }
 
   private static void send(ConfigurableApplicationContext application, String type) {
+    send(application, type, PROPAGATION_REQUIRED);
+  }
+
+  private static void send(
+      ConfigurableApplicationContext application, String type, int propagation) {
     Message message = new Message(type, type, new byte[0]);
     Messages messages = application.getBean(Messages.class);
-    application
-        .getBean(TransactionTemplate.class)
-        .executeWithoutResult(status -> messages.send("careless", message));
+    TransactionTemplate transaction =
+        new TransactionTemplate(application.getBean(PlatformTransactionManager.class));
+    transaction.setPropagationBehavior(propagation);
+    transaction.executeWithoutResult(status -> messages.send("careless", message));
   }
 
   private static ConfigurableApplicationContext start(

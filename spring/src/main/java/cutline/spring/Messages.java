@@ -2,8 +2,6 @@ package cutline.spring;
 
 import cutline.services.Message;
 import cutline.services.Service;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
@@ -14,16 +12,18 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Sends messages to other services in Spring transactions. */
 public class Messages {
 
   /**
-   * Whether each of this thread's transactions has ended, innermost first. Spring still runs some
-   * listeners in an ended transaction, where a message would be lost.
+   * The end of this thread's innermost transaction. Spring still runs some listeners in an ended
+   * transaction, where a message would be lost.
    */
-  private final ThreadLocal<Deque<Boolean>> ended = ThreadLocal.withInitial(ArrayDeque::new);
+  private final ThreadLocal<@Nullable End> innermost = new ThreadLocal<>();
 
   private final DataSource source;
   private final JdbcTemplate database;
@@ -43,30 +43,55 @@ public class Messages {
 
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-      if (failure == null) {
-        ended.get().push(false);
+      if (failure == null
+          && transaction.isNewTransaction()
+          && TransactionSynchronizationManager.isSynchronizationActive()) {
+        End end = new End(transaction, innermost.get());
+        TransactionSynchronizationManager.registerSynchronization(end);
+        innermost.set(end);
       }
     }
 
-    @Override
-    public void beforeCommit(TransactionExecution transaction) {
-      ended.get().pop();
-      ended.get().push(true);
-    }
-
-    @Override
-    public void beforeRollback(TransactionExecution transaction) {
-      beforeCommit(transaction);
-    }
-
+    /** Spring calls this method after all of the transaction's other listeners. */
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-      ended.get().pop();
+      End end = innermost.get();
+      if (end != null && end.transaction.equals(transaction)) {
+        innermost.set(end.outer);
+      }
     }
 
     @Override
     public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
       afterCommit(transaction, failure);
+    }
+  }
+
+  /** Notices the end of a transaction before any other listener does. */
+  private static final class End implements TransactionSynchronization {
+
+    private final TransactionExecution transaction;
+    private final @Nullable End outer;
+    private boolean isReached;
+
+    private End(TransactionExecution transaction, @Nullable End outer) {
+      this.transaction = transaction;
+      this.outer = outer;
+    }
+
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterCommit() {
+      isReached = true;
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      isReached = true;
     }
   }
 
@@ -80,7 +105,8 @@ public class Messages {
    * @throws IllegalStateException if the transaction doesn't use the service's database
    */
   public void send(String receiver, Message message) {
-    if (Boolean.TRUE.equals(ended.get().peek())) {
+    End end = innermost.get();
+    if (end != null && end.isReached) {
       throw new IllegalTransactionStateException(
           "the transaction has already ended: send the message before the commit, or in a new"
               + " transaction (REQUIRES_NEW)");
