@@ -13,7 +13,6 @@ import cutline.services.Service;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -118,7 +118,7 @@ public final class SidecarCommand implements Callable<Integer> {
     if (brokers != null) {
       kafka.put("bootstrap.servers", brokers);
     }
-    if (url == null || !isValid(url)) {
+    if (url == null || Driver.parseURL(url, null) == null) {
       throw new CommandException(
           ExitCode.USAGE,
           "the database of %s is missing or invalid: use --url jdbc:postgresql://HOST/NAME"
@@ -128,14 +128,6 @@ public final class SidecarCommand implements Callable<Integer> {
       throw new CommandException(ExitCode.USAGE, "Kafka's brokers are required: --kafka HOST:PORT");
     }
     return kafka;
-  }
-
-  private static boolean isValid(String url) {
-    try {
-      return DriverManager.getDriver(url).acceptsURL(url);
-    } catch (SQLException e) {
-      return false;
-    }
   }
 
   private HikariDataSource pool() {
