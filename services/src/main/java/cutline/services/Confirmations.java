@@ -23,15 +23,15 @@ final class Confirmations {
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** The channels' positions, and the newest snapshot that was announced when they were read. */
-  private record Progress(Map<ChannelName, Position> positions, long announced) {}
-
   private final Service service;
   private final Database database;
   private final Set<ChannelName> unconfirmed = new HashSet<>();
 
   /** The number of the last message in each channel that is known to be on disk. */
   private final Map<ChannelName, Long> stored = new HashMap<>();
+
+  /** The newest snapshot that was announced when the positions were last read. */
+  private long announced;
 
   private long sendAt = System.nanoTime();
 
@@ -48,17 +48,18 @@ final class Confirmations {
   void load() throws Exception {
     stored.clear();
     positions(Received::positions)
-        .positions()
         .forEach((origin, position) -> stored.put(origin, position.number()));
   }
 
-  private Progress positions(Work<Map<ChannelName, Position>> read) throws Exception {
+  private Map<ChannelName, Position> positions(Work<Map<ChannelName, Position>> read)
+      throws Exception {
     return database.transaction(connection -> {
       Map<ChannelName, Position> positions = read.in(connection);
       // The senders will delete these messages, so a crash must not undo their effects.
       ServiceRow.State state = ServiceRow.durableState(connection);
       service.check(state);
-      return new Progress(positions, state.announced());
+      announced = state.announced();
+      return positions;
     });
   }
 
@@ -89,18 +90,14 @@ final class Confirmations {
     if (unconfirmed.isEmpty() || now - sendAt < 0) {
       return;
     }
-    Progress progress = positions(connection -> Received.positions(connection, unconfirmed));
+    Map<ChannelName, Position> positions = positions(own -> Received.positions(own, unconfirmed));
     unconfirmed.clear();
-    for (Map.Entry<ChannelName, Position> each : progress.positions().entrySet()) {
+    for (Map.Entry<ChannelName, Position> each : positions.entrySet()) {
       ChannelName origin = each.getKey();
       Position last = each.getValue();
       Envelope envelope =
           new Confirmation(
-              service.name(),
-              origin.partition(),
-              last.number(),
-              last.sentAt(),
-              progress.announced());
+              service.name(), origin.partition(), last.number(), last.sentAt(), announced);
       String topic = Broker.topic(service.epoch(), origin.peer());
       ProducerRecord<String, byte[]> record = new ProducerRecord<>(topic, null, null);
       record.headers().add(Envelope.HEADER, envelope.bytes());

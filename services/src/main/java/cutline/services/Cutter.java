@@ -31,14 +31,12 @@ final class Cutter implements AutoCloseable {
   private record Kept(Pin pin, long snapshot, long until) {}
 
   private final String service;
-  private final Database database;
   private final RelayRight right;
   private final ControlTopic control;
   private final Queue<Kept> pins = new ArrayDeque<>();
 
   Cutter(String service, RelayRight right, ControlTopic control) {
     this.service = service;
-    this.database = right.database();
     this.right = right;
     this.control = control;
   }
@@ -59,7 +57,8 @@ final class Cutter implements AutoCloseable {
         release(kept -> entry.text().equals("" + kept.snapshot()));
       }
       if (isComplete) {
-        database.transaction(connection -> ServiceRow.setBackedUp(connection, entry.atMillis()));
+        String change = "backed_up = to_timestamp(? / 1000.0)";
+        right.database().transaction(own -> ServiceRow.set(own, change, entry.atMillis()));
       }
     }
     return newest;
@@ -100,7 +99,7 @@ final class Cutter implements AutoCloseable {
       pins.remove().pin().close();
     }
     try {
-      Pin pin = Pin.take(database, dump > 0);
+      Pin pin = Pin.take(right.database(), dump > 0);
       pins.add(new Kept(pin, dump, System.nanoTime() + PIN_TIMEOUT.toNanos()));
       return Database.THREADS.submit(() -> pin.read(service));
     } catch (SQLException e) {

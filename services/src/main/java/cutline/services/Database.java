@@ -54,7 +54,9 @@ final class Database {
       LIMITS
           + "; DECLARE cutline_handling CURSOR WITH HOLD FOR SELECT cutline.unfinished(); SET LOCAL statement_timeout = ";
 
-  private static final String HANDLED = "CLOSE cutline_handling; SET LOCAL synchronous_commit = ";
+  /** Runs deferred triggers before the commit, because no timeout applies to a commit. */
+  private static final String HANDLED =
+      "CLOSE cutline_handling; SET CONSTRAINTS ALL IMMEDIATE; SET LOCAL synchronous_commit = ";
 
   static final String NO_SUCH_CURSOR = "34000";
 
@@ -91,6 +93,12 @@ final class Database {
 
   boolean canHandle() {
     return framework == null || framework.isReady();
+  }
+
+  void requireReady() {
+    if (!canHandle()) {
+      throw new IllegalStateException("call retry() only while the application is running");
+    }
   }
 
   OpenTransaction open() throws SQLException {
@@ -160,18 +168,16 @@ final class Database {
   }
 
   /**
-   * Ends a {@link #handling} transaction. A framework makes the commit itself.
+   * Ends a {@link #handling} transaction. A framework makes the commit itself, and always waits for
+   * the disk, because its caches would keep a commit that a crash has undone.
    *
    * @param isDurable whether the commit waits for the disk. Otherwise, the transaction may be lost
    *     if the server crashes, unless {@link ServiceRow#durableState} was called after the commit
    */
   void handled(Connection connection, boolean isDurable) throws SQLException {
-    if (framework == null) { // A framework may run more of the handler's statements.
-      connection.setNetworkTimeout(Runnable::run, (int) OpenTransaction.NETWORK_TIMEOUT.toMillis());
-    }
     try {
-      update(
-          connection, HANDLED + (isDurable ? "on" : "off") + (framework == null ? "; COMMIT" : ""));
+      String own = (isDurable ? "on" : "off") + "; COMMIT";
+      update(connection, HANDLED + (framework == null ? own : "on"));
     } catch (SQLException e) {
       if (NO_SUCH_CURSOR.equals(e.getSQLState())) {
         throw new IllegalStateException("a message handler ended its own transaction", e);

@@ -88,6 +88,13 @@ final class Membership {
     boolean isChosen = CHOSEN.equals(before);
     boolean isKnown = control.hasTopicOf(service);
     boolean isSameKafka = topic.equals(identity.control());
+    if (isKnown && !isInPlace()) {
+      throw new Service.Stopped(
+          "this database is a copy of the database of service %s".formatted(service)
+              + ". If you have restored all services from a backup, run \"cutline backup restore\""
+              + " to finish"
+              + WAY_OUT);
+    }
     if (isSameKafka && before != null && !isChosen) {
       requireNewestState();
     }
@@ -97,13 +104,6 @@ final class Membership {
     if (owner != null && owner.server().equals(identity.server()) && !isChosen) {
       store(owner, topic); // An earlier run crashed before storing this entry.
       return;
-    }
-    if (isKnown && !isInPlace()) {
-      throw new Service.Stopped(
-          "this database is a copy of the database of service %s".formatted(service)
-              + ". If you have restored all services from a backup, run \"cutline backup restore\""
-              + " to finish"
-              + WAY_OUT);
     }
     if (owner != null && owner.id().equals(identity.joining()) && !isChosen) {
       store(owner, topic); // The server crashed before this entry was stored.
@@ -118,7 +118,7 @@ final class Membership {
     }
     String claim = before == null ? NEW : isChosen ? CHOSEN : "" + claim();
     String id = UUID.randomUUID().toString();
-    database.transaction(connection -> ServiceRow.setJoining(connection, id));
+    database.transaction(connection -> ServiceRow.set(connection, "joining = ?::uuid", id));
     String text =
         words(identity.id(), identity.server(), id, isLost ? CHOSEN : claim, identity.address());
     long joined = control.add(ControlTopic.JOIN, text);

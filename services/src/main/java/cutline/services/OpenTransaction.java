@@ -13,7 +13,7 @@ record OpenTransaction(Connection connection, boolean autoCommit, int oldTimeout
     implements AutoCloseable {
 
   /** Without this timeout, waiting for an unreachable database could take hours. */
-  static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(30);
 
   static OpenTransaction begin(DataSource source) throws SQLException {
     Connection connection = source.getConnection();
@@ -23,7 +23,7 @@ record OpenTransaction(Connection connection, boolean autoCommit, int oldTimeout
               connection, connection.getAutoCommit(), connection.getNetworkTimeout());
       connection.setNetworkTimeout(Runnable::run, (int) NETWORK_TIMEOUT.toMillis());
       connection.setAutoCommit(false);
-      connection.rollback(); // The pool may have begun a transaction to test the connection.
+      connection.commit(); // The pool may have begun a transaction to set up the connection.
       return begun;
     } catch (SQLException e) {
       connection.close();

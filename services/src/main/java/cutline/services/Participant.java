@@ -14,7 +14,6 @@ final class Participant implements AutoCloseable {
   private static final Duration RENEWAL_INTERVAL = RelayRight.TERM.dividedBy(3);
 
   private final String service;
-  private final Database database;
   private final Broker broker;
   private final RelayRight right;
   private final ControlTopic control;
@@ -29,8 +28,7 @@ final class Participant implements AutoCloseable {
     this.broker = broker;
     this.right = right;
     this.state = state;
-    this.database = right.database();
-    ServiceRow.Identity identity = database.transaction(ServiceRow::identity);
+    ServiceRow.Identity identity = right.database().transaction(ServiceRow::identity);
     control = new ControlTopic(broker, state.epoch());
     cutter = new Cutter(service, right, control);
     membership = new Membership(service, right, control, identity);
@@ -52,7 +50,7 @@ final class Participant implements AutoCloseable {
         broker.create(state.epoch(), service);
       }
       long read = membership.catchUp();
-      long announced = database.transaction(right::keep).announced();
+      long announced = right.database().transaction(right::keep).announced();
       // If an earlier relay announced a snapshot but never made the cut, skip that cut. The
       // snapshot stays incomplete.
       right.cut(announced, read);
@@ -83,7 +81,7 @@ final class Participant implements AutoCloseable {
       return false;
     }
     control.requireBroker(); // A relay that can't read claims couldn't object to a copy.
-    database.transaction(right::keep);
+    right.database().transaction(right::keep);
     renewAt = now + RENEWAL_INTERVAL.toNanos();
     return true;
   }

@@ -82,13 +82,13 @@ final class Receiver implements Service.Loop {
 
   private volatile boolean isReplaced;
 
-  Receiver(Service service, Database database, Cuts cuts, MessageHandler handler) {
+  Receiver(Service service, Database database, Cuts cuts, MessageHandler handler, Retries retries) {
     this.service = service;
     this.database = database;
     this.cuts = cuts;
     this.handler = handler;
+    this.retries = retries;
     confirmations = new Confirmations(service, database);
-    retries = new Retries(service::warn);
   }
 
   @Override
@@ -162,6 +162,9 @@ final class Receiver implements Service.Loop {
         removeHandled(records);
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
+        if (isReplaced) {
+          return; // The interrupt is to blame, not the message.
+        }
         service.endFrozen(e);
         if (e.isToBlame) {
           Duration attempt = now().minus(began);
@@ -251,11 +254,16 @@ final class Receiver implements Service.Loop {
     } catch (Exception e) {
       service.warn("could not tell the next instance to set the message aside: " + e);
     }
-    service.replaceReceiver();
+    if (!isReplaced) {
+      service.replaceReceiver();
+    }
   }
 
-  void retire() {
+  /** Stops this receiver, and returns a new one that goes on counting the failed attempts. */
+  Receiver replacement() {
     isReplaced = true;
+    retries.end(Retries.ALL_PARTITIONS); // Another instance may get the message that is waiting.
+    return new Receiver(service, database, cuts, handler, retries);
   }
 
   private boolean hasLostTransaction() throws Exception {
@@ -290,6 +298,9 @@ final class Receiver implements Service.Loop {
       throw e;
     } finally {
       running = null;
+      if (!isReplaced) {
+        Thread.interrupted(); // A handler may set this flag, which would interrupt the next one.
+      }
     }
   }
 
@@ -362,7 +373,8 @@ final class Receiver implements Service.Loop {
         headers.put(header.key(), new String(value, StandardCharsets.UTF_8));
       }
     }
-    return new Message(numbered.type(), record.key(), headers, record.value());
+    // A handler may change the payload, but the next attempt needs the original.
+    return new Message(numbered.type(), record.key(), headers, record.value().clone());
   }
 
   /**

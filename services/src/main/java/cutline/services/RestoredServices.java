@@ -79,14 +79,15 @@ public final class RestoredServices {
       }
       former = Math.max(former, epoch);
     }
-    long epoch = started > 0 ? started : former + 1;
+    // If services were started too early, their topics contain messages that must not arrive.
+    boolean isUsed = broker.services(started).stream().anyMatch(databases::containsKey);
+    long epoch = started > 0 && !isUsed ? started : former + 1;
     broker.createControl(epoch);
     for (Database database : all) {
       database.transaction(connection -> {
         // Another restore of the same backup may have moved this database to an older epoch.
         if (!backup.equals(ServiceRow.identity(connection).restored())
             || ServiceRow.state(connection).epoch() < epoch) {
-          TopicPositions.clear(connection);
           ServiceRow.restart(connection, epoch, backup);
         }
         return epoch;

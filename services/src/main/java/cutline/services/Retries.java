@@ -2,7 +2,6 @@ package cutline.services;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -32,14 +31,14 @@ final class Retries {
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
   private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03";
 
-  /** The failed attempts to handle the message at an offset. */
-  private record Failure(long offset, int attempts, Duration since) {}
+  /** The failed attempts to handle the message at an offset, and how long they have taken. */
+  private record Failure(long offset, int attempts, Duration spent) {}
 
   /**
    * The message that failed last in each partition. Between two attempts, this instance may handle
    * messages in other partitions, because another instance is trying the same message.
    */
-  private final Map<Integer, Failure> failures = new HashMap<>();
+  private final Map<Integer, Failure> failures = new ConcurrentHashMap<>();
 
   /** Since when a partition has been waiting for something other than its own message. */
   private record Postponed(Duration since, Duration last, String reason) {
@@ -65,12 +64,14 @@ final class Retries {
       int partition, long offset, @Nullable Throwable why, Duration attempt, Duration now) {
     Failure last = failures.get(partition);
     if (last == null || last.offset() != offset) {
-      last = new Failure(offset, 0, now.minus(attempt));
+      last = new Failure(offset, 0, Duration.ZERO);
       blocked = null;
     }
     int attempts = last.attempts() + 1;
-    failures.put(partition, new Failure(offset, attempts, last.since()));
-    if (now.minus(last.since()).compareTo(REPORT_DELAY) >= 0) {
+    Duration pause = PAUSE.multipliedBy(Math.min(attempts, MAX_PAUSE_FACTOR));
+    Duration spent = last.spent().plus(attempt).plus(pause);
+    failures.put(partition, new Failure(offset, attempts, spent));
+    if (spent.compareTo(REPORT_DELAY) >= 0) {
       String reason =
           "a message can't be handled, and other messages are waiting for it: " + text(why);
       if (blocked == null) {
@@ -78,13 +79,12 @@ final class Retries {
       }
       blocked = reason;
     }
-    Duration pause = PAUSE.multipliedBy(Math.min(attempts, MAX_PAUSE_FACTOR));
-    boolean isTooSlow = state(why).equals(CANCELED) && attempt.compareTo(MAX_RETRY_TIME) > 0;
+    boolean mayWait = state(why).matches(TEMPORARY) && hasTime(attempt.plus(pause), now);
+    boolean mayRetry = mayWait || attempts < MAX_ATTEMPTS;
+    boolean isTooSlow =
+        spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state(why).equals(CANCELED));
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
-    if (attempts < MAX_ATTEMPTS && !isTooSlow && !state(why).equals(Database.NO_SUCH_CURSOR)) {
-      return pause;
-    }
-    return state(why).matches(TEMPORARY) && hasTime(attempt.plus(pause), now) ? pause : null;
+    return mayRetry && !isTooSlow && !state(why).equals(Database.NO_SUCH_CURSOR) ? pause : null;
   }
 
   private boolean hasTime(Duration spent, Duration now) {

@@ -117,20 +117,20 @@ public final class Service implements AutoCloseable {
     if (database.transaction(connection -> ServiceRow.isNew(connection, name))) {
       // The other services may have been restored from a backup, so join their epoch.
       long newest = broker.newestEpoch(true);
-      database.transaction(connection -> ServiceRow.setName(connection, name, newest));
+      String changes = "name = ?, epoch = greatest(1, ?) WHERE name IS NULL";
+      database.transaction(connection -> ServiceRow.set(connection, changes, name, newest));
       // This fails if another service has just claimed the database.
       database.transaction(connection -> ServiceRow.isNew(connection, name));
     }
     epoch = ServiceRow.state(database).epoch();
     cuts = new Cuts(this, database);
-    receiver = new Receiver(this, database, cuts, handler);
+    receiver = new Receiver(this, database, cuts, handler, new Retries(this::warn));
   }
 
   /** Interrupts the old receiver. If its handler is running, that handler can no longer commit. */
   synchronized void replaceReceiver() {
     Thread old = Objects.requireNonNull(threads.get("receiver"));
-    receiver.retire();
-    receiver = new Receiver(this, database, cuts, handler);
+    receiver = receiver.replacement();
     startThread("receiver", receiver);
     old.interrupt();
   }
@@ -177,7 +177,8 @@ public final class Service implements AutoCloseable {
     try {
       loop.run();
     } catch (Stopped e) { // Store the reason now that the loop has released its locks.
-      database.transaction(connection -> ServiceRow.stop(connection, "" + e.getMessage()));
+      database.transaction(
+          connection -> ServiceRow.set(connection, "stopped = ?", "" + e.getMessage()));
       throw e;
     } catch (SQLException e) {
       endFrozen(e);
@@ -206,16 +207,13 @@ public final class Service implements AutoCloseable {
   }
 
   /**
-   * Passes the set-aside messages to the handler again. A message that fails again gets a new
-   * reason and stays set aside. Later messages with the same key stay, too.
+   * Passes the set-aside messages to the handler again, on another thread. A message that fails
+   * again gets a new reason and stays set aside. Later messages with the same key stay, too.
    *
    * @return how many messages succeeded
    * @throws IllegalStateException if a framework's application is starting or stopping
    */
   public int retry() throws Exception {
-    if (!database.canHandle()) {
-      throw new IllegalStateException("call retry() only while the application is running");
-    }
     return SetAside.retry(
         database,
         (connection, sender, message) -> {

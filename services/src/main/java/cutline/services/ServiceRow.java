@@ -180,10 +180,6 @@ final class ServiceRow {
         """);
   }
 
-  static int setName(Connection connection, String service, long epoch) throws SQLException {
-    return set(connection, "name = ?, epoch = greatest(1, ?) WHERE name IS NULL", service, epoch);
-  }
-
   static Identity identity(Connection connection) throws SQLException {
     return Database.one(
         connection,
@@ -204,12 +200,7 @@ final class ServiceRow {
             + " replace(current_database(), ' ', '_')), relay_read, cut, control, joining, restored FROM cutline.service");
   }
 
-  static int setJoining(Connection connection, String id) throws SQLException {
-    return set(connection, "joining = ?::uuid", id);
-  }
-
-  private static int set(Connection connection, String changes, Object... arguments)
-      throws SQLException {
+  static int set(Connection connection, String changes, Object... arguments) throws SQLException {
     return Database.update(connection, "UPDATE cutline.service SET " + changes, arguments);
   }
 
@@ -218,10 +209,6 @@ final class ServiceRow {
     String changes =
         "id = ?::uuid, joining = NULL, joined = ?, relay_read = ?, control = ?, announced = greatest(announced, ?)";
     return set(connection, changes, id, server, number, control, number);
-  }
-
-  static int stop(Connection connection, String reason) throws SQLException {
-    return set(connection, "stopped = ?", reason);
   }
 
   /**
@@ -236,12 +223,9 @@ final class ServiceRow {
     return skipCut(connection, newest);
   }
 
-  static int setBackedUp(Connection connection, long atMillis) throws SQLException {
-    return set(connection, "backed_up = to_timestamp(? / 1000.0)", atMillis);
-  }
-
-  /** Starts a new epoch with the state that was restored from a backup. */
+  /** Starts a new epoch, with new topics, from the state that was restored from a backup. */
   static int restart(Connection connection, long epoch, String backup) throws SQLException {
+    Database.update(connection, "DELETE FROM cutline.topic");
     String changes =
         "epoch = ?, restored = ?, joined = NULL, announced = 0, cut = 0, stopped = NULL, ";
     return set(connection, changes + NO_RELAY, epoch, backup);

@@ -5,6 +5,8 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 
 /**
  * The table {@code cutline.set_aside}, which contains the messages that could not be handled, and
@@ -32,6 +34,8 @@ final class SetAside {
         WHEN EXISTS (SELECT FROM cutline.set_aside WHERE sender = ? AND key = ? FOR KEY SHARE)
           THEN 'an earlier message with the same key was set aside' END\
       """;
+
+  private static final String SET_REASON = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
 
   private SetAside() {}
 
@@ -76,6 +80,7 @@ final class SetAside {
         "SELECT id, sender, coalesce(sender || ' ' || key, id::text) FROM cutline.set_aside ORDER BY id";
     Database.Row<Waiting> waiting =
         row -> new Waiting(row.getLong(1), row.getString(2), row.getString(3));
+    database.requireReady();
     Set<String> refused = new HashSet<>();
     int taken = 0;
     int before;
@@ -83,15 +88,22 @@ final class SetAside {
       before = taken;
       for (Waiting each :
           database.transaction(connection -> Database.query(connection, waiting, sql))) {
+        if (refused.contains(each.order())) {
+          continue;
+        }
+        // The caller's thread may carry state, such as JPA's cached entities, that handlers must
+        // not share.
+        Future<Integer> attempt =
+            Database.THREADS.submit(
+                () -> database.handling(own -> take(database, own, handler, each)));
         try {
-          if (!refused.contains(each.order())) {
-            taken += database.handling(connection -> take(database, connection, handler, each));
-          }
-        } catch (Throwable e) {
+          taken += attempt.get();
+        } catch (ExecutionException | RuntimeException e) { // The cause's toString() may throw.
+          database.requireReady(); // Otherwise, the message isn't to blame.
           refused.add(each.order());
-          String why = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
+          String why = Retries.text(attempt.exceptionNow());
           database.transaction(
-              own -> Database.update(own, why, database.storable(own, Retries.text(e)), each.id()));
+              own -> Database.update(own, SET_REASON, database.storable(own, why), each.id()));
         }
       }
     } while (taken > before);

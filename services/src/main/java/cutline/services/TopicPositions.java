@@ -48,11 +48,6 @@ final class TopicPositions implements ConsumerRebalanceListener {
     return Database.map(connection, row -> row.getInt(1), row -> row.getLong(2), sql);
   }
 
-  /** Forgets all positions, because the service will use a new topic. */
-  static int clear(Connection connection) throws SQLException {
-    return Database.update(connection, "DELETE FROM cutline.topic");
-  }
-
   @Override
   public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
     try {

@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
+import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
@@ -180,19 +183,20 @@ class HandlerTest extends ServiceFixture {
     awaitEffects(database, "good");
   }
 
-  /** The receiver is replaced if the clock is set back. */
+  /** The receiver is replaced if the clock is set back. That must not count as the last attempt. */
   @Test
   void aHandlerThatReturnsWhenItIsInterruptedIsCalledAgain() throws Exception {
     DataSource database = database("returns");
-    CountDownLatch firstCall = new CountDownLatch(1);
+    AtomicInteger attempts = new AtomicInteger();
     Service service =
         start(
             "returns",
             database,
             (connection, sender, message) -> {
               try {
-                if (firstCall.getCount() > 0) {
-                  firstCall.countDown();
+                if (attempts.incrementAndGet() < 5) {
+                  throw new SQLException("deadlock", "40P01");
+                } else if (attempts.get() == 5) {
                   Thread.sleep(TIMEOUT);
                 }
                 store(connection, sender, message);
@@ -201,8 +205,49 @@ class HandlerTest extends ServiceFixture {
               }
             });
     send(database, "returns", "one");
-    await().atMost(TIMEOUT).until(() -> firstCall.getCount() == 0);
+    await().atMost(TIMEOUT).until(() -> attempts.get() == 5);
     service.replaceReceiver();
+    awaitEffects(database, "one");
+  }
+
+  @Test
+  void anInterruptThatAHandlerLeavesDoesNotReachTheNextOne() throws Exception {
+    DataSource database = database("flag");
+    new Database(database)
+        .transaction(connection -> {
+          for (String text : List.of("one", "two", "three", "four")) {
+            Service.send(connection, "flag", message("same key", text));
+          }
+          return null;
+        });
+    start(
+        "flag",
+        database,
+        (connection, sender, message) -> {
+          if (!Thread.currentThread().isInterrupted()) {
+            store(connection, sender, message);
+          }
+          Thread.currentThread().interrupt();
+        });
+    awaitEffects(database, "one", "two", "three", "four");
+  }
+
+  /** For example, a handler may decrypt the payload in place. */
+  @Test
+  void eachAttemptGetsTheOriginalPayload() throws Exception {
+    DataSource database = database("wipes");
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    start(
+        "wipes",
+        database,
+        (connection, sender, message) -> {
+          store(connection, sender, message);
+          Arrays.fill(message.payload(), (byte) '*');
+          if (!hasFailed.getAndSet(true)) {
+            throw new SQLException("deadlock", "40P01");
+          }
+        });
+    send(database, "wipes", "one");
     awaitEffects(database, "one");
   }
 
@@ -238,6 +283,18 @@ class HandlerTest extends ServiceFixture {
         });
     send(database, "settings", "a", "set", "b", "c");
     awaitEffects(database, "a", "setother", "b", "c");
+  }
+
+  /** Without auto-commit, the pool leaves its own statements uncommitted. */
+  @Test
+  void theSettingsOfThePoolAreKept() throws Exception {
+    try (HikariDataSource pool = new HikariDataSource()) {
+      pool.setJdbcUrl(Servers.POSTGRES.url(PostgresCluster.USER));
+      pool.setUsername(PostgresCluster.USER);
+      pool.setAutoCommit(false);
+      pool.setConnectionInitSql("SET search_path = shop");
+      assertThat(read(pool, "SHOW search_path")).containsExactly("shop");
+    }
   }
 
   @Test
@@ -301,10 +358,12 @@ class HandlerTest extends ServiceFixture {
     String next = reason.formatted("other", 0, 3, "other", "key");
     execute(source, setAside.formatted("one"));
     List<String> handled = new ArrayList<>();
+    Thread caller = Thread.currentThread(); // In a web request, it may have JPA's cached entities.
     int taken =
         SetAside.retry(
             database,
             (connection, sender, message) -> {
+              assertThat(Thread.currentThread()).isNotSameAs(caller);
               handled.add(text(message));
               if (handled.size() == 1) { // The next message has arrived just before.
                 execute(source, setAside.formatted("two"));

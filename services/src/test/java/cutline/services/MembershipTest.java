@@ -56,8 +56,12 @@ class MembershipTest extends ServiceFixture {
     Service service = start("original", original);
     awaitJoined(original);
     service.close();
-    Service copy = start("original", copy(original, "dumped"));
-    assertThat(awaitStopped(copy)).contains("is a copy");
+    DataSource copy = copy(original, "dumped");
+    try (ControlTopic control = new ControlTopic(service.broker(), service.epoch())) {
+      // A backup has been taken since, so the copy also lacks the newest data.
+      control.add(ControlTopic.PART, "%s original\n".formatted(control.end() + 1));
+    }
+    assertThat(awaitStopped(start("original", copy))).contains("is a copy");
     start("original", original);
     send(original, "original", "one", "two");
     awaitEffects(original, "one", "two");

@@ -64,6 +64,14 @@ class RetriesTest {
     assertThat(retries.fail(0, 1, timeout, Database.HANDLER_TIMEOUT, now)).isNull();
   }
 
+  /** Another instance makes an attempt between each two of this instance's attempts. */
+  @Test
+  void slowAttemptsAddUpEvenIfTheyAreMinutesApart() {
+    Duration attempt = Duration.ofMinutes(2);
+    assertThat(retries.fail(0, 1, conflict, attempt, now.plusMinutes(2))).isPositive();
+    assertThat(retries.fail(0, 1, conflict, attempt, now.plusMinutes(6))).isNull();
+  }
+
   @Test
   void conflictsAreRetriedForMinutesInTotal() {
     assertThat(attempts(1, conflict)).isGreaterThan(60);

@@ -89,7 +89,12 @@ class ServiceTest extends ServiceFixture {
 
   private static Receiver receiver(Service service, DataSource source) {
     Database database = new Database(source);
-    return new Receiver(service, database, new Cuts(service, database), ServiceTest::store);
+    return new Receiver(
+        service,
+        database,
+        new Cuts(service, database),
+        ServiceTest::store,
+        new Retries(service::warn));
   }
 
   @Test
@@ -434,6 +439,16 @@ class ServiceTest extends ServiceFixture {
     long epoch = newEpoch();
     RestoredServices.restart(Servers.KAFKA.settings(), Map.of(), "a restore that was given up");
     assertThat(idle("newcomer", database("newcomer")).epoch()).isEqualTo(epoch);
+  }
+
+  @Test
+  void aRepeatedRestoreLeavesAnEpochInWhichAServiceHasRun() throws Exception {
+    Map<String, ?> kafka = Servers.KAFKA.settings();
+    Map<String, DataSource> databases = Map.of("hasty", database("hasty"));
+    long epoch = RestoredServices.restart(kafka, databases, "1.17");
+    assertThat(RestoredServices.restart(kafka, databases, "1.17")).isEqualTo(epoch);
+    new Broker(kafka).create(epoch, "hasty");
+    assertThat(RestoredServices.restart(kafka, databases, "1.17")).isGreaterThan(epoch);
   }
 
   /** With the statements in docs/restore.md. */

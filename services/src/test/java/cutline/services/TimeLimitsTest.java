@@ -121,6 +121,25 @@ class TimeLimitsTest extends ServiceFixture {
     never.countDown();
   }
 
+  /** No timeout applies to a commit, which is when a deferred trigger normally runs. */
+  @Test
+  void aDeferredTriggerHasTheHandlersTimeLimit() throws Exception {
+    DataSource source = database("deferred");
+    execute(
+        source,
+        """
+        CREATE FUNCTION hang() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN LOOP PERFORM pg_sleep(1); END LOOP; END';
+        CREATE CONSTRAINT TRIGGER hang AFTER INSERT ON effect INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION hang()
+        """);
+    try (OpenTransaction transaction = OpenTransaction.begin(source)) {
+      Database database = new Database(source, null, Duration.ofSeconds(1));
+      Connection connection = transaction.connection();
+      database.begin(connection, row -> row, "INSERT INTO effect VALUES ('one') RETURNING what");
+      assertThatThrownBy(() -> database.handled(connection, true))
+          .hasMessageContaining("statement timeout");
+    }
+  }
+
   @Test
   void aRetryEndsAHandlerThatKeepsItsConnectionBusy() throws Exception {
     DataSource source = database("polls");
