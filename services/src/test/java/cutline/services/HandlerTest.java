@@ -227,7 +227,9 @@ class HandlerTest extends ServiceFixture {
           if (!Thread.currentThread().isInterrupted()) {
             store(connection, sender, message);
           }
-          Thread.currentThread().interrupt();
+          if (!text(message).equals("one")) { // A confirmation follows, which would clear the flag.
+            Thread.currentThread().interrupt();
+          }
         });
     awaitEffects(database, "one", "two", "three", "four");
   }
