@@ -37,10 +37,10 @@ final class Membership {
   private static final String CHOSEN = "chosen";
 
   private static final String WAY_OUT =
-      ". If this database is a test copy, give it a Kafka of its own, and run \"UPDATE"
-          + " cutline.service SET joined = NULL, stopped = NULL\" in this database. If it should"
-          + " replace the other database, stop everything that uses the other database, and run the"
-          + " same statement with '%s' instead of the first NULL".formatted(CHOSEN);
+      ". Check the database's URL. If this database is a test copy, give it a Kafka of its own, and"
+          + " run \"UPDATE cutline.service SET joined = NULL, stopped = NULL\" in it. If it should"
+          + " replace the other database, stop everything that uses the other database, and run"
+          + " \"UPDATE cutline.service SET joined = 'chosen', stopped = NULL\" in this one";
 
   /**
    * The entry that a database adds to the control topic when it joins. The database's id changes

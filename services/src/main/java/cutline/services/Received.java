@@ -28,8 +28,10 @@ final class Received {
    *
    * @param isNext whether the channel has been moved to this message
    * @param reason why the message must be set aside; {@code null} if it can be handled
+   * @param transaction PostgreSQL's id of the transaction that handles the message
    */
-  record Arrival(ServiceRow.State state, boolean isNext, @Nullable String reason) {}
+  record Arrival(
+      ServiceRow.State state, boolean isNext, @Nullable String reason, long transaction) {}
 
   static final String SHORT_LOCK_TIMEOUT = "SET LOCAL lock_timeout = '100ms'";
 
@@ -50,7 +52,7 @@ final class Received {
           .formatted(
               SHORT_LOCK_TIMEOUT,
               ServiceRow.State.and(
-                  "EXISTS (SELECT FROM moved) AS is_next, %s AS reason"
+                  "EXISTS (SELECT FROM moved) AS is_next, %s AS reason, pg_current_xact_id()::xid AS xid"
                       .formatted(SetAside.REASON)));
 
   private Received() {}
@@ -68,7 +70,10 @@ final class Received {
             connection,
             row ->
                 new Arrival(
-                    ServiceRow.State.of(row), row.getBoolean("is_next"), row.getString("reason")),
+                    ServiceRow.State.of(row),
+                    row.getBoolean("is_next"),
+                    row.getString("reason"),
+                    row.getLong("xid")),
             ARRIVE,
             numbered.sentAt(),
             origin.peer(),
@@ -86,14 +91,6 @@ final class Received {
   /** Returns the number of the last message handled in a channel, or 0 if there is none. */
   static long last(Connection connection, ChannelName origin) throws SQLException {
     return positions(connection, List.of(origin)).getOrDefault(origin, Position.NONE).number();
-  }
-
-  /** Returns whether a transaction has locked the channel's row. */
-  static boolean isLocked(Connection connection, ChannelName origin) throws SQLException {
-    String sql =
-        "SELECT FROM cutline.received WHERE sender = ? AND partition = ? AND number > 0"
-            + " FOR UPDATE SKIP LOCKED";
-    return Database.query(connection, row -> row, sql, origin.peer(), origin.partition()).isEmpty();
   }
 
   /** Starts a channel at a message. Fails if another instance was faster. */

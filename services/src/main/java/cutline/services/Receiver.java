@@ -2,6 +2,7 @@ package cutline.services;
 
 import cutline.services.Envelope.Confirmation;
 import cutline.services.Envelope.Numbered;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -36,7 +37,7 @@ final class Receiver implements Service.Loop {
 
   private static final String SLOW = "a message handler has been running for more than 20 seconds";
 
-  private record Running(ChannelName origin, long number) {}
+  private record Running(ChannelName origin, long number, long transaction) {}
 
   private static final class Refused extends Exception {
     private static final long serialVersionUID = 1;
@@ -272,8 +273,9 @@ final class Receiver implements Service.Loop {
       slow = current;
       service.warn(SLOW);
     }
+    String locks = "SELECT count(*) FROM pg_locks WHERE transactionid::text::bigint = ?";
     return current != null
-        && database.transaction(connection -> !Received.isLocked(connection, current.origin()));
+        && database.transaction(own -> Database.number(own, locks, current.transaction()) == 0);
   }
 
   @Nullable String blocked() {
@@ -309,7 +311,11 @@ final class Receiver implements Service.Loop {
     Numbered numbered = (Numbered) Objects.requireNonNull(Envelope.of(record.headers()));
     String reason = Retries.text(why);
     database.handling(connection -> take(connection, record, numbered, reason));
-    service.warn("a message was set aside, because it can't be handled: " + reason);
+    String sentence =
+        "a message from %s was set aside (see cutline.set_aside): %s"
+            .formatted(numbered.sender(), reason);
+    Throwable trace = why instanceof SQLException ? null : why; // Its message says enough.
+    service.log(Level.WARNING, sentence, trace);
   }
 
   /**
@@ -344,7 +350,7 @@ final class Receiver implements Service.Loop {
       String why = reason == null ? arrival.reason() : reason;
       try {
         if (why == null) {
-          running = new Running(origin, numbered.number());
+          running = new Running(origin, numbered.number(), arrival.transaction());
           database.call(handler, connection, origin.peer(), message(record, numbered));
           if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
             throw new InterruptedException("the handler was interrupted");

@@ -107,7 +107,7 @@ final class Relay implements Service.Loop {
     try {
       relay(state);
     } catch (RelayRight.Lost e) {
-      service.log(System.Logger.Level.INFO, "" + e.getMessage());
+      service.log(System.Logger.Level.INFO, "" + e.getMessage(), null);
     } finally { // Let another instance relay.
       right.release();
     }

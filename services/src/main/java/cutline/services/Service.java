@@ -1,5 +1,6 @@
 package cutline.services;
 
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One instance of a service. It sends and receives messages in the service's own database
@@ -97,7 +99,7 @@ public final class Service implements AutoCloseable {
     Service service = new Service(name, database, new Broker(kafka), handler);
     String stopped = ServiceRow.state(database).stopped();
     if (stopped != null) {
-      service.log(System.Logger.Level.ERROR, "stopped: " + stopped);
+      service.log(Level.ERROR, "stopped: " + stopped, null);
     }
     service.startThread("relay", new Relay(service, database, UUID.randomUUID().toString()));
     service.startThread("receiver", service.receiver);
@@ -161,7 +163,7 @@ public final class Service implements AutoCloseable {
         run(loop);
         continue;
       } catch (Stopped e) {
-        log(System.Logger.Level.ERROR, "stopped: " + e.getMessage());
+        log(Level.ERROR, "stopped: " + e.getMessage(), null);
       } catch (Throwable e) {
         if (!isOpen) {
           return;
@@ -177,8 +179,9 @@ public final class Service implements AutoCloseable {
     try {
       loop.run();
     } catch (Stopped e) { // Store the reason now that the loop has released its locks.
-      database.transaction(
-          connection -> ServiceRow.set(connection, "stopped = ?", "" + e.getMessage()));
+      // The administrator may have chosen this database since the loop looked at it.
+      String change = "stopped = ? WHERE joined IS DISTINCT FROM 'chosen'";
+      database.transaction(connection -> ServiceRow.set(connection, change, "" + e.getMessage()));
       throw e;
     } catch (SQLException e) {
       endFrozen(e);
@@ -266,12 +269,12 @@ public final class Service implements AutoCloseable {
     return isOpen;
   }
 
-  void log(System.Logger.Level level, String sentence) {
-    LOG.log(level, name + ": " + sentence);
+  void log(Level level, String sentence, @Nullable Throwable cause) {
+    LOG.log(level, name + ": " + sentence, cause);
   }
 
   void warn(String sentence) {
-    log(System.Logger.Level.WARNING, sentence);
+    log(Level.WARNING, sentence, null);
   }
 
   /** If {@code failure} is a lock timeout, a frozen instance may be holding the lock. */

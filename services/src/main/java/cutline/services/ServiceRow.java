@@ -256,7 +256,7 @@ final class ServiceRow {
       private static final long serialVersionUID = 1;
 
       private Lost() {
-        super("this instance no longer has the right to relay");
+        super("this instance has lost the right to send the service's messages");
       }
     }
 

@@ -55,7 +55,9 @@ public record Status(
               row.getLong("set_aside"),
               backedUp == null ? null : backedUp.toInstant(),
               state.stopped(),
-              blocked == null && !state.isRelayed() ? NO_RELAY : blocked);
+              blocked == null && state.stopped() == null && !state.isRelayed()
+                  ? NO_RELAY
+                  : blocked);
         };
     return Database.one(connection, status, QUERY);
   }

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
+import org.postgresql.core.BaseConnection;
 
 /** Frozen instances and hanging handlers lose their locks, but slow handlers keep them. */
 class TimeLimitsTest extends ServiceFixture {
@@ -158,6 +160,27 @@ class TimeLimitsTest extends ServiceFixture {
         .singleElement()
         .asString()
         .containsAnyOf("I/O error", "closed");
+  }
+
+  /**
+   * No other transaction can see the rows of a channel while its first message is being handled.
+   */
+  @Tag("long")
+  @Test
+  void aConnectionThatDiesSilentlyDuringTheFirstMessageIsClosed() throws Exception {
+    DataSource database = database("silent");
+    AtomicBoolean hasDied = new AtomicBoolean();
+    start(
+        "silent",
+        database,
+        (connection, sender, message) -> {
+          if (!hasDied.getAndSet(true)) { // The transaction is gone, and no answer comes.
+            run(connection.unwrap(BaseConnection.class), "ROLLBACK; SELECT pg_sleep(600)");
+          }
+          store(connection, sender, message);
+        });
+    send(database, "silent", "one");
+    awaitEffects(database, "one");
   }
 
   @Tag("long")
