@@ -174,7 +174,7 @@ class ListenersTest {
     }
   }
 
-  /** Otherwise, a pool without auto-commit would roll the message back without a word. */
+  /** A pool without auto-commit would silently roll back such a message. */
   @Test
   void aMessageCannotBeSentAfterItsTransactionHasEnded() throws Exception {
     try (PostgresCluster postgres = new PostgresCluster();

@@ -37,7 +37,7 @@ final class Membership {
   private static final String CHOSEN = "chosen";
 
   private static final String WAY_OUT =
-      ". Check the database's URL. If this database is a test copy, give it a Kafka of its own, and"
+      ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, and"
           + " run \"UPDATE cutline.service SET joined = NULL, stopped = NULL\" in it. If it should"
           + " replace the other database, stop everything that uses the other database, and run"
           + " \"UPDATE cutline.service SET joined = 'chosen', stopped = NULL\" in this one";

@@ -35,7 +35,8 @@ final class Receiver implements Service.Loop {
   /** Poll at least this often, or Kafka takes the consumer's partitions away. */
   private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(30);
 
-  private static final String SLOW = "a message handler has been running for more than 20 seconds";
+  private static final String SLOW =
+      "a message handler or its commit has been running for more than 20 seconds";
 
   private record Running(ChannelName origin, long number, long transaction) {}
 
@@ -260,7 +261,7 @@ final class Receiver implements Service.Loop {
     }
   }
 
-  /** Stops this receiver, and returns a new one that goes on counting the failed attempts. */
+  /** Stops this receiver, and returns a new one that keeps counting the failed attempts. */
   Receiver replacement() {
     isReplaced = true;
     retries.end(Retries.ALL_PARTITIONS); // Another instance may get the message that is waiting.

@@ -98,7 +98,9 @@ final class SetAside {
                 () -> database.handling(own -> take(database, own, handler, each)));
         try {
           taken += attempt.get();
-        } catch (ExecutionException | RuntimeException e) { // The cause's toString() may throw.
+        } catch (ExecutionException
+            | RuntimeException
+            | Error e) { // The cause's toString() may throw.
           database.requireReady(); // Otherwise, the message isn't to blame.
           refused.add(each.order());
           String why = Retries.text(attempt.exceptionNow());

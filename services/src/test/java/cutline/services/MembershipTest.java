@@ -82,6 +82,7 @@ class MembershipTest extends ServiceFixture {
             + " FROM pg_control_system()");
     Service twin = start("moved", copy);
     assertThat(awaitStopped(twin)).contains("is a copy");
+    assertThat(twin.status().blocked()).isNull();
   }
 
   @Test

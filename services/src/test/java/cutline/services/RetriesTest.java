@@ -64,7 +64,7 @@ class RetriesTest {
     assertThat(retries.fail(0, 1, timeout, Database.HANDLER_TIMEOUT, now)).isNull();
   }
 
-  /** Another instance makes an attempt between each two of this instance's attempts. */
+  /** Two instances take turns with the message. */
   @Test
   void slowAttemptsAddUpEvenIfTheyAreMinutesApart() {
     Duration attempt = Duration.ofMinutes(2);

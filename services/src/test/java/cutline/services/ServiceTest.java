@@ -442,7 +442,7 @@ class ServiceTest extends ServiceFixture {
   }
 
   @Test
-  void aRepeatedRestoreLeavesAnEpochInWhichAServiceHasRun() throws Exception {
+  void aRepeatedRestoreStartsANewEpochIfAServiceHasRun() throws Exception {
     Map<String, ?> kafka = Servers.KAFKA.settings();
     Map<String, DataSource> databases = Map.of("hasty", database("hasty"));
     long epoch = RestoredServices.restart(kafka, databases, "1.17");

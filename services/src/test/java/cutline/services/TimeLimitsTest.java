@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -185,16 +186,27 @@ class TimeLimitsTest extends ServiceFixture {
 
   @Tag("long")
   @Test
-  void theStatusShowsASlowHandler() throws Exception {
+  void aSlowStatementIsReportedButKeepsRunning() throws Exception {
     DataSource database = database("slow-handler");
-    CountDownLatch mayEnd = new CountDownLatch(1);
-    Service service = start("slow-handler", database, (_, _, _) -> mayEnd.await());
+    AtomicInteger attempts = new AtomicInteger();
+    Service service =
+        start(
+            "slow-handler",
+            database,
+            (connection, _, _) -> {
+              attempts.incrementAndGet();
+              run(
+                  connection,
+                  "DO $$ BEGIN WHILE NOT EXISTS (TABLE effect) LOOP PERFORM pg_sleep(0.1); END LOOP; END $$");
+            });
     send(database, "slow-handler", "one");
     await()
+        .during(Duration.ofSeconds(2)) // The connection would have been closed by then.
         .atMost(TIMEOUT.plusSeconds(20))
         .untilAsserted(() -> assertThat(service.status().blocked()).contains("has been running"));
-    mayEnd.countDown();
+    execute(database, "INSERT INTO effect VALUES ('end')");
     await().atMost(TIMEOUT).until(() -> service.status().blocked() == null);
+    assertThat(attempts).hasValue(1);
   }
 
   @Test

@@ -23,6 +23,7 @@ public class Messages {
    * The end of this thread's innermost transaction. Spring still runs some listeners in an ended
    * transaction, where a message would be lost.
    */
+  @SuppressWarnings("ThreadLocalUsage") // Each application has its own transactions.
   private final ThreadLocal<@Nullable End> innermost = new ThreadLocal<>();
 
   private final DataSource source;
@@ -68,7 +69,7 @@ public class Messages {
   }
 
   /** Notices the end of a transaction before any other listener does. */
-  private static final class End implements TransactionSynchronization {
+  private final class End implements TransactionSynchronization {
 
     private final TransactionExecution transaction;
     private final @Nullable End outer;
@@ -82,6 +83,15 @@ public class Messages {
     @Override
     public int getOrder() {
       return HIGHEST_PRECEDENCE;
+    }
+
+    /**
+     * If an inner transaction has failed before its commit, Spring may not have called {@link
+     * Listener}.
+     */
+    @Override
+    public void resume() {
+      innermost.set(this);
     }
 
     @Override
