@@ -19,6 +19,7 @@ def connect():
     with db, db.cursor() as sql:
         sql.execute("LISTEN cutline_inbox")
         sql.execute("SET idle_in_transaction_session_timeout = '10s'")  # In case this process freezes.
+        sql.execute("SET tcp_user_timeout = '10s'")  # In case it freezes while reading a large result.
         sql.execute("SET statement_timeout = '50s'")  # In case a lock is never released.
     return db
 
