@@ -91,6 +91,10 @@ final class Database {
     this.handlerTimeout = handlerTimeout;
   }
 
+  Duration handlerTimeout() {
+    return handlerTimeout;
+  }
+
   boolean canHandle() {
     return framework == null || framework.isReady();
   }

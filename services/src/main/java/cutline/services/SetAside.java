@@ -1,11 +1,12 @@
 package cutline.services;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 /**
@@ -35,7 +36,9 @@ final class SetAside {
           THEN 'an earlier message with the same key was set aside' END\
       """;
 
-  private static final String SET_REASON = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
+  /** Skips a message that another instance is retrying. */
+  private static final String SET_REASON =
+      "UPDATE cutline.set_aside SET reason = ? WHERE id = (SELECT id FROM cutline.set_aside WHERE id = ? FOR UPDATE SKIP LOCKED)";
 
   private SetAside() {}
 
@@ -97,13 +100,16 @@ final class SetAside {
             Database.THREADS.submit(
                 () -> database.handling(own -> take(database, own, handler, each)));
         try {
-          taken += attempt.get();
-        } catch (ExecutionException
-            | RuntimeException
-            | Error e) { // The cause's toString() may throw.
+          taken += attempt.get(database.handlerTimeout().plusSeconds(5).toNanos(), NANOSECONDS);
+        } catch (InterruptedException e) {
+          throw e;
+        } catch (Throwable e) {
           database.requireReady(); // Otherwise, the message isn't to blame.
           refused.add(each.order());
-          String why = Retries.text(attempt.exceptionNow());
+          String why =
+              attempt.state() == Future.State.FAILED
+                  ? Retries.text(attempt.exceptionNow())
+                  : "its handler did not return in time";
           database.transaction(
               own -> Database.update(own, SET_REASON, database.storable(own, why), each.id()));
         }

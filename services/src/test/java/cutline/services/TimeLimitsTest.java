@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -141,6 +142,26 @@ class TimeLimitsTest extends ServiceFixture {
       assertThatThrownBy(() -> database.handled(connection, true))
           .hasMessageContaining("statement timeout");
     }
+  }
+
+  @Test
+  void aRetryContinuesAfterAHandlerThatNeverReturns() throws Exception {
+    DataSource source = database("stuck");
+    execute(
+        source,
+        "INSERT INTO cutline.set_aside (sender, type, headers, payload, reason)"
+            + " SELECT '', type, '{}', '', '' FROM unnest(ARRAY['hangs', 'good']) type");
+    CountDownLatch never = new CountDownLatch(1);
+    MessageHandler handler =
+        (_, _, message) -> {
+          if (message.type().equals("hangs")) {
+            assertThat(never.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+          }
+        };
+    assertThat(SetAside.retry(new Database(source, null, Duration.ofSeconds(3)), handler)).isOne();
+    never.countDown();
+    assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
+        .containsExactly("its handler did not return in time");
   }
 
   @Test
