@@ -285,9 +285,10 @@ final class Receiver implements Service.Loop {
 
   private void handle(ConsumerRecord<String, byte[]> record, Numbered numbered) throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
+    String verdict = retries.verdict(record.partition(), record.offset());
     try {
       database.handling(
-          connection -> isHandled.getAndSet(take(connection, record, numbered, null)),
+          connection -> isHandled.getAndSet(take(connection, record, numbered, verdict)),
           this::abandonHandler,
           this::hasLostTransaction);
     } catch (Refused e) {
@@ -311,12 +312,12 @@ final class Receiver implements Service.Loop {
       throws Exception {
     Numbered numbered = (Numbered) Objects.requireNonNull(Envelope.of(record.headers()));
     String reason = Retries.text(why);
-    database.handling(connection -> take(connection, record, numbered, reason));
     String sentence =
-        "a message from %s was set aside (see cutline.set_aside): %s"
+        "a message from %s will be set aside (see cutline.set_aside): %s"
             .formatted(numbered.sender(), reason);
     Throwable trace = why instanceof SQLException ? null : why; // Its message says enough.
     service.log(Level.WARNING, sentence, trace);
+    database.handling(connection -> take(connection, record, numbered, reason));
   }
 
   /**

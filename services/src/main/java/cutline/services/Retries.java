@@ -31,8 +31,10 @@ final class Retries {
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
   private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03";
 
-  /** The failed attempts to handle the message at an offset, and how long they have taken. */
-  private record Failure(long offset, int attempts, Duration spent) {}
+  /**
+   * The failed attempts to handle the message at an offset. The last one leaves a {@code verdict}.
+   */
+  private record Failure(long offset, int attempts, Duration spent, @Nullable String verdict) {}
 
   /**
    * The message that failed last in each partition. Between two attempts, this instance may handle
@@ -64,13 +66,12 @@ final class Retries {
       int partition, long offset, @Nullable Throwable why, Duration attempt, Duration now) {
     Failure last = failures.get(partition);
     if (last == null || last.offset() != offset) {
-      last = new Failure(offset, 0, Duration.ZERO);
+      last = new Failure(offset, 0, Duration.ZERO, null);
       blocked = null;
     }
     int attempts = last.attempts() + 1;
     Duration pause = PAUSE.multipliedBy(Math.min(attempts, MAX_PAUSE_FACTOR));
     Duration spent = last.spent().plus(attempt).plus(pause);
-    failures.put(partition, new Failure(offset, attempts, spent));
     if (spent.compareTo(REPORT_DELAY) >= 0) {
       String reason =
           "a message can't be handled, and other messages are waiting for it: " + text(why);
@@ -84,7 +85,15 @@ final class Retries {
     boolean isTooSlow =
         spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state(why).equals(CANCELED));
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
-    return mayRetry && !isTooSlow && !state(why).equals(Database.NO_SUCH_CURSOR) ? pause : null;
+    boolean isLast = !mayRetry || isTooSlow || state(why).equals(Database.NO_SUCH_CURSOR);
+    failures.put(partition, new Failure(offset, attempts, spent, isLast ? text(why) : null));
+    return isLast ? null : pause;
+  }
+
+  /** Returns why a message must be set aside, if that has been decided but has failed so far. */
+  @Nullable String verdict(int partition, long offset) {
+    Failure last = failures.get(partition);
+    return last != null && last.offset() == offset ? last.verdict() : null;
   }
 
   private boolean hasTime(Duration spent, Duration now) {

@@ -234,6 +234,26 @@ class HandlerTest extends ServiceFixture {
     awaitEffects(database, "one", "two", "three", "four");
   }
 
+  /** The message may have crashed the database, and another attempt would crash it again. */
+  @Test
+  void aHandlerIsNotCalledAgainIfSettingItsMessageAsideFails() throws Exception {
+    DataSource database = database("verdict");
+    execute(
+        database,
+        "CREATE SEQUENCE tries; ALTER TABLE cutline.set_aside ADD CHECK (nextval('tries') > 1)");
+    AtomicInteger attempts = new AtomicInteger();
+    Service service =
+        start(
+            "verdict",
+            database,
+            (_, _, _) -> {
+              throw new SQLException("attempt " + attempts.incrementAndGet());
+            });
+    send(database, "verdict", "one");
+    await().atMost(TIMEOUT).until(() -> service.status().setAside() == 1);
+    assertThat(attempts).hasValue(5);
+  }
+
   /** For example, a handler may decrypt the payload in place. */
   @Test
   void eachAttemptGetsTheOriginalPayload() throws Exception {
