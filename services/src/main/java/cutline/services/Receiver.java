@@ -311,7 +311,7 @@ final class Receiver implements Service.Loop {
   private void setAside(ConsumerRecord<String, byte[]> record, @Nullable Throwable why)
       throws Exception {
     Numbered numbered = (Numbered) Objects.requireNonNull(Envelope.of(record.headers()));
-    String reason = Retries.text(why);
+    String reason = retries.verdict(record.partition(), record.offset());
     String sentence =
         "a message from %s will be set aside (see cutline.set_aside): %s"
             .formatted(numbered.sender(), reason);

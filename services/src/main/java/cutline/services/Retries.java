@@ -86,8 +86,9 @@ final class Retries {
         spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state(why).equals(CANCELED));
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
     boolean isLast = !mayRetry || isTooSlow || state(why).equals(Database.NO_SUCH_CURSOR);
-    failures.put(partition, new Failure(offset, attempts, spent, isLast ? text(why) : null));
-    return isLast ? null : pause;
+    String verdict = last.verdict() == null && isLast ? text(why) : last.verdict();
+    failures.put(partition, new Failure(offset, attempts, spent, verdict));
+    return verdict == null ? pause : null;
   }
 
   /** Returns why a message must be set aside, if that has been decided but has failed so far. */
@@ -131,9 +132,9 @@ final class Retries {
   void handled(int partition, long offset) {
     postponed.remove(partition);
     Failure last = failures.get(partition);
-    if (last != null && last.offset() == offset) {
+    if (last != null && last.offset() <= offset) { // Another instance may have handled it.
       failures.remove(partition);
-      waited = Duration.ZERO;
+      waited = last.offset() == offset && last.verdict() == null ? Duration.ZERO : waited;
     }
     blocked = null;
   }

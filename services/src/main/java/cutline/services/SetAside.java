@@ -36,10 +36,6 @@ final class SetAside {
           THEN 'an earlier message with the same key was set aside' END\
       """;
 
-  /** Skips a message that another instance is retrying. */
-  private static final String SET_REASON =
-      "UPDATE cutline.set_aside SET reason = ? WHERE id = (SELECT id FROM cutline.set_aside WHERE id = ? FOR UPDATE SKIP LOCKED)";
-
   private SetAside() {}
 
   static int addHanging(Connection connection, ChannelName origin, long number)
@@ -110,12 +106,22 @@ final class SetAside {
               attempt.state() == Future.State.FAILED
                   ? Retries.text(attempt.exceptionNow())
                   : "its handler did not return in time";
-          database.transaction(
-              own -> Database.update(own, SET_REASON, database.storable(own, why), each.id()));
+          setReason(database, each.id(), why);
         }
       }
     } while (taken > before);
     return taken;
+  }
+
+  private static void setReason(Database database, long id, String why) throws Exception {
+    String sql = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
+    try {
+      database.transaction(own -> Database.update(own, sql, database.storable(own, why), id));
+    } catch (SQLException e) {
+      if (!Retries.LOCK_TIMEOUT.equals(e.getSQLState())) { // Another instance may be retrying it.
+        throw e;
+      }
+    }
   }
 
   private static int take(

@@ -240,7 +240,7 @@ class HandlerTest extends ServiceFixture {
     DataSource database = database("verdict");
     execute(
         database,
-        "CREATE SEQUENCE tries; ALTER TABLE cutline.set_aside ADD CHECK (nextval('tries') > 1)");
+        "CREATE SEQUENCE tries; ALTER TABLE cutline.set_aside ADD CHECK (nextval('tries') > 2)");
     AtomicInteger attempts = new AtomicInteger();
     Service service =
         start(
@@ -252,6 +252,8 @@ class HandlerTest extends ServiceFixture {
     send(database, "verdict", "one");
     await().atMost(TIMEOUT).until(() -> service.status().setAside() == 1);
     assertThat(attempts).hasValue(5);
+    assertThat(read(database, "SELECT reason FROM cutline.set_aside"))
+        .containsExactly("java.sql.SQLException: attempt 5");
   }
 
   /** For example, a handler may decrypt the payload in place. */

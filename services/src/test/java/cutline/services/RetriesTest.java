@@ -57,6 +57,15 @@ class RetriesTest {
   }
 
   @Test
+  void aVerdictStandsUntilItsMessageIsGone() {
+    assertThat(isLast(0, 1, new SQLException("no cursor", Database.NO_SUCH_CURSOR))).isTrue();
+    assertThat(isLast(0, 1, conflict)).isTrue(); // Setting the message aside has failed.
+    assertThat(retries.verdict(0, 1)).contains("no cursor");
+    retries.handled(0, 2);
+    assertThat(retries.verdict(0, 1)).isNull();
+  }
+
+  @Test
   void aStatementThatHasUsedUpTheTimeForAHandlerIsNotRetried() {
     SQLException timeout = new SQLException("statement timeout", "57014");
     SQLException frozen = new SQLException("idle in transaction", "25P03");
