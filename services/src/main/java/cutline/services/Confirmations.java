@@ -68,7 +68,7 @@ final class Confirmations {
    * faster than asking the database, and there are many such messages after a backlog.
    */
   boolean isRepeated(ConsumerRecord<String, byte[]> record) {
-    if (!(Envelope.of(record.headers()) instanceof Numbered numbered)) {
+    if (!(Envelope.of(record) instanceof Numbered numbered)) {
       return false;
     }
     ChannelName origin = new ChannelName(numbered.sender(), record.partition());

@@ -25,6 +25,16 @@ final class ControlTopic implements AutoCloseable {
     boolean requiresCut() {
       return kind.equals(SNAPSHOT) || kind.equals(JOIN);
     }
+
+    /** The topic keeps its entries forever, so a malformed one must not make its readers fail. */
+    private boolean isWellFormed() {
+      return switch (kind) {
+        case JOIN -> text.split(" ", -1).length == 6;
+        case OBJECTION -> text.split(" ", -1).length == 3;
+        case PART -> text.matches("(?s)\\d+ \\S+\n.*");
+        default -> true;
+      };
+    }
   }
 
   static final String SNAPSHOT = "snapshot";
@@ -83,6 +93,7 @@ final class ControlTopic implements AutoCloseable {
         entries.add(new Entry(record.offset() + 1, record.key(), text, record.timestamp()));
       }
     }
+    entries.removeIf(entry -> !entry.isWellFormed());
     return entries;
   }
 

@@ -2,8 +2,8 @@ package cutline.services;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /** The header of every Kafka record that one service sends to another. */
@@ -52,15 +52,19 @@ sealed interface Envelope {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  static @Nullable Envelope of(Headers headers) {
-    Header header = headers.lastHeader(HEADER);
+  /** Returns {@code null} if the record is malformed, so that no service can have sent it. */
+  static @Nullable Envelope of(ConsumerRecord<String, byte[]> record) {
+    Header header = record.headers().lastHeader(HEADER);
     if (header == null || header.value() == null) {
       return null;
     }
     String[] words = new String(header.value(), StandardCharsets.UTF_8).split(" ", 8);
+    if (words.length < 2 || !Service.NAME.matcher(words[1]).matches()) {
+      return null;
+    }
     try {
       long[] n = Arrays.stream(words).skip(2).limit(5).mapToLong(Long::parseLong).toArray();
-      if (words[0].equals("message") && words.length == 8) {
+      if (words[0].equals("message") && words.length == 8 && record.value() != null) {
         return new Numbered(words[1], n[0], n[1], n[2], n[3], n[4], words[7]);
       }
       boolean isConfirmation = words[0].equals("confirmation") && words.length == 6;

@@ -146,7 +146,7 @@ final class Receiver implements Service.Loop {
     polledAt = System.nanoTime();
     while (!records.isEmpty() && isOpen()) {
       ConsumerRecord<String, byte[]> record = records.element();
-      Envelope envelope = Envelope.of(record.headers());
+      Envelope envelope = Envelope.of(record);
       if (envelope != null && !cuts.await(envelope.snapshot(), false)) {
         ignore(envelope.snapshot());
         records.remove();
@@ -310,7 +310,7 @@ final class Receiver implements Service.Loop {
 
   private void setAside(ConsumerRecord<String, byte[]> record, @Nullable Throwable why)
       throws Exception {
-    Numbered numbered = (Numbered) Objects.requireNonNull(Envelope.of(record.headers()));
+    Numbered numbered = (Numbered) Objects.requireNonNull(Envelope.of(record));
     String reason = retries.verdict(record.partition(), record.offset());
     String sentence =
         "a message from %s will be set aside (see cutline.set_aside): %s"
@@ -394,7 +394,7 @@ final class Receiver implements Service.Loop {
       throws Exception {
     List<Confirmation> all =
         records.stream()
-            .map(record -> Envelope.of(record.headers()))
+            .map(Envelope::of)
             .takeWhile(each -> each instanceof Confirmation && each.snapshot() <= first.snapshot())
             .map(Confirmation.class::cast)
             .toList();

@@ -36,6 +36,8 @@ public final class Service implements AutoCloseable {
   /** Direct calls between services, such as HTTP requests, must carry this header. */
   public static final String HEADER = "cutline-snapshot";
 
+  static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+
   private static final Pattern NUMBER = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})");
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -67,7 +69,8 @@ public final class Service implements AutoCloseable {
   private volatile boolean isOpen = true;
 
   /**
-   * Starts an instance of a service. The instance runs until it is closed.
+   * Starts an instance of a service. The instance runs until it is closed. A service's very first
+   * start needs Kafka, and fails if Kafka doesn't answer within a minute.
    *
    * @param name the service's name, which all its instances share. It has 1 to 64 letters, digits,
    *     underscores and hyphens
@@ -108,7 +111,7 @@ public final class Service implements AutoCloseable {
   }
 
   Service(String name, Database database, Broker broker, MessageHandler handler) throws Exception {
-    if (!name.matches("[A-Za-z0-9_-]{1,64}")) {
+    if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
           "a service's name must consist of 1 to 64 letters, digits, _ or -: " + name);
     }
@@ -146,7 +149,7 @@ public final class Service implements AutoCloseable {
 
   /** Kafka's clients hang if the clock is set back, so this makes the loops start new clients. */
   private void watchClock() {
-    for (long before = 0, now; isOpen; before = now) {
+    for (long before = System.currentTimeMillis(), now; isOpen; before = now) {
       LockSupport.parkNanos(RETRY_DELAY.toNanos());
       now = System.currentTimeMillis();
       if (now < before) {

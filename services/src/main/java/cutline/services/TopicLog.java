@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** Finds out from the services' Kafka topics which messages they have handled. */
@@ -38,13 +39,16 @@ final class TopicLog implements AutoCloseable {
   private final long epoch;
   private final KafkaConsumer<String, byte[]> consumer;
 
-  /** A new Kafka lacks the topics of services that have not been started since. */
-  private final Set<String> topics;
+  /**
+   * A new Kafka lacks the topics of services that have not been started since. A topic that Kafka
+   * has created automatically lacks some partitions.
+   */
+  private final Map<String, List<PartitionInfo>> topics;
 
   TopicLog(Broker broker, long epoch) throws NoSuchAlgorithmException {
     this.epoch = epoch;
     consumer = broker.consumer("none");
-    topics = consumer.listTopics().keySet();
+    topics = consumer.listTopics();
   }
 
   /**
@@ -129,7 +133,7 @@ final class TopicLog implements AutoCloseable {
   }
 
   private long end(TopicPartition place) {
-    return topics.contains(place.topic())
+    return place.partition() < topics.getOrDefault(place.topic(), List.of()).size()
         ? consumer.endOffsets(List.of(place)).getOrDefault(place, 0L)
         : 0;
   }
@@ -137,11 +141,14 @@ final class TopicLog implements AutoCloseable {
   private void read(
       TopicPartition place, long from, BiConsumer<ConsumerRecord<String, byte[]>, Numbered> each) {
     long end = end(place);
+    if (end == 0) {
+      return;
+    }
     consumer.assign(List.of(place));
     consumer.seek(place, from <= end ? from : 0); // The topic may have been created again.
     while (consumer.position(place) < end) {
       for (ConsumerRecord<String, byte[]> record : consumer.poll(POLL_TIMEOUT)) {
-        if (Envelope.of(record.headers()) instanceof Numbered message) {
+        if (Envelope.of(record) instanceof Numbered message) {
           each.accept(record, message);
         }
       }

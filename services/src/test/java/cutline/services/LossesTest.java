@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.services.Losses.Loss;
 import cutline.services.Received.Position;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,6 +95,20 @@ class LossesTest extends ServiceFixture {
     losses.accept();
     assertThat(sent()).isEqualTo("[2 2]");
     assertThat(find().list()).isEmpty();
+  }
+
+  /** Kafka creates a deleted topic again as soon as another service sends to it. */
+  @Test
+  void aTopicMayHaveTooFewPartitions() throws Exception {
+    try (Admin admin = Admin.create(new HashMap<>(Servers.KAFKA.settings()))) {
+      admin
+          .createTopics(List.of(new NewTopic(Broker.topic(epoch, from), 1, (short) 1)))
+          .all()
+          .get();
+    }
+    addToTopic(3, 1);
+    receive(3, new Position(1, 100));
+    assertThat(find().list()).extracting(LossesTest::text).containsExactly("FORGOTTEN 1 [m1]");
   }
 
   /** After its failover, the sender has sent the messages again that it still knows. */

@@ -78,8 +78,7 @@ class ServiceTest extends ServiceFixture {
       ConsumerRecord<String, byte[]> record,
       @Nullable String reason)
       throws Exception {
-    Envelope.Numbered numbered =
-        (Envelope.Numbered) Objects.requireNonNull(Envelope.of(record.headers()));
+    Envelope.Numbered numbered = (Envelope.Numbered) Objects.requireNonNull(Envelope.of(record));
     new Database(database)
         .handling(connection -> {
           receiver.take(connection, record, numbered, reason);
