@@ -155,13 +155,14 @@ final class Receiver implements Service.Loop {
       isBehind = records.size() > 1;
       Duration began = now();
       Duration pause = Duration.ZERO;
+      long sentAt = envelope instanceof Numbered numbered ? numbered.sentAt() : 0;
       try {
         if (envelope instanceof Confirmation confirmation) {
           confirm(confirmation, records);
         } else if (envelope instanceof Numbered numbered) {
           handle(record, numbered);
         }
-        removeHandled(records);
+        retries.handled(records.remove().partition(), sentAt);
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
         if (isReplaced) {
@@ -170,7 +171,7 @@ final class Receiver implements Service.Loop {
         service.endFrozen(e);
         if (e.isToBlame) {
           Duration attempt = now().minus(began);
-          pause = retries.fail(record.partition(), record.offset(), e.getCause(), attempt, now());
+          pause = retries.fail(record.partition(), sentAt, e.getCause(), attempt, now());
         } else {
           retries.postpone(record.partition(), e.getCause(), now());
           postpone(records, consumer);
@@ -185,10 +186,6 @@ final class Receiver implements Service.Loop {
         pollPaused(consumer, pause).forEach(records::add);
       }
     }
-  }
-
-  private void removeHandled(Queue<ConsumerRecord<String, byte[]>> records) {
-    retries.handled(records.element().partition(), records.remove().offset());
   }
 
   private void ignore(long snapshot) {
@@ -285,7 +282,7 @@ final class Receiver implements Service.Loop {
 
   private void handle(ConsumerRecord<String, byte[]> record, Numbered numbered) throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
-    String verdict = retries.verdict(record.partition(), record.offset());
+    String verdict = retries.verdict(record.partition(), numbered.sentAt());
     try {
       database.handling(
           connection -> isHandled.getAndSet(take(connection, record, numbered, verdict)),
@@ -311,7 +308,7 @@ final class Receiver implements Service.Loop {
   private void setAside(ConsumerRecord<String, byte[]> record, @Nullable Throwable why)
       throws Exception {
     Numbered numbered = (Numbered) Objects.requireNonNull(Envelope.of(record));
-    String reason = retries.verdict(record.partition(), record.offset());
+    String reason = retries.verdict(record.partition(), numbered.sentAt());
     String sentence =
         "a message from %s will be set aside (see cutline.set_aside): %s"
             .formatted(numbered.sender(), reason);
@@ -407,7 +404,7 @@ final class Receiver implements Service.Loop {
     } catch (SQLException e) {
       throw Retries.LOCK_TIMEOUT.equals(e.getSQLState()) ? new Refused(false, e) : e;
     }
-    all.stream().skip(1).forEach(each -> removeHandled(records));
+    all.stream().skip(1).forEach(each -> retries.handled(records.remove().partition(), 0));
   }
 
   private void requireActive(ServiceRow.State state, Envelope envelope) throws Exception {

@@ -32,9 +32,13 @@ final class Retries {
   private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03";
 
   /**
-   * The failed attempts to handle the message at an offset. The last one leaves a {@code verdict}.
+   * The failed attempts to handle a message. The last one leaves a {@code verdict}.
+   *
+   * @param sentAt identifies the message. Its offset changes if it is sent again
+   * @param since when the first attempt failed
    */
-  private record Failure(long offset, int attempts, Duration spent, @Nullable String verdict) {}
+  private record Failure(
+      long sentAt, Duration since, int attempts, Duration spent, @Nullable String verdict) {}
 
   /**
    * The message that failed last in each partition. Between two attempts, this instance may handle
@@ -55,6 +59,7 @@ final class Retries {
   private Duration waited = Duration.ZERO;
   private Duration lastAt = Duration.ZERO;
   private volatile @Nullable String blocked;
+  private volatile Duration blockedAt = Duration.ZERO;
 
   /** {@code log} receives the reason when messages have been waiting for a few seconds. */
   Retries(Consumer<String> log) {
@@ -63,10 +68,10 @@ final class Retries {
 
   /** Records a failed attempt. Returns the pause before the next; {@code null} to give up. */
   @Nullable Duration fail(
-      int partition, long offset, @Nullable Throwable why, Duration attempt, Duration now) {
+      int partition, long sentAt, @Nullable Throwable why, Duration attempt, Duration now) {
     Failure last = failures.get(partition);
-    if (last == null || last.offset() != offset) {
-      last = new Failure(offset, 0, Duration.ZERO, null);
+    if (last == null || last.sentAt() != sentAt) {
+      last = new Failure(sentAt, now, 0, Duration.ZERO, null);
       blocked = null;
     }
     int attempts = last.attempts() + 1;
@@ -79,22 +84,25 @@ final class Retries {
         log.accept(reason);
       }
       blocked = reason;
+      blockedAt = now;
     }
     boolean mayWait = state(why).matches(TEMPORARY) && hasTime(attempt.plus(pause), now);
-    boolean mayRetry = mayWait || attempts < MAX_ATTEMPTS;
+    // If the message crashes the database, most of the time passes between the attempts.
+    boolean isOld = now.minus(last.since()).compareTo(MAX_RETRY_TIME) > 0;
+    boolean mayRetry = (mayWait && !isOld) || attempts < MAX_ATTEMPTS;
     boolean isTooSlow =
         spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state(why).equals(CANCELED));
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
     boolean isLast = !mayRetry || isTooSlow || state(why).equals(Database.NO_SUCH_CURSOR);
     String verdict = last.verdict() == null && isLast ? text(why) : last.verdict();
-    failures.put(partition, new Failure(offset, attempts, spent, verdict));
+    failures.put(partition, new Failure(sentAt, last.since(), attempts, spent, verdict));
     return verdict == null ? pause : null;
   }
 
   /** Returns why a message must be set aside, if that has been decided but has failed so far. */
-  @Nullable String verdict(int partition, long offset) {
+  @Nullable String verdict(int partition, long sentAt) {
     Failure last = failures.get(partition);
-    return last != null && last.offset() == offset ? last.verdict() : null;
+    return last != null && last.sentAt() == sentAt ? last.verdict() : null;
   }
 
   private boolean hasTime(Duration spent, Duration now) {
@@ -113,8 +121,11 @@ final class Retries {
     }
   }
 
-  /** Forgets partitions that are no longer postponed, such as those that have been reassigned. */
+  /** Forgets why messages were waiting, for example in partitions that have been reassigned. */
   void forgetOld(Duration now) {
+    if (now.minus(blockedAt).compareTo(POSTPONED_REPORT_DELAY) > 0) {
+      blocked = null;
+    }
     postponed
         .values()
         .removeIf(each -> now.minus(each.last()).compareTo(POSTPONED_REPORT_DELAY) > 0);
@@ -129,12 +140,12 @@ final class Retries {
   }
 
   /** Call this method when a message has been handled. If it had failed, that was temporary. */
-  void handled(int partition, long offset) {
+  void handled(int partition, long sentAt) {
     postponed.remove(partition);
     Failure last = failures.get(partition);
-    if (last != null && last.offset() <= offset) { // Another instance may have handled it.
+    if (last != null && last.sentAt() == sentAt) {
       failures.remove(partition);
-      waited = last.offset() == offset && last.verdict() == null ? Duration.ZERO : waited;
+      waited = last.verdict() == null ? Duration.ZERO : waited;
     }
     blocked = null;
   }

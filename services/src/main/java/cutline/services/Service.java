@@ -225,7 +225,8 @@ public final class Service implements AutoCloseable {
         (connection, sender, message) -> {
           check(ServiceRow.state(connection));
           handler.handle(connection, sender, message);
-        });
+        },
+        this::warn);
   }
 
   public Status status() throws Exception {

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /**
  * The table {@code cutline.set_aside}, which contains the messages that could not be handled, and
@@ -18,6 +19,11 @@ final class SetAside {
 
   /** Messages with the same {@code order} must be handled in the order of their ids. */
   private record Waiting(long id, String sender, String order) {}
+
+  /** Says nothing about the message, so it must not replace the stored reason. */
+  private static final class Locked extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
 
   /**
    * An SQL expression for the reason why a message must be set aside, if any. Its parameters are
@@ -74,7 +80,8 @@ final class SetAside {
         number);
   }
 
-  static int retry(Database database, MessageHandler handler) throws Exception {
+  static int retry(Database database, MessageHandler handler, Consumer<String> log)
+      throws Exception {
     String sql =
         "SELECT id, sender, coalesce(sender || ' ' || key, id::text) FROM cutline.set_aside ORDER BY id";
     Database.Row<Waiting> waiting =
@@ -106,21 +113,29 @@ final class SetAside {
               attempt.state() == Future.State.FAILED
                   ? Retries.text(attempt.exceptionNow())
                   : "its handler did not return in time";
-          setReason(database, each.id(), why);
+          String failed = "could not retry the set-aside message %s: ".formatted(each.id());
+          if (e.getCause() instanceof Locked) {
+            log.accept(failed + "it is locked, perhaps because another instance is retrying it");
+          } else if (!setReason(database, each.id(), why)) {
+            log.accept(failed + why);
+          }
         }
       }
     } while (taken > before);
     return taken;
   }
 
-  private static void setReason(Database database, long id, String why) throws Exception {
+  /** Returns false if the message is locked. */
+  private static boolean setReason(Database database, long id, String why) throws Exception {
     String sql = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
     try {
       database.transaction(own -> Database.update(own, sql, database.storable(own, why), id));
+      return true;
     } catch (SQLException e) {
       if (!Retries.LOCK_TIMEOUT.equals(e.getSQLState())) { // Another instance may be retrying it.
         throw e;
       }
+      return false;
     }
   }
 
@@ -128,8 +143,15 @@ final class SetAside {
       Database database, Connection connection, MessageHandler handler, Waiting waiting)
       throws Exception {
     String sql = "DELETE FROM cutline.set_aside WHERE id = ? RETURNING " + StoredMessage.COLUMNS;
-    List<Message> messages =
-        database.begin(connection, row -> StoredMessage.read(row, 1), sql, waiting.id());
+    List<Message> messages;
+    try {
+      messages = database.begin(connection, row -> StoredMessage.read(row, 1), sql, waiting.id());
+    } catch (SQLException e) {
+      if (Retries.LOCK_TIMEOUT.equals(e.getSQLState())) {
+        throw new Locked();
+      }
+      throw e;
+    }
     for (Message message : messages) {
       database.call(handler, connection, waiting.sender(), message);
     }

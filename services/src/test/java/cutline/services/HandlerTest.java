@@ -19,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -395,9 +396,28 @@ class HandlerTest extends ServiceFixture {
                 assertThatThrownBy(() -> execute(source, next))
                     .hasMessageContaining("lock timeout");
               }
-            });
+            },
+            line -> {});
     assertThat(handled).containsExactly("one", "two");
     assertThat(taken).isEqualTo(2);
+  }
+
+  @Test
+  @Tag("long")
+  void aRetrySkipsAMessageThatAnotherInstanceIsRetrying() throws Exception {
+    DataSource source = database("retried-twice");
+    execute(
+        source,
+        "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
+            + " SELECT 'other', 'key', '', '{}', '', 'a bug' FROM generate_series(1, 2)");
+    List<String> log = new ArrayList<>();
+    try (OpenTransaction other = new Database(source).open()) {
+      run(other.connection(), "DELETE FROM cutline.set_aside WHERE id = 1");
+      assertThat(SetAside.retry(new Database(source), ServiceFixture::store, log::add)).isZero();
+    }
+    assertThat(log).singleElement().asString().contains("message 1: it is locked");
+    assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
+        .containsExactly("a bug", "a bug");
   }
 
   @Test

@@ -18,15 +18,15 @@ class RetriesTest {
   private Duration now = Duration.ZERO;
 
   /** Lets an attempt fail after one second. */
-  private boolean isLast(int partition, long offset, Exception failure) {
+  private boolean isLast(int partition, long sentAt, Exception failure) {
     now = now.plus(SECOND);
-    return retries.fail(partition, offset, failure, SECOND, now) == null;
+    return retries.fail(partition, sentAt, failure, SECOND, now) == null;
   }
 
   /** Returns how many times a message is tried if every attempt fails after one second. */
-  private int attempts(long offset, Exception failure) {
+  private int attempts(long sentAt, Exception failure) {
     for (int attempt = 1; ; attempt++) {
-      if (isLast(0, offset, failure)) {
+      if (isLast(0, sentAt, failure)) {
         return attempt;
       }
     }
@@ -61,8 +61,28 @@ class RetriesTest {
     assertThat(isLast(0, 1, new SQLException("no cursor", Database.NO_SUCH_CURSOR))).isTrue();
     assertThat(isLast(0, 1, conflict)).isTrue(); // Setting the message aside has failed.
     assertThat(retries.verdict(0, 1)).contains("no cursor");
-    retries.handled(0, 2);
+    assertThat(retries.verdict(0, 2)).isNull();
+    retries.handled(0, 1);
     assertThat(retries.verdict(0, 1)).isNull();
+  }
+
+  @Test
+  void theTimeInWhichACrashedDatabaseRecoversCounts() {
+    SQLException crash = new SQLException("connection lost", "08006");
+    for (int attempt = 0; attempt < 6; attempt++) {
+      assertThat(isLast(0, 1, crash)).isFalse();
+      now = now.plusSeconds(30);
+    }
+    assertThat(isLast(0, 1, crash)).isTrue();
+  }
+
+  @Test
+  void aMessageThatAnotherInstanceHasTakenOverIsNoLongerReported() {
+    retries.fail(0, 1, conflict, Duration.ofSeconds(6), now);
+    retries.forgetOld(now.plusSeconds(1));
+    assertThat(retries.blocked()).contains("conflict");
+    retries.forgetOld(now.plusSeconds(11));
+    assertThat(retries.blocked()).isNull();
   }
 
   @Test

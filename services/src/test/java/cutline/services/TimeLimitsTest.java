@@ -158,7 +158,9 @@ class TimeLimitsTest extends ServiceFixture {
             assertThat(never.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
           }
         };
-    assertThat(SetAside.retry(new Database(source, null, Duration.ofSeconds(3)), handler)).isOne();
+    assertThat(
+            SetAside.retry(new Database(source, null, Duration.ofSeconds(3)), handler, line -> {}))
+        .isOne();
     never.countDown();
     assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
         .containsExactly("its handler did not return in time");
@@ -177,7 +179,9 @@ class TimeLimitsTest extends ServiceFixture {
             run(connection, "SELECT pg_sleep(0.05)");
           }
         };
-    assertThat(SetAside.retry(new Database(source, null, Duration.ofSeconds(1)), polling)).isZero();
+    assertThat(
+            SetAside.retry(new Database(source, null, Duration.ofSeconds(1)), polling, line -> {}))
+        .isZero();
     assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
         .singleElement()
         .asString()
