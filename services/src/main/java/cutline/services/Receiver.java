@@ -159,10 +159,9 @@ final class Receiver implements Service.Loop {
       try {
         if (envelope instanceof Confirmation confirmation) {
           confirm(confirmation, records);
-        } else if (envelope instanceof Numbered numbered) {
-          handle(record, numbered);
         }
-        retries.handled(records.remove().partition(), sentAt);
+        boolean isHandled = envelope instanceof Numbered numbered && handle(record, numbered);
+        retries.handled(records.remove().partition(), isHandled ? sentAt : 0);
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
         if (isReplaced) {
@@ -280,7 +279,9 @@ final class Receiver implements Service.Loop {
     return slow != null && slow.equals(running) ? SLOW : retries.blocked();
   }
 
-  private void handle(ConsumerRecord<String, byte[]> record, Numbered numbered) throws Exception {
+  /** Returns whether the message was the next one in its channel. */
+  private boolean handle(ConsumerRecord<String, byte[]> record, Numbered numbered)
+      throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
     String verdict = retries.verdict(record.partition(), numbered.sentAt());
     try {
@@ -288,6 +289,7 @@ final class Receiver implements Service.Loop {
           connection -> isHandled.getAndSet(take(connection, record, numbered, verdict)),
           this::abandonHandler,
           this::hasLostTransaction);
+      return isHandled.get();
     } catch (Refused e) {
       throw e;
     } catch (Throwable e) {

@@ -31,6 +31,8 @@ final class Retries {
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
   private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03";
 
+  private static final String DISCONNECTED = "08...|57P0.";
+
   /**
    * The failed attempts to handle a message. The last one leaves a {@code verdict}.
    *
@@ -88,8 +90,9 @@ final class Retries {
     }
     boolean mayWait = state(why).matches(TEMPORARY) && hasTime(attempt.plus(pause), now);
     // If the message crashes the database, most of the time passes between the attempts.
-    boolean isOld = now.minus(last.since()).compareTo(MAX_RETRY_TIME) > 0;
-    boolean mayRetry = (mayWait && !isOld) || attempts < MAX_ATTEMPTS;
+    boolean keepsCrashing =
+        state(why).matches(DISCONNECTED) && now.minus(last.since()).compareTo(MAX_RETRY_TIME) > 0;
+    boolean mayRetry = (mayWait && !keepsCrashing) || attempts < MAX_ATTEMPTS;
     boolean isTooSlow =
         spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state(why).equals(CANCELED));
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
@@ -139,7 +142,11 @@ final class Retries {
         .orElse(blocked);
   }
 
-  /** Call this method when a message has been handled. If it had failed, that was temporary. */
+  /**
+   * Call this method when a record is done. If its message had failed, that was temporary.
+   *
+   * @param sentAt 0 if no message was handled, for example because it has arrived too early
+   */
   void handled(int partition, long sentAt) {
     postponed.remove(partition);
     Failure last = failures.get(partition);

@@ -1,6 +1,7 @@
 package cutline.services;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import javax.sql.DataSource;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -19,6 +20,9 @@ class MalformedRecordsTest extends ServiceFixture {
     DataSource database = database("entries");
     try (ControlTopic control = new ControlTopic(BROKER, newEpoch())) {
       control.add(ControlTopic.JOIN, "entries x");
+      control.add(ControlTopic.OBJECTION, "entries 1");
+      long last = control.add(ControlTopic.PART, "1");
+      assertThat(control.find(0, last, entry -> true)).isEmpty();
     }
     start("entries", database);
     send(database, "entries", "one");

@@ -60,6 +60,7 @@ class RetriesTest {
   void aVerdictStandsUntilItsMessageIsGone() {
     assertThat(isLast(0, 1, new SQLException("no cursor", Database.NO_SUCH_CURSOR))).isTrue();
     assertThat(isLast(0, 1, conflict)).isTrue(); // Setting the message aside has failed.
+    retries.handled(0, 2);
     assertThat(retries.verdict(0, 1)).contains("no cursor");
     assertThat(retries.verdict(0, 2)).isNull();
     retries.handled(0, 1);
@@ -74,6 +75,13 @@ class RetriesTest {
       now = now.plusSeconds(30);
     }
     assertThat(isLast(0, 1, crash)).isTrue();
+  }
+
+  @Test
+  void anOutageDoesNotUseUpTheTimeForConflicts() {
+    assertThat(isLast(0, 1, new SQLException("connection lost", "08006"))).isFalse();
+    now = now.plusMinutes(4);
+    assertThat(attempts(1, conflict)).isGreaterThan(60);
   }
 
   @Test
