@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 
 /** Confirms received messages to their senders, and deletes messages that were confirmed. */
 final class Confirmations {
@@ -26,6 +28,9 @@ final class Confirmations {
   private final Service service;
   private final Database database;
   private final Set<ChannelName> unconfirmed = new HashSet<>();
+
+  /** The senders whose last confirmation Kafka has refused. Only the first refusal is logged. */
+  private final Set<String> failing = ConcurrentHashMap.newKeySet();
 
   /** The number of the last message in each channel that is known to be on disk. */
   private final Map<ChannelName, Long> stored = new HashMap<>();
@@ -101,10 +106,19 @@ final class Confirmations {
       String topic = Broker.topic(service.epoch(), origin.peer());
       ProducerRecord<String, byte[]> record = new ProducerRecord<>(topic, null, null);
       record.headers().add(Envelope.HEADER, envelope.bytes());
-      producer.send(record);
+      producer.send(record, (metadata, failure) -> report(origin.peer(), failure));
       stored.put(origin, last.number());
     }
     sendAt = now + INTERVAL.toNanos();
+  }
+
+  /** Without confirmations, a sender soon stops sending new messages. */
+  private void report(String sender, @Nullable Exception failure) {
+    if (failure == null) {
+      failing.remove(sender);
+    } else if (failing.add(sender)) {
+      service.warn("Kafka did not accept a confirmation for %s: %s".formatted(sender, failure));
+    }
   }
 
   /** Deletes the confirmed messages from the outbox. */

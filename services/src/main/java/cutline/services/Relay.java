@@ -177,7 +177,7 @@ final class Relay implements Service.Loop {
     List<Row> rows = new ArrayList<>();
     Map<ChannelName, Position> before = new TreeMap<>();
     Map<ChannelName, Position> after = new TreeMap<>();
-    for (Row row : Outbox.unnumbered(connection, horizon, System.nanoTime())) {
+    for (Row row : unnumbered(connection)) {
       String key = row.message().key();
       int partition =
           Math.floorMod(key == null ? (int) row.id() : key.hashCode(), Broker.PARTITIONS);
@@ -195,6 +195,20 @@ final class Relay implements Service.Loop {
       Sent.advance(connection, before, after);
     }
     return rows;
+  }
+
+  /** If the search takes too long, the right to relay expires each time. */
+  private List<Row> unnumbered(Connection connection) throws Exception {
+    long began = System.nanoTime();
+    try {
+      return Outbox.unnumbered(connection, horizon, began);
+    } finally {
+      if (System.nanoTime() - began > RelayRight.TERM.dividedBy(2).toNanos()) {
+        service.warn(
+            "searching for new messages is slow. If this continues, end old transactions and dumps,"
+                + " which keep the database from cleaning up cutline.outbox");
+      }
+    }
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")
