@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -151,6 +152,21 @@ final class Database {
 
   <T extends @Nullable Object> T handling(Work<T> work) throws Exception {
     return handling(work, () -> {}, () -> false);
+  }
+
+  /**
+   * Ends the session that runs a transaction, if there is one. Closing the connection isn't enough:
+   * the server would first finish all statements that it has received, such as a whole batch.
+   */
+  void terminate(long transaction, Consumer<String> log) {
+    String sql =
+        "SET LOCAL ROLE NONE; SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity"
+            + " WHERE backend_xid::text::bigint = ?";
+    try {
+      transaction(connection -> number(connection, sql, transaction));
+    } catch (Exception e) {
+      log.accept("could not end the transaction of a handler that did not return: " + e);
+    }
   }
 
   /** Begins a {@link #handling} transaction with a {@link #query}, in a single round trip. */

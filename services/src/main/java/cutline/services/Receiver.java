@@ -255,6 +255,7 @@ final class Receiver implements Service.Loop {
     if (!isReplaced) {
       service.replaceReceiver();
     }
+    database.terminate(hanging.transaction(), service::warn);
   }
 
   /** Stops this receiver, and returns a new one that keeps counting the failed attempts. */

@@ -220,13 +220,14 @@ public final class Service implements AutoCloseable {
    * @throws IllegalStateException if a framework's application is starting or stopping
    */
   public int retry() throws Exception {
-    return SetAside.retry(
-        database,
-        (connection, sender, message) -> {
-          check(ServiceRow.state(connection));
-          handler.handle(connection, sender, message);
-        },
-        this::warn);
+    return new SetAsideRetry(
+            database,
+            (connection, sender, message) -> {
+              check(ServiceRow.state(connection));
+              handler.handle(connection, sender, message);
+            },
+            this::warn)
+        .run();
   }
 
   public Status status() throws Exception {

@@ -385,19 +385,21 @@ class HandlerTest extends ServiceFixture {
     List<String> handled = new ArrayList<>();
     Thread caller = Thread.currentThread(); // In a web request, it may have JPA's cached entities.
     int taken =
-        SetAside.retry(
-            database,
-            (connection, sender, message) -> {
-              assertThat(Thread.currentThread()).isNotSameAs(caller);
-              handled.add(text(message));
-              if (handled.size() == 1) { // The next message has arrived just before.
-                execute(source, setAside.formatted("two"));
-              } else { // The next message must not be set aside, because nothing will precede it.
-                assertThatThrownBy(() -> execute(source, next))
-                    .hasMessageContaining("lock timeout");
-              }
-            },
-            line -> {});
+        new SetAsideRetry(
+                database,
+                (connection, sender, message) -> {
+                  assertThat(Thread.currentThread()).isNotSameAs(caller);
+                  handled.add(text(message));
+                  if (handled.size() == 1) { // The next message has arrived just before.
+                    execute(source, setAside.formatted("two"));
+                  } else { // The next message must not be set aside, because nothing will precede
+                    // it.
+                    assertThatThrownBy(() -> execute(source, next))
+                        .hasMessageContaining("lock timeout");
+                  }
+                },
+                line -> {})
+            .run();
     assertThat(handled).containsExactly("one", "two");
     assertThat(taken).isEqualTo(2);
   }
@@ -413,7 +415,8 @@ class HandlerTest extends ServiceFixture {
     List<String> log = new ArrayList<>();
     try (OpenTransaction other = new Database(source).open()) {
       run(other.connection(), "DELETE FROM cutline.set_aside WHERE id = 1");
-      assertThat(SetAside.retry(new Database(source), ServiceFixture::store, log::add)).isZero();
+      assertThat(new SetAsideRetry(new Database(source), ServiceFixture::store, log::add).run())
+          .isZero();
     }
     assertThat(log).singleElement().asString().contains("message 1: it is locked");
     assertThat(read(source, "SELECT reason FROM cutline.set_aside"))

@@ -106,6 +106,9 @@ class TimeLimitsTest extends ServiceFixture {
                 settings,
                 (connection, sender, message) -> {
                   store(connection, sender, message);
+                  if (text(message).equals("batch")) {
+                    run(connection, MANY_STATEMENTS);
+                  }
                   while (text(message).startsWith("hangs") && never.getCount() > 0) {
                     try {
                       never.await();
@@ -116,9 +119,9 @@ class TimeLimitsTest extends ServiceFixture {
                     }
                   }
                 }));
-    send(source, "hangs", "one", "hangs", "hangs until it is interrupted", "two");
+    send(source, "hangs", "one", "hangs", "hangs until it is interrupted", "batch", "two");
     awaitEffects(source, "one", "two");
-    await().atMost(TIMEOUT).until(() -> service.status().setAside() == 2);
+    await().atMost(TIMEOUT).until(() -> service.status().setAside() == 3);
     awaitEffects(source, "one", "two");
     var pool = source.unwrap(HikariDataSource.class).getHikariPoolMXBean();
     await().atMost(TIMEOUT).until(() -> pool.getActiveConnections() == 0);
@@ -159,7 +162,9 @@ class TimeLimitsTest extends ServiceFixture {
           }
         };
     assertThat(
-            SetAside.retry(new Database(source, null, Duration.ofSeconds(3)), handler, line -> {}))
+            new SetAsideRetry(
+                    new Database(source, null, Duration.ofSeconds(3)), handler, line -> {})
+                .run())
         .isOne();
     never.countDown();
     assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
@@ -167,26 +172,20 @@ class TimeLimitsTest extends ServiceFixture {
   }
 
   @Test
-  void aRetryEndsAHandlerThatKeepsItsConnectionBusy() throws Exception {
+  void aRetryEndsAHandlerThatKeepsItsDatabaseBusy() throws Exception {
     DataSource source = database("polls");
     execute(
         source,
         "INSERT INTO cutline.set_aside (sender, type, headers, payload, reason) VALUES ('', '', '{}', '', '')");
-    long until = System.nanoTime() + TIMEOUT.toNanos();
-    MessageHandler polling =
-        (connection, _, _) -> {
-          while (System.nanoTime() - until < 0) {
-            run(connection, "SELECT pg_sleep(0.05)");
-          }
-        };
-    assertThat(
-            SetAside.retry(new Database(source, null, Duration.ofSeconds(1)), polling, line -> {}))
-        .isZero();
+    Database database = new Database(source, null, Duration.ofSeconds(2));
+    MessageHandler busy = (connection, _, _) -> run(connection, MANY_STATEMENTS);
+    assertThat(new SetAsideRetry(database, busy, line -> {}).run()).isZero();
     assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
-        .singleElement()
-        .asString()
-        .containsAnyOf("I/O error", "closed");
+        .containsExactly("its handler did not return in time");
   }
+
+  /** No statement reaches a time limit, and the server doesn't notice a closed connection. */
+  private static final String MANY_STATEMENTS = "SELECT FROM pg_sleep(1);".repeat(150);
 
   /**
    * No other transaction can see the rows of a channel while its first message is being handled.

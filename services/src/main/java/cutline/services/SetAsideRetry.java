@@ -1,0 +1,126 @@
+package cutline.services;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+
+/** Passes the messages that were set aside to the handler again. */
+final class SetAsideRetry {
+
+  /** Messages with the same {@code order} must be handled in the order of their ids. */
+  private record Waiting(long id, String sender, String order) {}
+
+  private final Database database;
+  private final MessageHandler handler;
+  private final Consumer<String> log;
+
+  SetAsideRetry(Database database, MessageHandler handler, Consumer<String> log) {
+    this.database = database;
+    this.handler = handler;
+    this.log = log;
+  }
+
+  /** Returns how many messages have been handled. */
+  int run() throws Exception {
+    String sql =
+        "SELECT id, sender, coalesce(sender || ' ' || key, id::text) FROM cutline.set_aside ORDER BY id";
+    Database.Row<Waiting> waiting =
+        row -> new Waiting(row.getLong(1), row.getString(2), row.getString(3));
+    database.requireReady();
+    Set<String> refused = new HashSet<>();
+    int taken = 0;
+    int before;
+    do { // Meanwhile, later messages with the same keys may have been set aside.
+      before = taken;
+      for (Waiting each :
+          database.transaction(connection -> Database.query(connection, waiting, sql))) {
+        if (refused.contains(each.order())) {
+          continue;
+        }
+        Attempt attempt = new Attempt(each);
+        // The caller's thread may carry state, such as JPA's cached entities, that handlers must
+        // not share.
+        Future<Integer> result =
+            Database.THREADS.submit(
+                () -> database.handling(attempt::take, attempt::abandon, () -> false));
+        try {
+          taken += result.get(database.handlerTimeout().plusSeconds(5).toNanos(), NANOSECONDS);
+        } catch (InterruptedException e) {
+          throw e;
+        } catch (Throwable e) {
+          database.requireReady(); // Otherwise, the message isn't to blame.
+          refused.add(each.order());
+          attempt.report(
+              result.state() == Future.State.FAILED && !attempt.isAbandoned
+                  ? Retries.text(result.exceptionNow())
+                  : "its handler did not return in time");
+        }
+      }
+    } while (taken > before);
+    return taken;
+  }
+
+  private final class Attempt {
+    private final Waiting waiting;
+    private volatile long transaction;
+    private volatile boolean isLocked;
+    private volatile boolean isAbandoned;
+
+    private Attempt(Waiting waiting) {
+      this.waiting = waiting;
+    }
+
+    private int take(Connection connection) throws Exception {
+      String sql =
+          "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id()::xid, "
+              + StoredMessage.COLUMNS;
+      Database.Row<Message> stored =
+          row -> {
+            transaction = row.getLong(1);
+            return StoredMessage.read(row, 2);
+          };
+      List<Message> messages;
+      try {
+        messages = database.begin(connection, stored, sql, waiting.id());
+      } catch (SQLException e) {
+        isLocked = Retries.LOCK_TIMEOUT.equals(e.getSQLState());
+        throw e;
+      }
+      for (Message message : messages) {
+        database.call(handler, connection, waiting.sender(), message);
+      }
+      database.handled(connection, true);
+      return messages.size();
+    }
+
+    private void abandon() {
+      isAbandoned = true;
+      database.terminate(transaction, log);
+    }
+
+    /** Stores why the attempt has failed, or logs it if the message is locked. */
+    private void report(String why) throws Exception {
+      String failed = "could not retry the set-aside message %s: ".formatted(waiting.id());
+      if (isLocked) {
+        log.accept(failed + "it is locked, perhaps because another instance is retrying it");
+        return;
+      }
+      String sql = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
+      try {
+        database.transaction(
+            own -> Database.update(own, sql, database.storable(own, why), waiting.id()));
+      } catch (SQLException e) {
+        if (!Retries.LOCK_TIMEOUT.equals(e.getSQLState())) {
+          throw e;
+        }
+        log.accept(failed + why);
+      }
+    }
+  }
+}
