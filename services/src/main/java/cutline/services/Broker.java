@@ -99,6 +99,17 @@ final class Broker {
   }
 
   KafkaProducer<String, byte[]> producer() {
+    return producer(Map.of("acks", "all"));
+  }
+
+  /**
+   * Returns a producer that fails quickly if a topic is unknown, instead of blocking its caller.
+   */
+  KafkaProducer<String, byte[]> impatientProducer() {
+    return producer(Map.of("acks", "all", "max.block.ms", POLL_INTERVAL.toMillis()));
+  }
+
+  private KafkaProducer<String, byte[]> producer(Map<String, ?> required) {
     Object request = settings.getOrDefault("request.timeout.ms", REQUEST_MILLIS);
     Map<String, Object> defaults = new HashMap<>(Map.of("linger.ms", 0));
     defaults.put("buffer.memory", 3L * Relay.MAX_UNACKNOWLEDGED);
@@ -106,7 +117,7 @@ final class Broker {
     // Kafka's client refuses a value below the request timeout.
     defaults.put("delivery.timeout.ms", REQUEST_MILLIS + Integer.parseInt("" + request));
     return new KafkaProducer<>(
-        with(defaults, Map.of("acks", "all")), new StringSerializer(), new ByteArraySerializer());
+        with(defaults, required), new StringSerializer(), new ByteArraySerializer());
   }
 
   KafkaConsumer<String, byte[]> consumer(String group) {

@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.BinaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +27,15 @@ final class Confirmations {
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
+  /** The first confirmations may fail while Kafka's client is still looking for the topic. */
+  private static final int FAILURES_TO_REPORT = 4;
+
   private final Service service;
   private final Database database;
   private final Set<ChannelName> unconfirmed = new HashSet<>();
 
-  /** The senders whose last confirmation Kafka has refused. Only the first refusal is logged. */
-  private final Set<String> failing = ConcurrentHashMap.newKeySet();
+  /** How many confirmations in a row have failed, by sender. */
+  private final Map<String, Long> failures = new ConcurrentHashMap<>();
 
   /** The number of the last message in each channel that is known to be on disk. */
   private final Map<ChannelName, Long> stored = new HashMap<>();
@@ -89,14 +94,13 @@ final class Confirmations {
    * method after the transaction that handled the messages has committed. If a confirmation is
    * lost, the next one replaces it.
    */
-  @SuppressWarnings("FutureReturnValueIgnored")
   void sendIfDue(Producer<String, byte[]> producer) throws Exception {
-    long now = System.nanoTime();
-    if (unconfirmed.isEmpty() || now - sendAt < 0) {
+    if (unconfirmed.isEmpty() || System.nanoTime() - sendAt < 0) {
       return;
     }
     Map<ChannelName, Position> positions = positions(own -> Received.positions(own, unconfirmed));
     unconfirmed.clear();
+    Set<String> unreachable = new HashSet<>();
     for (Map.Entry<ChannelName, Position> each : positions.entrySet()) {
       ChannelName origin = each.getKey();
       Position last = each.getValue();
@@ -106,17 +110,22 @@ final class Confirmations {
       String topic = Broker.topic(service.epoch(), origin.peer());
       ProducerRecord<String, byte[]> record = new ProducerRecord<>(topic, null, null);
       record.headers().add(Envelope.HEADER, envelope.bytes());
-      producer.send(record, (metadata, failure) -> report(origin.peer(), failure));
+      Callback report = (metadata, failure) -> report(origin.peer(), failure);
+      if (unreachable.contains(origin.peer())
+          || producer.send(record, report).state() == Future.State.FAILED) {
+        unreachable.add(origin.peer()); // Wait only once for a topic that may be missing.
+        unconfirmed.add(origin);
+      }
       stored.put(origin, last.number());
     }
-    sendAt = now + INTERVAL.toNanos();
+    sendAt = System.nanoTime() + INTERVAL.toNanos();
   }
 
   /** Without confirmations, a sender soon stops sending new messages. */
   private void report(String sender, @Nullable Exception failure) {
     if (failure == null) {
-      failing.remove(sender);
-    } else if (failing.add(sender)) {
+      failures.remove(sender);
+    } else if (failures.merge(sender, 1L, Long::sum) == FAILURES_TO_REPORT) {
       service.warn("Kafka did not accept a confirmation for %s: %s".formatted(sender, failure));
     }
   }

@@ -157,22 +157,27 @@ final class Database {
   /**
    * Ends the session that runs a transaction, if there is one. Closing the connection isn't enough:
    * the server would first finish all statements that it has received, such as a whole batch.
+   * Returns at once, because the pool may be full until the caller has closed that connection.
    */
   void terminate(long transaction, Consumer<String> log) {
     String sql =
         "SET LOCAL ROLE NONE; SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity"
-            + " WHERE backend_xid::text::bigint = ?";
-    try {
-      transaction(connection -> number(connection, sql, transaction));
-    } catch (Exception e) {
-      log.accept("could not end the transaction of a handler that did not return: " + e);
-    }
+            + " WHERE datname = current_database() AND backend_xid::text::bigint = ?";
+    THREADS.execute(() -> {
+      try {
+        transaction(connection -> number(connection, sql, transaction));
+      } catch (Exception e) {
+        log.accept("could not end the transaction of a handler that did not return: " + e);
+      }
+    });
   }
 
   /** Begins a {@link #handling} transaction with a {@link #query}, in a single round trip. */
   <T> List<T> begin(Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
       throws SQLException {
-    return query(connection, row, HANDLING + handlerTimeout.toMillis() + "; " + sql, arguments);
+    // KeepAlive must give up first, so that it can tell other instances before the locks are gone.
+    long millis = handlerTimeout.plus(handlerTimeout.dividedBy(20)).toMillis();
+    return query(connection, row, HANDLING + millis + "; " + sql, arguments);
   }
 
   /** Calls a handler in a {@link #handling} transaction. Its statements may take minutes. */

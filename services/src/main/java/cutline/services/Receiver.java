@@ -114,7 +114,7 @@ final class Receiver implements Service.Loop {
     id = state.id();
     String topic = Broker.topic(service.epoch(), service.name());
     try (KafkaConsumer<String, byte[]> consumer = service.broker().consumer(topic);
-        KafkaProducer<String, byte[]> producer = service.broker().producer()) {
+        KafkaProducer<String, byte[]> producer = service.broker().impatientProducer()) {
       TopicPositions positions = new TopicPositions(database, state.id(), consumer, confirmations);
       consumer.subscribe(List.of(topic), positions);
       while (isOpen()) {
@@ -249,6 +249,8 @@ final class Receiver implements Service.Loop {
     try {
       database.transaction(
           connection -> SetAside.addHanging(connection, hanging.origin(), hanging.number()));
+      // An instance that is already waiting for the message's lock doesn't see the new row.
+      Thread.sleep(POSTPONEMENT);
     } catch (Exception e) {
       service.warn("could not tell the next instance to set the message aside: " + e);
     }
@@ -296,7 +298,7 @@ final class Receiver implements Service.Loop {
     } catch (Throwable e) {
       // If there was a lock conflict before the handler was called, the message isn't to blame:
       // another instance is still handling the same partition.
-      if (isHandled.get() || Retries.state(e).matches("40...|" + Retries.LOCK_TIMEOUT)) {
+      if (isHandled.get() || Retries.state(e).matches(Retries.CONFLICT)) {
         throw new Refused(isHandled.get(), e);
       }
       throw e;

@@ -34,6 +34,7 @@ final class Relay implements Service.Loop {
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(20);
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
   static final int MAX_UNACKNOWLEDGED = 8 << 20;
 
   /** Delays the resending of large messages, whose copies would otherwise fill a slow network. */
@@ -87,6 +88,7 @@ final class Relay implements Service.Loop {
   private Horizon horizon = new Horizon();
   private long announced;
   private long checkAt;
+  private long warnAt = System.nanoTime();
   private long sentAt = System.nanoTime();
 
   Relay(Service service, Database database, String instance) {
@@ -203,7 +205,9 @@ final class Relay implements Service.Loop {
     try {
       return Outbox.unnumbered(connection, horizon, began);
     } finally {
-      if (System.nanoTime() - began > RelayRight.TERM.dividedBy(2).toNanos()) {
+      long now = System.nanoTime();
+      if (now - began > RelayRight.TERM.dividedBy(2).toNanos() && now - warnAt > 0) {
+        warnAt = now + WARNING_INTERVAL.toNanos();
         service.warn(
             "searching for new messages is slow. If this continues, end old transactions and dumps,"
                 + " which keep the database from cleaning up cutline.outbox");

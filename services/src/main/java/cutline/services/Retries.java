@@ -31,7 +31,8 @@ final class Retries {
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
   private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03";
 
-  private static final String DISCONNECTED = "08...|57P0.";
+  /** SQLSTATEs of conflicts with other transactions. */
+  static final String CONFLICT = "40...|" + LOCK_TIMEOUT;
 
   /**
    * The failed attempts to handle a message. The last one leaves a {@code verdict}.
@@ -91,7 +92,7 @@ final class Retries {
     boolean mayWait = state(why).matches(TEMPORARY) && hasTime(attempt.plus(pause), now);
     // If the message crashes the database, most of the time passes between the attempts.
     boolean keepsCrashing =
-        state(why).matches(DISCONNECTED) && now.minus(last.since()).compareTo(MAX_RETRY_TIME) > 0;
+        !state(why).matches(CONFLICT) && now.minus(last.since()).compareTo(MAX_RETRY_TIME) > 0;
     boolean mayRetry = (mayWait && !keepsCrashing) || attempts < MAX_ATTEMPTS;
     boolean isTooSlow =
         spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state(why).equals(CANCELED));

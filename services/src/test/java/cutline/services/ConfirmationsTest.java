@@ -5,9 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -16,6 +23,40 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 @EnabledIf("cutline.servers.PostgresCluster#isInstalled")
 class ConfirmationsTest extends ServiceFixture {
+
+  /** Kafka's client waits for a missing topic, and meanwhile no messages are handled. */
+  @Test
+  void aMissingTopicIsTriedOncePerRound() throws Exception {
+    DataSource database = database("orphan");
+    Confirmations confirmations =
+        new Confirmations(idle("orphan", database), new Database(database));
+    execute(database, "INSERT INTO cutline.received VALUES ('gone', 0, 1, 1), ('gone', 1, 1, 1)");
+    AtomicBoolean isMissing = new AtomicBoolean(true);
+    AtomicInteger waits = new AtomicInteger();
+    MockProducer<String, byte[]> producer =
+        new MockProducer<>(true, null, new StringSerializer(), new ByteArraySerializer()) {
+          @Override
+          public synchronized Future<RecordMetadata> send(
+              ProducerRecord<String, byte[]> record, Callback callback) {
+            if (!isMissing.get()) {
+              return super.send(record, callback);
+            }
+            waits.incrementAndGet();
+            return CompletableFuture.failedFuture(new KafkaException("no such topic"));
+          }
+        };
+    confirmations.received(new ChannelName("gone", 0));
+    confirmations.received(new ChannelName("gone", 1));
+    confirmations.sendIfDue(producer);
+    assertThat(waits).hasValue(1);
+    isMissing.set(false);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> {
+          confirmations.sendIfDue(producer);
+          return producer.history().size() == 2;
+        });
+  }
 
   @Test
   void refusedConfirmationsAreLoggedOnce() throws Exception {
@@ -30,7 +71,7 @@ class ConfirmationsTest extends ServiceFixture {
         .until(() -> {
           confirmations.received(new ChannelName("sender", 0));
           confirmations.sendIfDue(producer);
-          return producer.history().size() == 2;
+          return producer.history().size() == 5;
         });
     List<String> lines = new ArrayList<>();
     Logger log = Logger.getLogger(Service.class.getName());
