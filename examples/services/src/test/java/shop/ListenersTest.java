@@ -94,6 +94,14 @@ class ListenersTest {
         Audit audit = new Audit();
         audit.callback = this::hideAnError;
         entities.persist(audit);
+      } else if (message.type().equals("fail too late")) {
+        registerSynchronization(
+            new TransactionSynchronization() {
+              @Override
+              public void afterCommit() {
+                throw new ArithmeticException();
+              }
+            });
       }
     }
 
@@ -157,6 +165,8 @@ class ListenersTest {
           .hasSize(usesJpa ? 2 : 1);
       assertThat(database.queryForList("SELECT what FROM effect", String.class))
           .containsExactlyInAnyOrder("good", "listener", "after good");
+      database.execute("UPDATE cutline.set_aside SET type = 'fail too late', key = 'same'");
+      assertThat(service.retry()).isEqualTo(bad.size());
     }
   }
 

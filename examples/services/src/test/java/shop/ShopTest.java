@@ -12,6 +12,12 @@ import cutline.services.Service;
 import cutline.services.ServiceSnapshots;
 import cutline.services.ServiceSnapshots.Taken;
 import cutline.spring.Messages;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -36,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.annotation.Order;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -179,10 +186,34 @@ class ShopTest {
     assertThat(answer.getHeaders().getFirst(Service.HEADER)).isNotNull();
   }
 
+  /** Replies by itself, as a filter does that recognizes a repeated request. */
+  @Order(1)
+  static class Replay implements Filter {
+    @Override
+    public void doFilter(ServletRequest request, ServletResponse reply, FilterChain chain)
+        throws IOException, ServletException {
+      if (request.getParameter("repeated") == null) {
+        chain.doFilter(request, reply);
+      }
+    }
+  }
+
+  @Test
+  void anAnswerFromAnotherFilterHasTheHeader() {
+    ResponseEntity<Void> answer =
+        client
+            .get()
+            .uri(url(payments) + "/later?repeated=yes")
+            .header(Service.HEADER, "1.0")
+            .retrieve()
+            .toBodilessEntity();
+    assertThat(answer.getHeaders().getFirst(Service.HEADER)).isNotNull();
+  }
+
   private static ConfigurableApplicationContext start(Class<?> application, String name, String url)
       throws SQLException {
     postgres.execute("CREATE DATABASE " + name);
-    return new SpringApplicationBuilder(application, Later.class)
+    return new SpringApplicationBuilder(application, Later.class, Replay.class)
         .properties("spring.config.name=" + name)
         .run(
             "--server.port=0",

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
@@ -22,6 +24,7 @@ import org.springframework.web.util.WebUtils;
  * requests pass through this filter automatically. For outgoing requests, pass this object to
  * {@code RestClient.Builder.requestInterceptor}.
  */
+@Order(Ordered.HIGHEST_PRECEDENCE + 10) // Other filters may change data, or reply themselves.
 public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRequestInterceptor {
 
   private static final class HeldReply extends ContentCachingResponseWrapper {
@@ -42,7 +45,12 @@ public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRe
       HttpRequest request, byte[] body, ClientHttpRequestExecution call) throws IOException {
     request.getHeaders().setAll(newest());
     ClientHttpResponse reply = call.execute(request, body);
-    extract(reply.getHeaders().getFirst(Service.HEADER));
+    try {
+      extract(reply.getHeaders().getFirst(Service.HEADER));
+    } catch (IOException e) {
+      reply.close(); // Otherwise, its connection would never return to its pool.
+      throw e;
+    }
     return reply;
   }
 

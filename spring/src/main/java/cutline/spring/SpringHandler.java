@@ -2,6 +2,7 @@ package cutline.spring;
 
 import cutline.services.Message;
 import cutline.services.MessageHandler;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.util.List;
 import javax.sql.DataSource;
@@ -39,7 +40,13 @@ record SpringHandler(
 
     @Override
     public void afterCommit() {
-      TransactionSynchronizationUtils.invokeAfterCommit(listeners);
+      try {
+        TransactionSynchronizationUtils.invokeAfterCommit(listeners);
+      } catch (
+          RuntimeException e) { // The message has taken effect, so it must not count as failed.
+        System.getLogger(SpringHandler.class.getName())
+            .log(Level.WARNING, "a listener has failed after a message was committed", e);
+      }
     }
 
     @Override
