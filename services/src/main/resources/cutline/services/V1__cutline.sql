@@ -115,6 +115,7 @@ CREATE TABLE cutline.set_aside (
   reason    text        NOT NULL
 );
 CREATE INDEX set_aside_key ON cutline.set_aside USING hash (key); -- Keys may be too long for a B-tree.
+ALTER TABLE cutline.set_aside ALTER key SET (n_distinct = -1); -- Use the index even if all rows have one key.
 
 -- Messages whose handler has not returned for minutes. They are set aside when they arrive again.
 CREATE TABLE cutline.hanging (

@@ -372,6 +372,22 @@ class HandlerTest extends ServiceFixture {
     assertThat(service.status().blocked()).isNull();
   }
 
+  /** The query runs for every message. */
+  @Test
+  void manySetAsideMessagesWithOneKeyAreNotScanned() throws Exception {
+    DataSource database = database("hot-key");
+    execute(
+        database,
+        "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
+            + " SELECT 'other', 'key', '', '{}', '', '' FROM generate_series(1, 2000);"
+            + " ANALYZE cutline.set_aside");
+    String query = SetAside.REASON.replace("?", "%s").formatted("$1", 0, 1, "$1", "$2");
+    String explain =
+        "RESET enable_seqscan; PREPARE reason AS SELECT %s; EXPLAIN EXECUTE reason('other', 'new')"
+            .formatted(query);
+    assertThat("" + read(database, explain)).contains("using set_aside_key");
+  }
+
   @Test
   void aRetryLeavesNothingSetAside() throws Exception {
     DataSource source = database("retried");

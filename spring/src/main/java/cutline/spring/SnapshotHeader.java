@@ -31,6 +31,14 @@ public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRe
     private HeldReply(HttpServletResponse response) {
       super(response);
     }
+
+    /** Filters that log replies call this, but the header must be added first. */
+    @Override
+    public void copyBodyToResponse() {}
+
+    private void release() throws IOException {
+      super.copyBodyToResponse();
+    }
   }
 
   /** Looked up only when needed, because the service's message handler may depend on this bean. */
@@ -65,7 +73,7 @@ public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRe
     chain.doFilter(request, earlier == null ? reply : response);
     if (!isAsyncStarted(request)) { // An async reply passes through this filter again later.
       newest().forEach(reply::setHeader);
-      reply.copyBodyToResponse();
+      reply.release();
     }
   }
 
