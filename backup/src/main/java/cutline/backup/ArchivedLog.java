@@ -24,7 +24,8 @@ final class ArchivedLog {
     long until = System.nanoTime() + ARCHIVE_TIMEOUT.toNanos();
     try (Connection connection = database.connect();
         Statement statement = connection.createStatement()) {
-      String segment = text(statement, "SELECT pg_walfile_name(pg_switch_wal())");
+      // If the log has just been switched, the position is the start of an unfinished segment.
+      String segment = text(statement, "SELECT pg_walfile_name(pg_switch_wal() - 1)");
       if (Integer.parseInt(segment.substring(0, 8), 16) != part.timeline()) {
         throw new BackupException(
             Kind.INCOMPLETE, "another server has taken over, so the pinned position may be lost");
