@@ -45,6 +45,7 @@ final class Broker {
   private static final int SESSION_MILLIS = 6_000;
 
   private static final int HEARTBEAT_MILLIS = 500;
+  private static final int IMPATIENT_MILLIS = 50;
   private static final int REQUEST_MILLIS = 5_000;
 
   /** A fetch must arrive within {@link #REQUEST_MILLIS}, even over a slow network. */
@@ -106,7 +107,7 @@ final class Broker {
    * Returns a producer that fails quickly if a topic is unknown, instead of blocking its caller.
    */
   KafkaProducer<String, byte[]> impatientProducer() {
-    return producer(Map.of("acks", "all", "max.block.ms", POLL_INTERVAL.toMillis()));
+    return producer(Map.of("acks", "all", "max.block.ms", IMPATIENT_MILLIS));
   }
 
   private KafkaProducer<String, byte[]> producer(Map<String, ?> required) {
@@ -121,6 +122,15 @@ final class Broker {
   }
 
   KafkaConsumer<String, byte[]> consumer(String group) {
+    return consumer(Map.of("group.id", group));
+  }
+
+  /** Returns a consumer whose fetches don't wait for new records, and so delay no other request. */
+  KafkaConsumer<String, byte[]> impatientConsumer() {
+    return consumer(Map.of("group.id", "none", "fetch.max.wait.ms", 0));
+  }
+
+  private KafkaConsumer<String, byte[]> consumer(Map<String, ?> own) {
     Map<String, Object> defaults = new HashMap<>(Map.of("fetch.max.bytes", FETCHED_BYTES));
     defaults.put("default.api.timeout.ms", (int) TIMEOUT.toMillis());
     // A consumer that is silent for this long loses its partitions.
@@ -131,7 +141,7 @@ final class Broker {
     defaults.put("metrics.sample.window.ms", 2_000); // See ControlTopic.requireBroker.
     // A busy consumer delays all others when one joins.
     defaults.put("max.poll.interval.ms", (int) MAX_POLL_INTERVAL.toMillis());
-    Map<String, Object> required = new HashMap<>(Map.of("group.id", group));
+    Map<String, Object> required = new HashMap<>(own);
     required.put("enable.auto.commit", false);
     required.put("auto.offset.reset", "earliest");
     required.put("allow.auto.create.topics", false);

@@ -21,9 +21,8 @@ final class ControlTopic implements AutoCloseable {
 
   record Entry(long number, String kind, String text, long atMillis) {
 
-    /** A new service's messages carry the number of its join entry, so joins need a cut, too. */
     boolean requiresCut() {
-      return kind.equals(SNAPSHOT) || kind.equals(JOIN);
+      return KINDS_WITH_CUT.contains(kind);
     }
 
     /** The topic keeps its entries forever, so a malformed one must not make its readers fail. */
@@ -44,6 +43,9 @@ final class ControlTopic implements AutoCloseable {
   static final String PART = "part";
   static final String COMPLETE = "complete";
   static final String ABORTED = "aborted";
+
+  /** A new service's messages carry the number of its join entry, so joins need a cut, too. */
+  static final List<String> KINDS_WITH_CUT = List.of(SNAPSHOT, JOIN);
 
   /** The text of a {@link #SNAPSHOT} entry for dumps. */
   static final String DUMP = "dump";

@@ -1,8 +1,11 @@
 package cutline.services;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -29,7 +32,11 @@ final class Cuts implements AutoCloseable {
   private final ReentrantLock askingKafka = new ReentrantLock();
 
   private @Nullable KafkaConsumer<String, byte[]> consumer;
-  private long started;
+  private long end;
+
+  /** The numbers of entries that require no cut, such as the parts of the last snapshot. */
+  private final Set<Long> withoutCut = new HashSet<>();
+
   private long askedAt = System.nanoTime();
   private boolean isAnswered;
 
@@ -43,24 +50,37 @@ final class Cuts implements AutoCloseable {
   }
 
   /**
-   * Waits until this service has made its cut for a snapshot, or skips the cut if that takes too
-   * long. Returns false at once if no such snapshot has started.
-   *
-   * @param isFromOutside whether anybody may have chosen the number. Otherwise, Kafka is asked only
-   *     about numbers that are much too high
+   * Waits for the cut that a message requires. Returns false at once if no such snapshot has
+   * started. Kafka is asked only about numbers that are much too high.
    */
-  boolean await(long snapshot, boolean isFromOutside) throws Exception {
+  boolean awaitForMessage(long snapshot) throws Exception {
     if (newest >= snapshot) {
       return true;
     }
-    ServiceRow.State state = ServiceRow.state(database);
-    newest = state.cut();
-    long plausible = state.announced() + MAX_MISSED;
-    if (state.cut() < snapshot
-        && (isFromOutside || snapshot > plausible)
-        && !hasStarted(snapshot, plausible)) {
+    ServiceRow.State state = state();
+    if (snapshot > state.announced() + MAX_MISSED && newestStarted(snapshot, state) == 0) {
       return false;
     }
+    await(snapshot);
+    return true;
+  }
+
+  /** Waits for the cut that a header requires. Anybody may have chosen the header's number. */
+  void awaitForHeader(long number) throws Exception {
+    if (newest < number) {
+      ServiceRow.State state = state();
+      await(state.cut() < number ? newestStarted(number, state) : number);
+    }
+  }
+
+  private ServiceRow.State state() throws Exception {
+    ServiceRow.State state = ServiceRow.state(database);
+    newest = state.cut();
+    return state;
+  }
+
+  /** Waits until this service has made its cut, or skips the cut if that takes too long. */
+  private void await(long snapshot) throws Exception {
     long until = System.nanoTime() + TIMEOUT.toNanos();
     while (!isMade(snapshot)) {
       if (System.nanoTime() - until > 0) {
@@ -68,27 +88,54 @@ final class Cuts implements AutoCloseable {
         break;
       }
     }
-    return true;
   }
 
-  /** A header may be forged. While Kafka is down, numbers up to {@code plausible} are believed. */
-  private boolean hasStarted(long snapshot, long plausible) {
+  /**
+   * Returns the newest entry in the control topic, up to {@code number}, that may require a cut.
+   * Returns 0 if there is no entry with this number.
+   */
+  private long newestStarted(long number, ServiceRow.State state) {
     long now = System.nanoTime();
     askingKafka.lock();
     try {
-      if (service.isOpen() && snapshot > started && askedAt - now < 0) {
-        askedAt = System.nanoTime();
-        isAnswered = false;
-        consumer = consumer == null ? service.broker().consumer("none") : consumer;
-        TopicPartition control = new TopicPartition(Broker.controlTopic(service.epoch()), 0);
-        started = consumer.endOffsets(List.of(control), TIMEOUT).getOrDefault(control, 0L);
-        isAnswered = true;
+      // An old answer may say that a request must wait, but never that it needn't.
+      if (service.isOpen() && (number > end || withoutCut.contains(number)) && askedAt - now < 0) {
+        ask(state.cut());
       }
-      return snapshot <= (isAnswered && service.isOpen() ? started : plausible);
-    } catch (KafkaException e) {
-      return snapshot <= plausible;
+      if (!isAnswered || !service.isOpen()) {
+        return number <= state.announced() + MAX_MISSED ? number : 0;
+      }
+      long started = number <= end ? number : 0;
+      while (withoutCut.contains(started)) {
+        started--;
+      }
+      return started;
     } finally {
       askingKafka.unlock();
+    }
+  }
+
+  /** Reads the end of the control topic, and the first entries that follow this service's cut. */
+  private void ask(long cut) {
+    askedAt = System.nanoTime();
+    withoutCut.clear();
+    try {
+      consumer = consumer == null ? service.broker().impatientConsumer() : consumer;
+      TopicPartition control = new TopicPartition(Broker.controlTopic(service.epoch()), 0);
+      end = consumer.endOffsets(List.of(control), TIMEOUT).getOrDefault(control, 0L);
+      if (cut < end) {
+        consumer.unsubscribe(); // Drops the entries that the client has fetched in advance.
+        consumer.assign(List.of(control));
+        consumer.seek(control, cut);
+        for (ConsumerRecord<String, byte[]> entry : consumer.poll(TIMEOUT)) {
+          if (entry.key() != null && !ControlTopic.KINDS_WITH_CUT.contains(entry.key())) {
+            withoutCut.add(entry.offset() + 1);
+          }
+        }
+      }
+      isAnswered = true;
+    } catch (KafkaException e) {
+      isAnswered = false;
     }
   }
 
@@ -98,7 +145,7 @@ final class Cuts implements AutoCloseable {
       Thread.sleep(POLL_INTERVAL);
       if (askingDatabase.tryLock()) {
         try {
-          newest = ServiceRow.state(database).cut();
+          state();
         } finally {
           askingDatabase.unlock();
         }

@@ -31,6 +31,7 @@ final class Receiver implements Service.Loop {
 
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
   private static final Duration POSTPONEMENT = Duration.ofMillis(500);
+  private static final Duration HANDOVER_DELAY = Duration.ofMillis(500);
 
   /** Poll at least this often, or Kafka takes the consumer's partitions away. */
   private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(30);
@@ -98,7 +99,7 @@ final class Receiver implements Service.Loop {
     try {
       receive();
     } catch (Throwable e) {
-      retries.postpone(Retries.ALL_PARTITIONS, e, now());
+      retries.postpone(Retries.ALL_PARTITIONS, e instanceof Refused ? e.getCause() : e, now());
       throw e;
     }
   }
@@ -147,7 +148,7 @@ final class Receiver implements Service.Loop {
     while (!records.isEmpty() && isOpen()) {
       ConsumerRecord<String, byte[]> record = records.element();
       Envelope envelope = Envelope.of(record);
-      if (envelope != null && !cuts.await(envelope.snapshot(), false)) {
+      if (envelope != null && !cuts.awaitForMessage(envelope.snapshot())) {
         ignore(envelope.snapshot());
         records.remove();
         continue;
@@ -250,7 +251,7 @@ final class Receiver implements Service.Loop {
       database.transaction(
           connection -> SetAside.addHanging(connection, hanging.origin(), hanging.number()));
       // An instance that is already waiting for the message's lock doesn't see the new row.
-      Thread.sleep(POSTPONEMENT);
+      Thread.sleep(HANDOVER_DELAY);
     } catch (Exception e) {
       service.warn("could not tell the next instance to set the message aside: " + e);
     }

@@ -253,7 +253,7 @@ public final class Service implements AutoCloseable {
       if (HEADER.equalsIgnoreCase(header.getKey())
           && number.matches()
           && number.group(1).equals("" + epoch)) {
-        cuts.await(Long.parseLong(number.group(2)), true);
+        cuts.awaitForHeader(Long.parseLong(number.group(2)));
       }
     }
   }

@@ -271,16 +271,34 @@ class CutsTest extends ServiceFixture {
     assertThat(read(database, "SELECT cut FROM cutline.service")).containsExactly("0");
   }
 
+  /** No relay is running here, so each wait ends when the cut is skipped. */
+  @Test
+  void aHeaderThatNamesAnotherKindOfEntryWaitsOnlyForTheSnapshotBeforeIt() throws Exception {
+    DataSource database = database("other-kind");
+    Service service = idle("other-kind", database);
+    try (ControlTopic control = control(service)) {
+      long first = control.add(ControlTopic.ABORTED, "1");
+      execute(database, "UPDATE cutline.service SET announced = %1$d, cut = %1$d".formatted(first));
+      long snapshot = first;
+      for (int round = 0; round < 2; round++) {
+        String header = service.epoch() + "." + control.add(ControlTopic.ABORTED, "" + snapshot);
+        service.extract(Map.of(Service.HEADER, header));
+        assertThat(read(database, CUT)).containsExactly("" + snapshot);
+        snapshot = control.add(ControlTopic.SNAPSHOT, ControlTopic.DUMP);
+      }
+    }
+  }
+
   @Test
   void aStoppedServiceDelaysOnlyTheFirstRequestWithANewSnapshot() throws Exception {
     DataSource database = database("halted");
     Service service = idle("halted", database);
     execute(database, "UPDATE cutline.service SET stopped = 'by a test'");
     Cuts cuts = new Cuts(service, new Database(database));
-    assertThat(cuts.await(5, false)).isTrue();
+    assertThat(cuts.awaitForMessage(5)).isTrue();
     assertThat(read(database, CUT)).containsExactly("0");
     execute(database, "DROP TABLE cutline.service");
-    assertThat(cuts.await(5, false)).isTrue();
+    assertThat(cuts.awaitForMessage(5)).isTrue();
   }
 
   @Test
