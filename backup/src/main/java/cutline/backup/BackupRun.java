@@ -134,7 +134,9 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
       if (manifest.epoch() > epoch
           || (manifest.epoch() == epoch && manifest.number() > snapshots.newest())) {
         throw wrong(
-            "%s belongs to other services: choose another directory".formatted(backup.directory()));
+            "%s belongs to other services, or to these services before a restore:"
+                    .formatted(backup.directory())
+                + " choose another directory");
       }
     }
   }

@@ -107,7 +107,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
       row.next();
       boolean isService = row.getBoolean(1);
       if (!isService && row.getLong(2) > 0) {
-        throw refused(name, "is not empty", "use a new database");
+        throw refused(name, "is not empty", "rename it, or restore to another database");
       }
       return !isService;
     }
@@ -131,7 +131,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
           saved.file() == null
               ? "recover its server with recovery_target_lsn = '%s' and recovery_target_timeline = '%s'"
                   .formatted(saved.lsn(), saved.timeline())
-              : "use a new database");
+              : "rename it, or restore to another database");
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -264,11 +265,16 @@ final class Relay implements Service.Loop {
   private boolean exists(String receiver, Participant participant) {
     Boolean exists = receivers.get(receiver);
     if (exists == null) {
-      exists = participant.hasTopicOf(receiver);
+      String reason = "service %s has never been started";
+      try {
+        exists = participant.hasTopicOf(receiver);
+      } catch (TopicAuthorizationException e) { // Messages to other services must not wait.
+        exists = false;
+        reason = "Kafka's ACLs deny access to the topic of service %s";
+      }
       receivers.put(receiver, exists);
       if (!exists && reportedMissing.add(receiver)) {
-        service.warn(
-            "service %s has never been started, so messages to it are waiting".formatted(receiver));
+        service.warn(reason.formatted(receiver) + ", so messages to it are waiting");
       }
     }
     return exists;

@@ -22,7 +22,7 @@ final class SetAside {
       """
       CASE
         WHEN EXISTS (SELECT FROM cutline.hanging WHERE sender = ? AND partition = ? AND number = ?)
-          THEN 'its handler did not return in time'
+          THEN 'its handler did not return'
         WHEN EXISTS (SELECT FROM cutline.set_aside WHERE sender = ? AND key = ? FOR KEY SHARE)
           THEN 'an earlier message with the same key was set aside' END\
       """;

@@ -59,7 +59,7 @@ final class SetAsideRetry {
           attempt.report(
               result.state() == Future.State.FAILED && !attempt.isAbandoned
                   ? Retries.text(result.exceptionNow())
-                  : "its handler did not return in time");
+                  : "its handler did not return");
         }
       }
     } while (taken > before);

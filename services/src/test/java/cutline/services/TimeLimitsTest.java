@@ -168,7 +168,7 @@ class TimeLimitsTest extends ServiceFixture {
         .isOne();
     never.countDown();
     assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
-        .containsExactly("its handler did not return in time");
+        .containsExactly("its handler did not return");
   }
 
   @Test
@@ -181,7 +181,7 @@ class TimeLimitsTest extends ServiceFixture {
     MessageHandler busy = (connection, _, _) -> run(connection, MANY_STATEMENTS);
     assertThat(new SetAsideRetry(database, busy, line -> {}).run()).isZero();
     assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
-        .containsExactly("its handler did not return in time");
+        .containsExactly("its handler did not return");
   }
 
   /** No statement reaches a time limit, and the server doesn't notice a closed connection. */
