@@ -125,9 +125,12 @@ final class Broker {
     return consumer(Map.of("group.id", group));
   }
 
-  /** Returns a consumer whose fetches don't wait for new records, and so delay no other request. */
+  /**
+   * Returns a consumer whose fetches don't wait for new records, which would delay its next
+   * request.
+   */
   KafkaConsumer<String, byte[]> impatientConsumer() {
-    return consumer(Map.of("group.id", "none", "fetch.max.wait.ms", 0));
+    return consumer(Map.of("group.id", "none", "fetch.max.wait.ms", 0, "max.poll.records", 500));
   }
 
   private KafkaConsumer<String, byte[]> consumer(Map<String, ?> own) {

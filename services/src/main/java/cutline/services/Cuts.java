@@ -23,22 +23,36 @@ final class Cuts implements AutoCloseable {
    */
   private static final int MAX_MISSED = 1_000;
 
+  /**
+   * What Kafka has said about the control topic.
+   *
+   * @param end the number of the newest entry
+   * @param withoutCut entries that require no cut, such as the parts of the last snapshot. Empty
+   *     entries aren't among them, because they may stand for lost snapshots
+   */
+  private record Answer(long end, Set<Long> withoutCut) {
+
+    /** Returns the highest number up to {@code number} that may require a cut. */
+    long requiredCut(long number) {
+      long required = Math.min(number, end);
+      while (withoutCut.contains(required)) {
+        required--;
+      }
+      return required;
+    }
+  }
+
   private final Service service;
   private final Database database;
   private final ReentrantLock askingDatabase = new ReentrantLock();
   private volatile long newest;
 
-  /** Guards the following fields, which tell whether a snapshot has really started. */
+  /** Guards the following fields. */
   private final ReentrantLock askingKafka = new ReentrantLock();
 
   private @Nullable KafkaConsumer<String, byte[]> consumer;
-  private long end;
-
-  /** The numbers of entries that require no cut, such as the parts of the last snapshot. */
-  private final Set<Long> withoutCut = new HashSet<>();
-
   private long askedAt = System.nanoTime();
-  private boolean isAnswered;
+  private @Nullable Answer answer;
 
   Cuts(Service service, Database database) {
     this.service = service;
@@ -58,18 +72,27 @@ final class Cuts implements AutoCloseable {
       return true;
     }
     ServiceRow.State state = state();
-    if (snapshot > state.announced() + MAX_MISSED && newestStarted(snapshot, state) == 0) {
-      return false;
+    if (snapshot > state.announced() + MAX_MISSED) {
+      Answer topic = ask(state.cut());
+      if (topic == null || snapshot > topic.end()) {
+        return false;
+      }
     }
-    await(snapshot);
+    await(snapshot, state);
     return true;
   }
 
   /** Waits for the cut that a header requires. Anybody may have chosen the header's number. */
   void awaitForHeader(long number) throws Exception {
-    if (newest < number) {
-      ServiceRow.State state = state();
-      await(state.cut() < number ? newestStarted(number, state) : number);
+    if (newest >= number) {
+      return;
+    }
+    ServiceRow.State state = state();
+    Answer topic = number > state.announced() ? ask(state.cut()) : null;
+    if (topic != null) {
+      await(topic.requiredCut(number), state);
+    } else if (number <= state.announced() + MAX_MISSED) {
+      await(number, state);
     }
   }
 
@@ -79,10 +102,13 @@ final class Cuts implements AutoCloseable {
     return state;
   }
 
-  /** Waits until this service has made its cut, or skips the cut if that takes too long. */
-  private void await(long snapshot) throws Exception {
+  /**
+   * Skips the cut if it takes too long. Doesn't wait if the service has stopped, because it then
+   * makes no cuts.
+   */
+  private void await(long snapshot, ServiceRow.State state) throws Exception {
     long until = System.nanoTime() + TIMEOUT.toNanos();
-    while (!isMade(snapshot)) {
+    while (state.stopped() == null && !isMade(snapshot)) {
       if (System.nanoTime() - until > 0) {
         skip(snapshot);
         break;
@@ -91,52 +117,43 @@ final class Cuts implements AutoCloseable {
   }
 
   /**
-   * Returns the newest entry in the control topic, up to {@code number}, that may require a cut.
-   * Returns 0 if there is no entry with this number.
+   * Returns {@code null} if Kafka doesn't answer. Threads share an answer only if they were all
+   * waiting when Kafka was asked, because the topic may change at any time.
    */
-  private long newestStarted(long number, ServiceRow.State state) {
+  private @Nullable Answer ask(long cut) {
     long now = System.nanoTime();
     askingKafka.lock();
     try {
-      // An old answer may say that a request must wait, but never that it needn't.
-      if (service.isOpen() && (number > end || withoutCut.contains(number)) && askedAt - now < 0) {
-        ask(state.cut());
+      if (askedAt - now < 0) {
+        askedAt = System.nanoTime();
+        answer = null;
+        answer = service.isOpen() ? readAfter(cut) : null;
       }
-      if (!isAnswered || !service.isOpen()) {
-        return number <= state.announced() + MAX_MISSED ? number : 0;
-      }
-      long started = number <= end ? number : 0;
-      while (withoutCut.contains(started)) {
-        started--;
-      }
-      return started;
+      return answer;
+    } catch (KafkaException e) {
+      return null;
     } finally {
       askingKafka.unlock();
     }
   }
 
-  /** Reads the end of the control topic, and the first entries that follow this service's cut. */
-  private void ask(long cut) {
-    askedAt = System.nanoTime();
-    withoutCut.clear();
-    try {
-      consumer = consumer == null ? service.broker().impatientConsumer() : consumer;
-      TopicPartition control = new TopicPartition(Broker.controlTopic(service.epoch()), 0);
-      end = consumer.endOffsets(List.of(control), TIMEOUT).getOrDefault(control, 0L);
-      if (cut < end) {
-        consumer.unsubscribe(); // Drops the entries that the client has fetched in advance.
-        consumer.assign(List.of(control));
-        consumer.seek(control, cut);
-        for (ConsumerRecord<String, byte[]> entry : consumer.poll(TIMEOUT)) {
-          if (entry.key() != null && !ControlTopic.KINDS_WITH_CUT.contains(entry.key())) {
-            withoutCut.add(entry.offset() + 1);
-          }
+  private Answer readAfter(long cut) {
+    consumer = consumer == null ? service.broker().impatientConsumer() : consumer;
+    TopicPartition control = new TopicPartition(Broker.controlTopic(service.epoch()), 0);
+    long end = consumer.endOffsets(List.of(control), TIMEOUT).getOrDefault(control, 0L);
+    Set<Long> withoutCut = new HashSet<>();
+    if (cut < end) {
+      consumer.unsubscribe(); // Drops the entries that the client has fetched in advance.
+      consumer.assign(List.of(control));
+      consumer.seek(control, cut);
+      long left = Math.max(0, askedAt + TIMEOUT.toNanos() - System.nanoTime());
+      for (ConsumerRecord<String, byte[]> entry : consumer.poll(Duration.ofNanos(left))) {
+        if (entry.key() != null && !ControlTopic.KINDS_WITH_CUT.contains(entry.key())) {
+          withoutCut.add(entry.offset() + 1);
         }
       }
-      isAnswered = true;
-    } catch (KafkaException e) {
-      isAnswered = false;
     }
+    return new Answer(end, withoutCut);
   }
 
   /** Lets only one of the waiting threads at a time ask the database. */
@@ -162,8 +179,6 @@ final class Cuts implements AutoCloseable {
           "snapshot %s is incomplete: this service did not record its state in time"
               .formatted(snapshot));
     }
-    // A stopped service makes no cuts, so later requests must not wait for this one again.
-    newest = Math.max(newest, snapshot);
   }
 
   @Override

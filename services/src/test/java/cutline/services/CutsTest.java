@@ -248,9 +248,27 @@ class CutsTest extends ServiceFixture {
     }
   }
 
+  /** No relay is running here, so each wait ends when the cut is skipped. */
   @Test
-  void aMadeUpSnapshotNumberIsNotAwaited() throws Exception {
+  void aHeaderWithAMadeUpNumberWaitsOnlyForRealSnapshots() throws Exception {
     DataSource database = database("made-up");
+    Service service = idle("made-up", database);
+    try (ControlTopic control = control(service)) {
+      long first = control.add(ControlTopic.ABORTED, "1");
+      execute(database, "UPDATE cutline.service SET announced = %1$d, cut = %1$d".formatted(first));
+      long snapshot = first;
+      for (long beyond : List.of(0L, 0L, 500L, 900_000L)) {
+        long number = control.add(ControlTopic.ABORTED, "" + snapshot) + beyond;
+        service.extract(Map.of(Service.HEADER, service.epoch() + "." + number));
+        assertThat(read(database, CUT)).containsExactly("" + snapshot);
+        snapshot = control.add(ControlTopic.SNAPSHOT, ControlTopic.DUMP);
+      }
+    }
+  }
+
+  @Test
+  void aStoppedServiceDoesNotWaitForItsCut() throws Exception {
+    DataSource database = database("halted");
     AtomicInteger queries = new AtomicInteger();
     DataSource counted =
         (DataSource)
@@ -261,44 +279,11 @@ class CutsTest extends ServiceFixture {
                   queries.incrementAndGet();
                   return method.invoke(database, arguments);
                 });
-    Service service = idle("made-up", counted);
-    new Broker(Servers.KAFKA.settings()).createControl(service.epoch());
+    Service service = idle("halted", counted);
+    execute(database, "UPDATE cutline.service SET stopped = 'by a test', announced = 5");
     queries.set(0);
-    for (int i = 1; i < 5; i++) {
-      service.extract(Map.of(Service.HEADER, "%d.%d".formatted(service.epoch(), 900_000 + i)));
-    }
-    assertThat(queries).hasValueLessThan(10); // Waiting for a snapshot takes hundreds of queries.
-    assertThat(read(database, "SELECT cut FROM cutline.service")).containsExactly("0");
-  }
-
-  /** No relay is running here, so each wait ends when the cut is skipped. */
-  @Test
-  void aHeaderThatNamesAnotherKindOfEntryWaitsOnlyForTheSnapshotBeforeIt() throws Exception {
-    DataSource database = database("other-kind");
-    Service service = idle("other-kind", database);
-    try (ControlTopic control = control(service)) {
-      long first = control.add(ControlTopic.ABORTED, "1");
-      execute(database, "UPDATE cutline.service SET announced = %1$d, cut = %1$d".formatted(first));
-      long snapshot = first;
-      for (int round = 0; round < 2; round++) {
-        String header = service.epoch() + "." + control.add(ControlTopic.ABORTED, "" + snapshot);
-        service.extract(Map.of(Service.HEADER, header));
-        assertThat(read(database, CUT)).containsExactly("" + snapshot);
-        snapshot = control.add(ControlTopic.SNAPSHOT, ControlTopic.DUMP);
-      }
-    }
-  }
-
-  @Test
-  void aStoppedServiceDelaysOnlyTheFirstRequestWithANewSnapshot() throws Exception {
-    DataSource database = database("halted");
-    Service service = idle("halted", database);
-    execute(database, "UPDATE cutline.service SET stopped = 'by a test'");
-    Cuts cuts = new Cuts(service, new Database(database));
-    assertThat(cuts.awaitForMessage(5)).isTrue();
-    assertThat(read(database, CUT)).containsExactly("0");
-    execute(database, "DROP TABLE cutline.service");
-    assertThat(cuts.awaitForMessage(5)).isTrue();
+    service.extract(Map.of(Service.HEADER, service.epoch() + ".5"));
+    assertThat(queries).hasValue(1);
   }
 
   @Test
