@@ -43,8 +43,8 @@ class FailoverTest {
   }
 
   /**
-   * Replaces the server by its standby, which lacks the last second. In this second, the receiver
-   * has handled messages from the server's service.
+   * Replaces the server by its standby, which lacks at least 20 messages that the receiver has
+   * handled.
    */
   private static void failOver(
       PostgresCluster server, PostgresCluster standby, DataSource database, DataSource receiver)
@@ -54,16 +54,17 @@ class FailoverTest {
     await()
         .atMost(TIMEOUT)
         .until(() -> text(database, "SELECT count(*) FROM pg_stat_replication").equals("0"));
-    String lost =
-        text(database, "SELECT (extract(epoch FROM now() + interval '1 s') * 1000000)::bigint");
+    String handled = "SELECT coalesce(sum(number), 0) FROM cutline.received WHERE sender = 'lost'";
+    String known =
+        """
+        SELECT coalesce(sum(number), 0) + (SELECT count(*) FROM cutline.outbox WHERE number IS NULL)
+        FROM cutline.sent WHERE receiver = 'bank0'
+        """;
     await()
         .atMost(TIMEOUT)
         .until(() ->
-            text(
-                    receiver,
-                    "SELECT max(sent_at) > %s FROM cutline.received WHERE sender = 'lost'"
-                        .formatted(lost))
-                .equals("t"));
+            Long.parseLong(text(receiver, handled))
+                > Long.parseLong(text(standby.database("lost"), known)) + 20);
     server.kill();
     standby.execute("SELECT pg_promote()");
   }

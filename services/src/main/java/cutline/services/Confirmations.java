@@ -106,7 +106,7 @@ final class Confirmations {
       Position last = each.getValue();
       Envelope envelope =
           new Confirmation(
-              service.name(), origin.partition(), last.number(), last.sentAt(), announced);
+              service.name(), origin.partition(), last.number(), last.checksum(), announced);
       String topic = Broker.topic(service.epoch(), origin.peer());
       ProducerRecord<String, byte[]> record = new ProducerRecord<>(topic, null, null);
       record.headers().add(Envelope.HEADER, envelope.bytes());
@@ -136,7 +136,7 @@ final class Confirmations {
     for (Confirmation each : confirmations) {
       last.merge(
           new ChannelName(each.receiver(), each.partition()),
-          new Position(each.number(), each.sentAt()),
+          new Position(each.number(), each.checksum()),
           BinaryOperator.maxBy(Comparator.comparingLong(Position::number)));
     }
     Map<ChannelName, Sent.Position> sent = Sent.of(connection, last.keySet(), true);
@@ -149,7 +149,7 @@ final class Confirmations {
     Map<ChannelName, Sent.Position> after = new TreeMap<>(sent);
     after.replaceAll((name, at) ->
         new Sent.Position(
-            at.number(), at.sentAt(), last.getOrDefault(name, Position.NONE).number()));
+            at.number(), at.checksum(), last.getOrDefault(name, Position.NONE).number()));
     Outbox.delete(connection, sent, after);
     Sent.advance(connection, sent, after);
     return after.size();

@@ -17,11 +17,9 @@ sealed interface Envelope {
   /**
    * The header of a message.
    *
-   * @param sentAt when the message was written, in microseconds since 1970. If the sender's
-   *     database has lost its last commits, two messages can have the same number, but not the same
-   *     time
-   * @param previous {@code sentAt} of the previous message in the channel. The receiver refuses
-   *     this message if the last message it handled was a different one
+   * @param sentAt when the message was written, in microseconds since 1970
+   * @param previous the checksum of the earlier messages in the channel. The receiver refuses this
+   *     message if it has handled different ones
    * @param deleted the number of the last message that the sender has deleted from its outbox
    */
   record Numbered(
@@ -32,10 +30,16 @@ sealed interface Envelope {
       long deleted,
       long snapshot,
       String type)
-      implements Envelope {}
+      implements Envelope {
+
+    /** Returns the channel's position after this message. */
+    Received.Position position() {
+      return new Received.Position(number - 1, previous).next(sentAt);
+    }
+  }
 
   /** Confirms that the receiver has handled all messages in a channel up to {@code number}. */
-  record Confirmation(String receiver, int partition, long number, long sentAt, long snapshot)
+  record Confirmation(String receiver, int partition, long number, long checksum, long snapshot)
       implements Envelope {}
 
   default byte[] bytes() {
@@ -47,7 +51,7 @@ sealed interface Envelope {
                       m.sender, m.number, m.sentAt, m.previous, m.deleted, m.snapshot, m.type);
           case Confirmation c ->
               "confirmation %s %s %s %s %s"
-                  .formatted(c.receiver, c.partition, c.number, c.sentAt, c.snapshot);
+                  .formatted(c.receiver, c.partition, c.number, c.checksum, c.snapshot);
         };
     return text.getBytes(StandardCharsets.UTF_8);
   }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A channel in which the sender doesn't know the last message that the receiver has handled,
- * because the sender's database has lost its newest commits.
+ * A channel in which the sender doesn't know all messages that the receiver has handled, because
+ * the sender's database has lost its newest commits.
  *
  * @param handled the last handled messages, as far as Kafka still has them
  */
@@ -37,7 +37,7 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
       Connection connection, Map<ChannelName, Position> handled) throws SQLException {
     Map<ChannelName, Position> unknown = new TreeMap<>(handled);
     // The service may be deleting messages now, so look for them before reading what was deleted.
-    Outbox.containing(connection, handled).forEach(unknown::remove);
+    unknown.entrySet().removeAll(Outbox.positions(connection, handled).entrySet());
     if (!unknown.isEmpty()) {
       Map<ChannelName, Sent.Position> sent = Sent.of(connection, unknown.keySet(), false);
       unknown.entrySet().removeIf(each -> each.getValue().number() <= deleted(sent, each.getKey()));

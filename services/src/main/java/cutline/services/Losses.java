@@ -183,10 +183,10 @@ public final class Losses {
     List<Outbox.Row> next =
         database(sender)
             .transaction(connection -> Outbox.numbered(connection, channel, deleted, deleted + 1));
-    long sentAt = next.isEmpty() ? sent.sentAt() : next.getFirst().previous();
+    long checksum = next.isEmpty() ? sent.checksum() : next.getFirst().previous();
     ChannelName origin = new ChannelName(sender, channel.partition());
     repairsOf(channel.peer())
-        .add(connection -> Received.skipTo(connection, origin, new Position(deleted, sentAt)));
+        .add(connection -> Received.skipTo(connection, origin, new Position(deleted, checksum)));
     add(sender, channel, Kind.GONE, missing, List.of());
   }
 

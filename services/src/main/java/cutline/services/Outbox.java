@@ -36,7 +36,7 @@ final class Outbox {
    *
    * @param channel has no valid partition until the message gets a number
    * @param sentAt when the message was written, in microseconds since 1970
-   * @param previous {@code sentAt} of the previous message in the channel
+   * @param previous the checksum of the earlier messages in the channel
    * @param bytes roughly how large the message is in Kafka, with its envelope
    */
   record Row(
@@ -133,21 +133,22 @@ final class Outbox {
     return rows(connection, condition, "number", channel.peer(), channel.partition(), after, last);
   }
 
-  /** Returns those channels whose message with the given number and time is in the outbox. */
-  static List<ChannelName> containing(Connection connection, Map<ChannelName, Position> messages)
-      throws SQLException {
-    return Database.query(
+  /** Returns each channel's position after the message with the given number, if that is here. */
+  static Map<ChannelName, Position> positions(
+      Connection connection, Map<ChannelName, Position> messages) throws SQLException {
+    return Database.map(
         connection,
         ChannelName::of,
+        row -> new Position(row.getLong(3) - 1, row.getLong(4)).next(row.getLong(5)),
         """
-        SELECT * FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[]) AS m (r, p, n, sent_at)
-        WHERE sent_at = (SELECT %s FROM cutline.outbox WHERE receiver = r AND partition = p AND number = n)
+        SELECT o.* FROM unnest(?::text[], ?::bigint[], ?::bigint[]) AS m (r, p, n) CROSS JOIN LATERAL (
+          SELECT receiver, partition, number, previous, %s FROM cutline.outbox
+          WHERE receiver = r AND partition = p AND number = n LIMIT 1) o
         """
             .formatted(SENT_AT),
         ChannelName.peers(messages.keySet()),
         ChannelName.partitions(messages.keySet()),
-        Database.column(messages.values(), Position::number),
-        Database.column(messages.values(), Position::sentAt));
+        Database.column(messages.values(), Position::number));
   }
 
   /** Deletes the messages confirmed between two positions of the same, sorted channels. */

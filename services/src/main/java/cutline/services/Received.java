@@ -12,14 +12,30 @@ import org.jspecify.annotations.Nullable;
 /** The table {@code cutline.received}, which contains the positions of the incoming channels. */
 final class Received {
 
-  /** The last message handled in a channel. */
-  record Position(long number, long sentAt) {
+  /**
+   * The messages handled in a channel. If a sender's database has lost its last commits, it gives
+   * the same numbers to other messages. So two positions match only if their checksums do, too.
+   *
+   * @param number the last message's number
+   * @param checksum of the times at which all the messages were written; never negative
+   */
+  record Position(long number, long checksum) {
+
+    /** 2^64 divided by the golden ratio. Multiplying by it scatters numbers that are close. */
+    private static final long SCATTER = 0x9E3779B97F4A7C15L;
 
     /** The position of a channel in which no message has been handled. */
     static final Position NONE = new Position(0, 0);
 
+    /** Returns the position after the next message, which was written at {@code sentAt}. */
+    Position next(long sentAt) {
+      long hash = sentAt * SCATTER;
+      hash = (hash ^ (hash >>> Integer.SIZE)) * SCATTER;
+      return new Position(number + 1, (checksum + hash) & Long.MAX_VALUE);
+    }
+
     private static Position of(ResultSet row) throws SQLException {
-      return new Position(row.getLong("number"), row.getLong("sent_at"));
+      return new Position(row.getLong("number"), row.getLong("checksum"));
     }
   }
 
@@ -43,8 +59,8 @@ final class Received {
       """
       %s;
       WITH moved AS (
-        UPDATE cutline.received SET number = number + 1, sent_at = ?
-        WHERE sender = ? AND partition = ? AND number = ? AND number > 0 AND sent_at = ?
+        UPDATE cutline.received SET number = number + 1, checksum = ?
+        WHERE sender = ? AND partition = ? AND number = ? AND number > 0 AND checksum = ?
         RETURNING number)
       %s;
       SET LOCAL lock_timeout = '10s'
@@ -75,7 +91,7 @@ final class Received {
                     row.getString("reason"),
                     row.getLong("xid")),
             ARRIVE,
-            numbered.sentAt(),
+            numbered.position().checksum(),
             origin.peer(),
             origin.partition(),
             numbered.number() - 1,
@@ -98,7 +114,7 @@ final class Received {
     String sql =
         "INSERT INTO cutline.received SELECT ?, ?, n * ?, n * ? FROM unnest(ARRAY[0, 1]) n";
     return Database.update(
-        connection, sql, origin.peer(), origin.partition(), at.number(), at.sentAt());
+        connection, sql, origin.peer(), origin.partition(), at.number(), at.checksum());
   }
 
   /** Returns the positions of those channels in which a message has been handled. */

@@ -348,7 +348,7 @@ final class Receiver implements Service.Loop {
     }
     boolean isFirst = last == 0 && numbered.number() == 1;
     if (isFirst && !arrival.isNext()) {
-      Received.start(connection, origin, new Received.Position(1, numbered.sentAt()));
+      Received.start(connection, origin, numbered.position());
     }
     boolean isNext = arrival.isNext() || isFirst;
     if (isNext) {

@@ -43,7 +43,7 @@ final class Relay implements Service.Loop {
 
   private static final class Channel {
     private long number;
-    private long sentAt;
+    private long checksum;
 
     /** The number of the last confirmed message. All rows up to this number have been deleted. */
     private long deleted;
@@ -59,7 +59,7 @@ final class Relay implements Service.Loop {
 
     private Channel(Position stored) {
       number = stored.number();
-      sentAt = stored.sentAt();
+      checksum = stored.checksum();
       deleted = stored.deleted();
       sent = stored.deleted();
     }
@@ -186,11 +186,13 @@ final class Relay implements Service.Loop {
           Math.floorMod(key == null ? (int) row.id() : key.hashCode(), Broker.PARTITIONS);
       ChannelName name = new ChannelName(row.channel().peer(), partition);
       Channel channel = channel(name);
-      before.putIfAbsent(name, new Position(channel.number, channel.sentAt, 0));
-      channel.number++;
-      rows.add(row.numbered(name, channel.number, channel.sentAt));
-      channel.sentAt = row.sentAt();
-      after.put(name, new Position(channel.number, channel.sentAt, 0));
+      before.putIfAbsent(name, new Position(channel.number, channel.checksum, 0));
+      Received.Position next =
+          new Received.Position(channel.number, channel.checksum).next(row.sentAt());
+      rows.add(row.numbered(name, next.number(), channel.checksum));
+      channel.number = next.number();
+      channel.checksum = next.checksum();
+      after.put(name, new Position(channel.number, channel.checksum, 0));
     }
     if (!rows.isEmpty()) {
       announced = right.keep(connection).announced();

@@ -13,15 +13,15 @@ final class Sent {
    * The position of an outgoing channel.
    *
    * @param number the last assigned number
-   * @param sentAt when the message with that number was written, in microseconds since 1970
+   * @param checksum of all messages up to that number, as in {@link Received.Position}
    * @param deleted the last confirmed number, up to which messages are deleted from the outbox
    */
-  record Position(long number, long sentAt, long deleted) {
+  record Position(long number, long checksum, long deleted) {
 
     static final Position NONE = new Position(0, 0, 0);
 
     private static Position of(ResultSet row) throws SQLException {
-      return new Position(row.getLong("number"), row.getLong("sent_at"), row.getLong("deleted"));
+      return new Position(row.getLong("number"), row.getLong("checksum"), row.getLong("deleted"));
     }
   }
 
@@ -69,9 +69,9 @@ final class Sent {
             connection,
             """
             UPDATE cutline.sent s
-            SET number = n.number, sent_at = n.sent_at, deleted = greatest(s.deleted, n.deleted)
+            SET number = n.number, checksum = n.checksum, deleted = greatest(s.deleted, n.deleted)
             FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[])
-              AS n (receiver, partition, before, number, sent_at, deleted)
+              AS n (receiver, partition, before, number, checksum, deleted)
             WHERE s.receiver = n.receiver AND s.partition = n.partition AND s.number = n.before
             """,
             ChannelName.peers(after.keySet()),
@@ -79,7 +79,7 @@ final class Sent {
             Database.column(
                 after.keySet(), name -> before.getOrDefault(name, Position.NONE).number()),
             Database.column(after.values(), Position::number),
-            Database.column(after.values(), Position::sentAt),
+            Database.column(after.values(), Position::checksum),
             Database.column(after.values(), Position::deleted));
     if (changed < after.size()) {
       throw new IllegalStateException("the database has lost committed data");
@@ -91,13 +91,13 @@ final class Sent {
       throws SQLException {
     String sql = "DELETE FROM cutline.sent WHERE receiver = ? AND partition = ?";
     Database.update(connection, sql, channel.peer(), channel.partition());
-    add(connection, channel, new Position(handled.number(), handled.sentAt(), handled.number()));
+    add(connection, channel, new Position(handled.number(), handled.checksum(), handled.number()));
   }
 
   private static void add(Connection connection, ChannelName name, Position at)
       throws SQLException {
     String sql = "INSERT INTO cutline.sent VALUES (?, ?, ?, ?, ?)";
     Database.update(
-        connection, sql, name.peer(), name.partition(), at.number(), at.sentAt(), at.deleted());
+        connection, sql, name.peer(), name.partition(), at.number(), at.checksum(), at.deleted());
   }
 }

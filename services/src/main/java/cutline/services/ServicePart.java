@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param deleted the number of the last message deleted from the outbox, for each channel in {@code
  *     sent}
  * @param received the last handled message number in each channel {@code sender/partition}
- * @param times when each message in {@code received} was written, in microseconds since 1970
+ * @param checksums a checksum of the handled messages, for each channel in {@code received}
  * @param unsent how many messages in the outbox had no number yet
  * @param waiting how many received messages were still in the {@link Inbox}
  * @param reason why the state could not be pinned; {@code null} if it was pinned
@@ -34,7 +34,7 @@ public record ServicePart(
     Map<String, Long> sent,
     Map<String, Long> deleted,
     Map<String, Long> received,
-    Map<String, Long> times,
+    Map<String, Long> checksums,
     long unsent,
     long waiting,
     @Nullable String reason) {
@@ -63,16 +63,17 @@ public record ServicePart(
           deleted.put("" + channel, position.deleted());
         });
     Map<String, Long> received = new TreeMap<>();
-    Map<String, Long> times = new TreeMap<>();
+    Map<String, Long> checksums = new TreeMap<>();
     Received.positions(connection)
         .forEach((origin, position) -> {
           received.put("" + origin, position.number());
-          times.put("" + origin, position.sentAt());
+          checksums.put("" + origin, position.checksum());
         });
     long unsent = Outbox.countUnnumbered(connection, Long.MAX_VALUE);
     long waiting = Inbox.read(connection).waiting();
     return new ServicePart(
-        service, exported, lsn, timeline, sent, deleted, received, times, unsent, waiting, null);
+        service, exported, lsn, timeline, sent, deleted, received, checksums, unsent, waiting,
+        null);
   }
 
   /** Returns the last handled messages of a sender, except those that it had already deleted. */
@@ -87,7 +88,7 @@ public record ServicePart(
         long last = receiver.received.getOrDefault(origin, 0L);
         if (last > deleted.getOrDefault("" + channel, 0L)) {
           handled.put(
-              channel, new Received.Position(last, receiver.times.getOrDefault(origin, 0L)));
+              channel, new Received.Position(last, receiver.checksums.getOrDefault(origin, 0L)));
         }
       }
     }
@@ -99,7 +100,7 @@ public record ServicePart(
     String head = "%s %s %s %s %s".formatted(exported, lsn, timeline, unsent, waiting);
     return reason != null
         ? FAILED + reason
-        : String.join("\n", head, text(sent), text(deleted), text(received), text(times));
+        : String.join("\n", head, text(sent), text(deleted), text(received), text(checksums));
   }
 
   private static String text(Map<String, Long> numbers) {

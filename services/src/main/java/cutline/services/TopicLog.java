@@ -31,7 +31,7 @@ final class TopicLog implements AutoCloseable {
   /**
    * A message as it was sent.
    *
-   * @param previous when the previous message in the channel was written
+   * @param previous the checksum of the earlier messages in the channel
    */
   record Entry(long number, long previous, Content content) {}
 
@@ -69,7 +69,7 @@ final class TopicLog implements AutoCloseable {
           next.getOrDefault(partition, 0L),
           (record, message) -> {
             ChannelName origin = new ChannelName(message.sender(), record.partition());
-            Position position = new Position(message.number(), message.sentAt());
+            Position position = message.position();
             Position before = last.getOrDefault(origin, Position.NONE);
             Position known = handled.getOrDefault(origin, Position.NONE);
             if (message.number() == known.number() - 1) {
@@ -80,7 +80,7 @@ final class TopicLog implements AutoCloseable {
             // and has dropped those that arrived too early.
             if ((runs && position.equals(known) && reached.add(origin))
                 || (message.number() == before.number() + 1
-                    && message.previous() == before.sentAt())) {
+                    && message.previous() == before.checksum())) {
               last.put(origin, position);
             }
           });
@@ -112,9 +112,8 @@ final class TopicLog implements AutoCloseable {
             if (message.sender().equals(sender)
                 && message.number() > after
                 && message.number() <= last.number()) {
-              // The database may have given the same number to another message, which has another
-              // time.
-              sent.put(new Position(message.number(), message.sentAt()), entry(record, message));
+              // The database may have given the same number to another message.
+              sent.put(message.position(), entry(record, message));
             }
           });
       Deque<Entry> entries = new ArrayDeque<>();

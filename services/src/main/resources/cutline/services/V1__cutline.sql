@@ -44,7 +44,7 @@ CREATE TABLE cutline.outbox (
   payload   bytea       NOT NULL,
   partition integer,
   number    bigint,
-  previous  bigint,                            -- when the previous message in the channel was written
+  previous  bigint,                            -- the checksum of the earlier messages in the channel
   CHECK ((partition IS NULL) = (number IS NULL))
 );
 CREATE INDEX outbox_new ON cutline.outbox (id) WHERE number IS NULL;
@@ -81,7 +81,7 @@ CREATE TABLE cutline.sent (
   receiver  text    NOT NULL,
   partition integer NOT NULL,
   number    bigint  NOT NULL DEFAULT 0,        -- the last assigned number
-  sent_at   bigint  NOT NULL DEFAULT 0,        -- when the message with that number was written
+  checksum  bigint  NOT NULL DEFAULT 0,        -- of all messages up to that number
   deleted   bigint  NOT NULL DEFAULT 0,        -- the last confirmed number, up to which rows are deleted
   PRIMARY KEY (receiver, partition, number)
 );
@@ -99,7 +99,7 @@ CREATE TABLE cutline.received (
   sender    text    NOT NULL,
   partition integer NOT NULL,
   number    bigint  NOT NULL DEFAULT 0,        -- the last handled number
-  sent_at   bigint  NOT NULL DEFAULT 0,        -- when the message with that number was written
+  checksum  bigint  NOT NULL DEFAULT 0,        -- of all messages up to that number
   PRIMARY KEY (sender, partition, number)
 );
 

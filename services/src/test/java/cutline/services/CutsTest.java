@@ -36,7 +36,7 @@ class CutsTest extends ServiceFixture {
     other.close();
     first.close();
     execute(sender, "DELETE FROM cutline.outbox");
-    execute(sender, "UPDATE cutline.sent SET sent_at = sent_at + 1, deleted = 0");
+    execute(sender, "UPDATE cutline.sent SET checksum = checksum + 1, deleted = 0");
     try (ServiceSnapshots snapshots = new ServiceSnapshots(Servers.KAFKA.settings(), databases)) {
       assertThat(snapshots.take(true).reasons()).singleElement().asString().contains("accept-loss");
       Losses.find(Servers.KAFKA.settings(), databases).accept();

@@ -57,13 +57,19 @@ class LossesTest extends ServiceFixture {
     new Database(receiver).transaction(connection -> Received.skipTo(connection, origin, last));
   }
 
+  /** Returns the position after a message from {@link #addToTopic}. */
+  private static Position after(long number) {
+    return number == 0 ? Position.NONE : after(number - 1).next(100 * number);
+  }
+
   private void addToTopic(int partition, long... numbers) throws Exception {
     try (KafkaProducer<String, byte[]> producer = BROKER.producer()) {
       for (long number : numbers) {
         ProducerRecord<String, byte[]> record =
             new ProducerRecord<>(Broker.topic(epoch, to), partition, "m" + number, new byte[1]);
         Envelope envelope =
-            new Envelope.Numbered(from, number, 100 * number, 100 * (number - 1), 0, 0, "text");
+            new Envelope.Numbered(
+                from, number, 100 * number, after(number - 1).checksum(), 0, 0, "text");
         record.headers().add(Envelope.HEADER, envelope.bytes());
         producer.send(record).get();
       }
@@ -89,12 +95,24 @@ class LossesTest extends ServiceFixture {
   @Test
   void messagesThatOnlyTheReceiverKnowsAreForgotten() throws Exception {
     addToTopic(3, 1, 2);
-    receive(3, new Position(1, 100)); // It will handle the second message when it runs again.
+    receive(3, after(1)); // It will handle the second message when it runs again.
     Losses losses = find();
     assertThat(losses.list()).extracting(LossesTest::text).containsExactly("FORGOTTEN 2 [m1, m2]");
     losses.accept();
     assertThat(sent()).isEqualTo("[2 2]");
     assertThat(find().list()).isEmpty();
+  }
+
+  /**
+   * A prepared transaction can commit after a failover, and its message gets a lost one's number.
+   */
+  @Test
+  void aLossIsFoundAlthoughTheLastMessageHasKeptItsNumber() throws Exception {
+    Relay relay = new Relay(idle(from, sender), new Database(sender), "test");
+    send(sender, to, "same key", "same key");
+    Outbox.Row last = new Database(sender).transaction(relay::number).getLast();
+    receive(last.channel().partition(), after(1).next(last.sentAt()));
+    assertThat(find().list()).isNotEmpty();
   }
 
   /** Kafka creates a deleted topic again as soon as another service sends to it. */
@@ -107,7 +125,7 @@ class LossesTest extends ServiceFixture {
           .get();
     }
     addToTopic(3, 1);
-    receive(3, new Position(1, 100));
+    receive(3, after(1));
     assertThat(find().list()).extracting(LossesTest::text).containsExactly("FORGOTTEN 1 [m1]");
   }
 
@@ -115,8 +133,10 @@ class LossesTest extends ServiceFixture {
   @Test
   void aStoppedReceiverReadsAllMessagesAgain() throws Exception {
     addToTopic(3, 1, 2, 3, 1, 2);
-    receive(3, new Position(2, 200));
-    execute(sender, "INSERT INTO cutline.sent VALUES ('%s', 3, 2, 200, 2)".formatted(to));
+    receive(3, after(2));
+    execute(
+        sender,
+        "INSERT INTO cutline.sent VALUES ('%s', 3, 2, %d, 2)".formatted(to, after(2).checksum()));
     execute(receiver, "UPDATE cutline.service SET stopped = 'It has lost data, too'");
     assertThat(find().list()).extracting(LossesTest::text).containsExactly("FORGOTTEN 1 [m3]");
   }
@@ -125,7 +145,7 @@ class LossesTest extends ServiceFixture {
   @Test
   void aReceiverMustFirstGetTheMessagesThatItsSenderHasForgotten() throws Exception {
     addToTopic(3, 1, 2);
-    receive(3, new Position(1, 100));
+    receive(3, after(1));
     execute(receiver, "UPDATE cutline.service SET relay_until = '-infinity'");
     assertThatThrownBy(this::find).hasMessageContaining("start %s first".formatted(to));
     execute(receiver, "UPDATE cutline.service SET stopped = 'It has lost data, too'");
@@ -135,7 +155,7 @@ class LossesTest extends ServiceFixture {
   /** Otherwise, the other services would wait for their cuts. */
   @Test
   void onlyRealSnapshotsAreAnnouncedAfterALoss() throws Exception {
-    receive(3, new Position(2, 200));
+    receive(3, after(2));
     long snapshot;
     try (ControlTopic control = new ControlTopic(BROKER, epoch)) {
       snapshot = control.add(ControlTopic.SNAPSHOT, ControlTopic.LSN);
@@ -150,7 +170,7 @@ class LossesTest extends ServiceFixture {
   @Test
   void messagesThatMayBeHandledTwiceAreListed() throws Exception {
     int partition = sendFirst("one");
-    receive(partition, new Position(3, 300));
+    receive(partition, after(3));
     Losses losses = find();
     assertThat(losses.list())
         .extracting(LossesTest::text)
@@ -166,7 +186,7 @@ class LossesTest extends ServiceFixture {
     int partition = sendFirst("one");
     execute(sender, "DELETE FROM cutline.outbox");
     execute(sender, "UPDATE cutline.sent SET number = 5, deleted = 5");
-    receive(partition, new Position(3, 300));
+    receive(partition, after(3));
     Losses losses = find();
     assertThat(losses.list()).extracting(LossesTest::text).containsExactly("GONE 2 []");
     losses.accept();
@@ -176,12 +196,12 @@ class LossesTest extends ServiceFixture {
   /** Somebody else may have accepted the same loss while this user was still thinking. */
   @Test
   void aLossIsAcceptedOnlyOnce() throws Exception {
-    receive(3, new Position(2, 200)); // The sender has forgotten these messages.
+    receive(3, after(2)); // The sender has forgotten these messages.
     execute(sender, "INSERT INTO cutline.sent VALUES ('%s', 5, 4, 400, 4)".formatted(to));
     Losses losses = find();
     assertThat(losses.list()).hasSize(2);
     execute(sender, "INSERT INTO cutline.sent VALUES ('%s', 3, 7, 700, 6)".formatted(to));
-    receive(5, new Position(8, 800));
+    receive(5, after(8));
     losses.accept();
     assertThat(sent()).contains("7 6");
     assertThat(read(receiver, "SELECT max(number) FROM cutline.received")).contains("8");
@@ -192,7 +212,7 @@ class LossesTest extends ServiceFixture {
     addToTopic(0, 7, 9, 8); // The service has dropped 9, and handled 8.
     addToTopic(1, 8, 9, 8); // It has read only the first message.
     addToTopic(2, 8, 9, 7, 8); // It has dropped the first two messages.
-    Position eighth = new Position(8, 800);
+    Position eighth = after(8);
     Map<ChannelName, Position> handled =
         Map.of(
             new ChannelName(from, 0),
@@ -204,7 +224,7 @@ class LossesTest extends ServiceFixture {
     try (TopicLog log = new TopicLog(BROKER, epoch)) {
       assertThat(log.last(to, handled, Map.of(), true))
           .containsEntry(new ChannelName(from, 0), eighth)
-          .containsEntry(new ChannelName(from, 1), new Position(9, 900))
+          .containsEntry(new ChannelName(from, 1), after(9))
           .containsEntry(new ChannelName(from, 2), eighth);
     }
   }

@@ -151,6 +151,15 @@ abstract class ServiceFixture {
     return service;
   }
 
+  /** Returns the checksum of messages that were written at the given times. */
+  static long checksum(long... times) {
+    Received.Position position = Received.Position.NONE;
+    for (long sentAt : times) {
+      position = position.next(sentAt);
+    }
+    return position.checksum();
+  }
+
   static String text(Message message) {
     return new String(message.payload(), StandardCharsets.UTF_8);
   }

@@ -56,16 +56,16 @@ class ServiceTest extends ServiceFixture {
   }
 
   @Test
-  void aMessageIsAcceptedOnlyAfterItsPredecessor() throws Exception {
+  void aMessageIsAcceptedOnlyAfterAllItsPredecessors() throws Exception {
     DataSource database = database("order");
     Service service = idle("order", database);
     Receiver receiver = receiver(service, database);
     List<ConsumerRecord<String, byte[]>> records =
         List.of(
             numbered(1, 100, 0, "first"),
-            numbered(2, 200, 100, "second"),
-            // This message must be refused: the previous one was sent at time 200, not 201.
-            numbered(3, 300, 201, "after another second"));
+            numbered(2, 200, checksum(100), "second"),
+            numbered(3, 300, checksum(100, 201), "after another second"),
+            numbered(3, 300, checksum(101, 200), "after another first"));
     for (ConsumerRecord<String, byte[]> record : records) {
       take(database, receiver, record, null);
     }
@@ -106,7 +106,7 @@ class ServiceTest extends ServiceFixture {
   private static String setAside(DataSource database, String text) throws Exception {
     Receiver receiver = receiver(idle("characters", database), database);
     take(database, receiver, numbered(1, 100, 0, text), text);
-    take(database, receiver, numbered(2, 200, 100, text), null);
+    take(database, receiver, numbered(2, 200, checksum(100), text), null);
     List<String> stored =
         read(database, "SELECT key || ' ' || reason FROM cutline.set_aside ORDER BY id");
     assertThat(stored.getLast()).endsWith("an earlier message with the same key was set aside");
@@ -159,7 +159,7 @@ class ServiceTest extends ServiceFixture {
         new MockProducer<>(true, null, new StringSerializer(), new ByteArraySerializer());
     confirmations.sendIfDue(producer);
     assertThat(producer.history()).hasSize(1);
-    assertThat(confirmations.isRepeated(numbered(2, 200, 100, "second"))).isFalse();
+    assertThat(confirmations.isRepeated(numbered(2, 200, checksum(100), "second"))).isFalse();
     assertThat(confirmations.isRepeated(first)).isTrue();
     await()
         .atMost(TIMEOUT)

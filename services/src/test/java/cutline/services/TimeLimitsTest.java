@@ -34,7 +34,7 @@ class TimeLimitsTest extends ServiceFixture {
     start("half-batch", database);
     send(database, "half-batch", "Aa");
     awaitEffects(database, "Aa");
-    Connection frozen = freeze("half-batch", "UPDATE cutline.received SET sent_at = sent_at");
+    Connection frozen = freeze("half-batch", "UPDATE cutline.received SET checksum = checksum");
     try {
       send(database, "half-batch", "BB"); // The same hash code, and so the same partition.
       awaitEffects(database, "Aa", "BB");
