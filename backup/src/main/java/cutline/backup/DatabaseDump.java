@@ -26,8 +26,9 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
     String file = part.service() + ".dump";
     try (locks) { // Don't keep the locks until the other databases have been dumped, too.
       locks.use("" + part.exported());
-      // Read the roles first, because the connection may be lost during a long dump.
+      // Read these first, because the connection may be lost during a long dump.
       Map<String, List<String>> roles = DumpedRoles.read(locks.connection());
+      Catalog catalog = Catalog.read(locks.connection());
       new PostgresTool(database)
           .run(
               "pg_dump",
@@ -36,6 +37,8 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
               "--snapshot=" + part.exported(),
               "--lock-wait-timeout=5000",
               "--file=" + backup.file(file));
+      // The locks protect only tables, and their connection may have been lost.
+      catalog.requireUnchanged(database);
       return Manifest.service(part, file, backup.digest(file), roles);
     } catch (SQLException | BackupException e) {
       String gaveWay = locks.watch().reason();

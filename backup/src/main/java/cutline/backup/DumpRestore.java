@@ -72,12 +72,11 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
   }
 
   void content() throws Exception {
-    Process source = tool.start("pg_restore", "--file=-", "" + dump);
+    Process source = tool.start("pg_restore", "--single-transaction", "--file=-", "" + dump);
     try {
       run(
           database,
           out -> {
-            out.write("BEGIN;\n".getBytes(StandardCharsets.UTF_8));
             InputStream in = new BufferedInputStream(source.getInputStream());
             for (String line = line(in); !line.equals(EMPTY_SEARCH_PATH); line = line(in)) {
               out.write(line.getBytes(StandardCharsets.UTF_8));
@@ -87,7 +86,6 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
             if (source.waitFor() != 0) {
               throw new IOException(error); // Without a COMMIT, psql restores nothing.
             }
-            out.write("COMMIT;\n".getBytes(StandardCharsets.UTF_8));
           });
     } finally {
       source.destroy();

@@ -22,17 +22,6 @@ record TableLocks(Connection connection, LockWatch watch) implements AutoCloseab
       """;
 
   /**
-   * Finds tables that were truncated or rewritten before they could be locked. Their rows would be
-   * missing from a dump.
-   */
-  private static final String REWRITTEN =
-      """
-      SELECT string_agg(oid::regclass::text, ', ') FROM pg_class
-      WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384
-        AND relfilenode IS DISTINCT FROM pg_relation_filenode(oid)
-      """;
-
-  /**
    * Finds objects that {@code pg_dump} silently leaves out, at least in part, unless a superuser
    * runs it.
    */
@@ -82,12 +71,6 @@ record TableLocks(Connection connection, LockWatch watch) implements AutoCloseab
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET TRANSACTION SNAPSHOT '%s'".formatted(snapshot));
       statement.execute("LOCK TABLE %s IN ACCESS SHARE MODE".formatted(text(connection, TABLES)));
-    }
-    String rewritten = text(connection, REWRITTEN);
-    if (rewritten != null) {
-      throw new BackupException(
-          Kind.INCOMPLETE,
-          "%s was truncated or rewritten while the dump was starting".formatted(rewritten));
     }
     String unreadable = text(connection, UNREADABLE);
     if (unreadable != null && !unreadable.isEmpty()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.servers.PostgresCluster;
+import cutline.services.ServicePart;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -130,44 +131,90 @@ class DumpRestoreTest {
 
   @Test
   void aPoolerThatSharesSessionsIsRefused() throws Exception {
-    server.execute("CREATE DATABASE pooled");
-    Services.Database place = place(server, "pooled");
-    new PostgresTool(place).run("psql", "--command=CREATE TABLE price ()");
+    Services.Database place = database("pooled", "CREATE TABLE price ()");
     DatabaseDump.prepare("orders", place).close();
     imitatePooler(place);
     assertThatThrownBy(() -> DatabaseDump.prepare("orders", place))
         .hasMessageContaining("connect to PostgreSQL directly");
   }
 
+  /** Otherwise, a repeated restore would take the database for a complete one. */
   @Test
-  void aDumpThatWouldLackRowsIsRefused() throws Exception {
-    server.execute("CREATE DATABASE reloads");
-    Services.Database place = place(server, "reloads");
+  void aRestoreThatFailsAfterTheLargeObjectsLeavesNothing() throws Exception {
+    server.execute("CREATE ROLE gone");
+    Services.Database place =
+        database("large", "CREATE TABLE price (); SELECT lo_create(7); GRANT ALL ON price TO gone");
+    Path dump = directory.resolve("large.dump");
+    new PostgresTool(place).run("pg_dump", "--format=custom", "--file=" + dump);
+    PostgresTool tool = new PostgresTool(place(another, "postgres"));
+    DumpRestore restore = new DumpRestore(tool, "large", dump);
+    restore.database(true);
+    assertThatThrownBy(restore::content).hasMessageContaining("role \"gone\" does not exist");
+    assertThat(sql(place(another, "large"), "large")).noneMatch(line -> line.contains("price"));
+  }
+
+  private static Services.Database database(String name, String sql) throws Exception {
+    server.execute("CREATE DATABASE " + name);
+    Services.Database place = place(server, name);
+    new PostgresTool(place).run("psql", "--command=" + sql);
+    return place;
+  }
+
+  @Test
+  void tablesCannotBeTruncatedBeforeTheDumpStarts() throws Exception {
+    Services.Database place = database("reloads", "CREATE UNLOGGED TABLE price ()");
+    try (TableLocks locks = TableLocks.take(place)) {
+      assertThat(locks.connection().isValid(0)).isTrue();
+      String reload = "--command=SET lock_timeout = '100ms'; TRUNCATE price";
+      assertThatThrownBy(() -> new PostgresTool(place).run("psql", reload))
+          .hasMessageContaining("timeout");
+    }
+  }
+
+  @Test
+  void aDumpThatWouldLackRowsOrCouldNotBeRestoredIsRefused() throws Exception {
+    Services.Database place =
+        database(
+            "migrates",
+            """
+            CREATE TYPE state AS ENUM ('paid'); CREATE TYPE address AS (city text);
+            CREATE TABLE sale AS SELECT 'paid'::state AS state, ROW('Cork')::address AS address;
+            CREATE VIEW sales AS TABLE sale; CREATE FUNCTION one() RETURNS integer RETURN 1;
+            CREATE INDEX by_state ON sale (state); CREATE SEQUENCE id;
+            CREATE MATERIALIZED VIEW note AS SELECT 'text' AS text
+            """);
+    dumpAfter(
+        place,
+        "ALTER TYPE state ADD VALUE 'sent'; REFRESH MATERIALIZED VIEW note; CREATE TABLE later ()");
+    for (String migration :
+        List.of(
+            "TRUNCATE sale",
+            "ALTER TYPE state RENAME VALUE 'paid' TO 'settled'",
+            "ALTER TYPE state RENAME TO status",
+            "ALTER TYPE address ADD ATTRIBUTE street text",
+            "ALTER VIEW sales RENAME TO all_sales",
+            "ALTER TABLE sale RENAME state TO old; ALTER TABLE sale ADD state text",
+            "ALTER INDEX by_state RENAME TO by_old",
+            "ALTER SEQUENCE id RESTART",
+            "DROP FUNCTION one")) {
+      assertThatThrownBy(() -> dumpAfter(place, migration), migration)
+          .hasMessageEndingWith("dropped during the dump");
+    }
+  }
+
+  /** Runs a migration between the cut and the dump, while no table is locked. */
+  private void dumpAfter(Services.Database place, String migration) throws Exception {
     try (Connection service = place.connect();
-        Connection job = place.connect();
-        Statement cut = service.createStatement();
-        Statement reload = job.createStatement()) {
-      cut.execute("CREATE UNLOGGED TABLE price AS SELECT 1 AS price");
-      service.setAutoCommit(false);
-      cut.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-      String snapshot;
-      try (ResultSet row = cut.executeQuery("SELECT pg_export_snapshot()")) {
-        row.next();
-        snapshot = row.getString(1);
-      }
-      try (TableLocks locks = TableLocks.take(place)) {
-        locks.use(snapshot);
-      }
-      try (TableLocks locks = TableLocks.take(place)) {
-        assertThat(locks.connection().isValid(0)).isTrue();
-        reload.execute("SET lock_timeout = '100ms'");
-        assertThatThrownBy(() -> reload.execute("TRUNCATE price")).hasMessageContaining("timeout");
-      }
-      reload.execute("TRUNCATE price; INSERT INTO price VALUES (2)");
-      try (TableLocks locks = TableLocks.take(place)) {
-        assertThatThrownBy(() -> locks.use(snapshot))
-            .isInstanceOf(BackupException.class)
-            .hasMessageContaining("price was truncated or rewritten");
+        Statement cut = service.createStatement()) {
+      cut.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
+      ResultSet row = cut.executeQuery("SELECT pg_export_snapshot()");
+      row.next();
+      Map<String, Long> none = Map.of();
+      ServicePart part =
+          new ServicePart("orders", row.getString(1), "0/1", 1, none, none, none, none, 0, 0, null);
+      new PostgresTool(place).run("psql", "--command=" + migration);
+      try (DatabaseDump dump = DatabaseDump.prepare("orders", place)) {
+        dump.save(part, new Backup(directory));
       }
     }
   }
