@@ -141,10 +141,9 @@ public final class Losses {
       TopicLog log)
       throws Exception {
     for (Map.Entry<ChannelName, Sent.Position> each : sent.entrySet()) {
-      long missing =
-          each.getValue().deleted() - handled.getOrDefault(each.getKey(), Position.NONE).number();
-      if (missing > 0 && databases.containsKey(each.getKey().peer())) {
-        addGone(sender, each.getKey(), each.getValue(), missing);
+      long last = handled.getOrDefault(each.getKey(), Position.NONE).number();
+      if (each.getValue().deleted() > last && databases.containsKey(each.getKey().peer())) {
+        addGone(sender, each.getKey(), each.getValue());
       }
     }
     Map<ChannelName, Position> unknown =
@@ -177,8 +176,7 @@ public final class Losses {
     return repairs.computeIfAbsent(service, none -> new ArrayList<>());
   }
 
-  private void addGone(String sender, ChannelName channel, Sent.Position sent, long missing)
-      throws Exception {
+  private void addGone(String sender, ChannelName channel, Sent.Position sent) throws Exception {
     long deleted = sent.deleted();
     List<Outbox.Row> next =
         database(sender)
@@ -187,7 +185,10 @@ public final class Losses {
     ChannelName origin = new ChannelName(sender, channel.partition());
     repairsOf(channel.peer())
         .add(connection -> Received.skipTo(connection, origin, new Position(deleted, checksum)));
-    add(sender, channel, Kind.GONE, missing, List.of());
+    // The repair also skips the messages before the gap that the receiver hasn't read yet.
+    long last =
+        database(channel.peer()).transaction(connection -> Received.last(connection, origin));
+    add(sender, channel, Kind.GONE, deleted - last, List.of());
   }
 
   private void addForgotten(String sender, Forgotten found) throws Exception {

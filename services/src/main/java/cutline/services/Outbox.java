@@ -133,7 +133,10 @@ final class Outbox {
     return rows(connection, condition, "number", channel.peer(), channel.partition(), after, last);
   }
 
-  /** Returns each channel's position after the message with the given number, if that is here. */
+  /**
+   * Returns each channel's position after the message with the given number, if the outbox still
+   * contains it.
+   */
   static Map<ChannelName, Position> positions(
       Connection connection, Map<ChannelName, Position> messages) throws SQLException {
     return Database.map(

@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, int timeline)
     implements AutoCloseable {
 
-  /** The rollback removes the savepoint that the driver's {@code autosave} option sets. */
+  /**
+   * The rollback removes the savepoint that the driver's {@code autosave} option sets. The position
+   * includes commits that are visible but not on disk yet.
+   */
   private static final String PIN =
       """
       ROLLBACK; BEGIN ISOLATION LEVEL REPEATABLE READ;
       SET LOCAL idle_in_transaction_session_timeout = '2min';
       SELECT CASE WHEN ? THEN pg_export_snapshot() END, lsn::text, ('x' || left(pg_walfile_name(lsn), 8))::bit(32)::int
-      FROM pg_current_wal_lsn() lsn
+      FROM pg_current_wal_insert_lsn() lsn
       """;
 
   /**

@@ -17,7 +17,7 @@ final class Received {
    * the same numbers to other messages. So two positions match only if their checksums do, too.
    *
    * @param number the last message's number
-   * @param checksum of the times at which all the messages were written; never negative
+   * @param checksum a checksum of the order and the times of all these messages; never negative
    */
   record Position(long number, long checksum) {
 
@@ -29,9 +29,8 @@ final class Received {
 
     /** Returns the position after the next message, which was written at {@code sentAt}. */
     Position next(long sentAt) {
-      long hash = sentAt * SCATTER;
-      hash = (hash ^ (hash >>> Integer.SIZE)) * SCATTER;
-      return new Position(number + 1, (checksum + hash) & Long.MAX_VALUE);
+      long hash = (checksum + sentAt) * SCATTER;
+      return new Position(number + 1, (hash ^ (hash >>> Integer.SIZE)) & Long.MAX_VALUE);
     }
 
     private static Position of(ResultSet row) throws SQLException {

@@ -13,7 +13,7 @@ final class Sent {
    * The position of an outgoing channel.
    *
    * @param number the last assigned number
-   * @param checksum of all messages up to that number, as in {@link Received.Position}
+   * @param checksum a checksum of all messages up to that number, as in {@link Received.Position}
    * @param deleted the last confirmed number, up to which messages are deleted from the outbox
    */
   record Position(long number, long checksum, long deleted) {

@@ -81,7 +81,7 @@ CREATE TABLE cutline.sent (
   receiver  text    NOT NULL,
   partition integer NOT NULL,
   number    bigint  NOT NULL DEFAULT 0,        -- the last assigned number
-  checksum  bigint  NOT NULL DEFAULT 0,        -- of all messages up to that number
+  checksum  bigint  NOT NULL DEFAULT 0,        -- a checksum of all messages up to that number
   deleted   bigint  NOT NULL DEFAULT 0,        -- the last confirmed number, up to which rows are deleted
   PRIMARY KEY (receiver, partition, number)
 );
@@ -99,7 +99,7 @@ CREATE TABLE cutline.received (
   sender    text    NOT NULL,
   partition integer NOT NULL,
   number    bigint  NOT NULL DEFAULT 0,        -- the last handled number
-  checksum  bigint  NOT NULL DEFAULT 0,        -- of all messages up to that number
+  checksum  bigint  NOT NULL DEFAULT 0,        -- a checksum of all messages up to that number
   PRIMARY KEY (sender, partition, number)
 );
 

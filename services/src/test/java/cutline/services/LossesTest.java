@@ -187,6 +187,7 @@ class LossesTest extends ServiceFixture {
     execute(sender, "DELETE FROM cutline.outbox");
     execute(sender, "UPDATE cutline.sent SET number = 5, deleted = 5");
     receive(partition, after(3));
+    addToTopic(partition, 4); // The receiver will skip this message, too.
     Losses losses = find();
     assertThat(losses.list()).extracting(LossesTest::text).containsExactly("GONE 2 []");
     losses.accept();

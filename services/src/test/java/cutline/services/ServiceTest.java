@@ -65,7 +65,8 @@ class ServiceTest extends ServiceFixture {
             numbered(1, 100, 0, "first"),
             numbered(2, 200, checksum(100), "second"),
             numbered(3, 300, checksum(100, 201), "after another second"),
-            numbered(3, 300, checksum(101, 200), "after another first"));
+            numbered(3, 300, checksum(101, 200), "after another first"),
+            numbered(3, 300, checksum(200, 100), "after another order"));
     for (ConsumerRecord<String, byte[]> record : records) {
       take(database, receiver, record, null);
     }
