@@ -176,7 +176,10 @@ final class ServiceRow {
             AND usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))
           AND state = 'active' AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
           AND pid IN (SELECT pid FROM pg_locks JOIN pg_class ON oid = relation
-            WHERE relnamespace = 'cutline'::regnamespace AND relname IN ('service', 'received', 'set_aside'))
+            WHERE relnamespace = 'cutline'::regnamespace AND (relname IN ('service', 'received', 'set_aside')
+              -- Be more patient with the application's own transactions.
+              OR relname = 'outbox' AND mode = 'RowExclusiveLock'
+                AND state_change < now() - interval '10 s' AND query NOT ILIKE '%COPY%'))
         """);
   }
 

@@ -6,8 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import cutline.servers.PostgresCluster;
+import java.io.InputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,6 +80,33 @@ class TimeLimitsTest extends ServiceFixture {
         } finally {
           frozen.abort(Runnable::run);
         }
+      }
+    }
+  }
+
+  @Test
+  void anApplicationThatFreezesInTheMiddleOfAStatementLosesItsLocks() throws Exception {
+    DataSource database = database("half-upload");
+    PipedOutputStream rest = new PipedOutputStream();
+    InputStream half = new PipedInputStream(rest, 500_000);
+    rest.write(new byte[500_000]);
+    String send = "SELECT cutline.send('other', 'text', NULL, 'one')";
+    Connection importing = freeze("half-upload", send);
+    try (Connection frozen = database.getConnection();
+        Connection other = database.getConnection()) {
+      frozen.setAutoCommit(false);
+      run(frozen, send);
+      PreparedStatement upload = frozen.prepareStatement("SELECT length(?)");
+      upload.setBinaryStream(1, half, 1_000_000);
+      Future<Boolean> uploaded = Database.THREADS.submit(() -> upload.execute());
+      try {
+        assertThat(await().atMost(TIMEOUT).until(() -> ServiceRow.endFrozen(other), n -> n > 0))
+            .as("ended sessions, without the one that runs COPY")
+            .isOne();
+      } finally {
+        rest.close();
+        await().atMost(TIMEOUT).until(uploaded::isDone);
+        importing.abort(Runnable::run);
       }
     }
   }
