@@ -126,8 +126,8 @@ final class Broker {
   }
 
   /**
-   * Returns a consumer whose fetches don't wait for new records, which would delay its next
-   * request.
+   * Returns a consumer whose fetches don't wait for new records. A waiting fetch would delay the
+   * consumer's next request.
    */
   KafkaConsumer<String, byte[]> impatientConsumer() {
     return consumer(Map.of("group.id", "none", "fetch.max.wait.ms", 0, "max.poll.records", 500));

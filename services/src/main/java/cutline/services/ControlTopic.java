@@ -70,6 +70,10 @@ final class ControlTopic implements AutoCloseable {
     consumer.assign(List.of(partition));
   }
 
+  long lastRead() {
+    return lastRead;
+  }
+
   void seekAfter(long number) {
     consumer.seek(partition, number);
     lastRead = number;

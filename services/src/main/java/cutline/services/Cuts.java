@@ -3,8 +3,10 @@ package cutline.services;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
@@ -50,7 +52,7 @@ final class Cuts implements AutoCloseable {
   /** Guards the following fields. */
   private final ReentrantLock askingKafka = new ReentrantLock();
 
-  private @Nullable KafkaConsumer<String, byte[]> consumer;
+  private volatile @Nullable KafkaConsumer<String, byte[]> client;
   private long askedAt = System.nanoTime();
   private @Nullable Answer answer;
 
@@ -78,7 +80,9 @@ final class Cuts implements AutoCloseable {
         return false;
       }
     }
-    await(snapshot, state);
+    if (state.stopped() == null) {
+      await(snapshot);
+    }
     return true;
   }
 
@@ -88,11 +92,14 @@ final class Cuts implements AutoCloseable {
       return;
     }
     ServiceRow.State state = state();
+    if (state.stopped() != null) {
+      return; // A stopped service makes no cuts.
+    }
     Answer topic = number > state.announced() ? ask(state.cut()) : null;
     if (topic != null) {
-      await(topic.requiredCut(number), state);
+      await(topic.requiredCut(number));
     } else if (number <= state.announced() + MAX_MISSED) {
-      await(number, state);
+      await(number);
     }
   }
 
@@ -102,13 +109,10 @@ final class Cuts implements AutoCloseable {
     return state;
   }
 
-  /**
-   * Skips the cut if it takes too long. Doesn't wait if the service has stopped, because it then
-   * makes no cuts.
-   */
-  private void await(long snapshot, ServiceRow.State state) throws Exception {
+  /** Waits until this service has made its cut, or skips the cut if that takes too long. */
+  private void await(long snapshot) throws Exception {
     long until = System.nanoTime() + TIMEOUT.toNanos();
-    while (state.stopped() == null && !isMade(snapshot)) {
+    while (!isMade(snapshot)) {
       if (System.nanoTime() - until > 0) {
         skip(snapshot);
         break;
@@ -131,6 +135,7 @@ final class Cuts implements AutoCloseable {
       }
       return answer;
     } catch (KafkaException e) {
+      close(); // The next question gets a new client.
       return null;
     } finally {
       askingKafka.unlock();
@@ -138,7 +143,9 @@ final class Cuts implements AutoCloseable {
   }
 
   private Answer readAfter(long cut) {
-    consumer = consumer == null ? service.broker().impatientConsumer() : consumer;
+    KafkaConsumer<String, byte[]> consumer =
+        Objects.requireNonNullElseGet(client, service.broker()::impatientConsumer);
+    client = consumer;
     TopicPartition control = new TopicPartition(Broker.controlTopic(service.epoch()), 0);
     long end = consumer.endOffsets(List.of(control), TIMEOUT).getOrDefault(control, 0L);
     Set<Long> withoutCut = new HashSet<>();
@@ -181,12 +188,22 @@ final class Cuts implements AutoCloseable {
     }
   }
 
+  /** Makes the current or next question to Kafka fail, so that a client that hangs is replaced. */
+  void wakeUp() {
+    KafkaConsumer<String, byte[]> consumer = client;
+    if (consumer != null) {
+      consumer.wakeup();
+    }
+  }
+
   @Override
   public void close() {
     askingKafka.lock();
     try {
+      KafkaConsumer<String, byte[]> consumer = client;
+      client = null;
       if (consumer != null) {
-        consumer.close();
+        consumer.close(CloseOptions.timeout(Duration.ZERO));
       }
     } finally {
       askingKafka.unlock();

@@ -81,7 +81,12 @@ final class Participant implements AutoCloseable {
       return false;
     }
     control.requireBroker(); // A relay that can't read claims couldn't object to a copy.
-    right.database().transaction(right::keep);
+    long announced = right.database().transaction(right::keep).announced();
+    if (announced > control.lastRead()) {
+      // An instance that can't reach Kafka may have believed a forged header. The other services
+      // would ignore all messages with that number.
+      control.fillUpTo(announced);
+    }
     renewAt = now + RENEWAL_INTERVAL.toNanos();
     return true;
   }

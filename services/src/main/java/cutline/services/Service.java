@@ -156,6 +156,7 @@ public final class Service implements AutoCloseable {
         warn("this machine's clock was set back");
         Objects.requireNonNull(threads.get("relay")).interrupt();
         replaceReceiver();
+        cuts.wakeUp();
       }
     }
   }

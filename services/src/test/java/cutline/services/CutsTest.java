@@ -80,6 +80,22 @@ class CutsTest extends ServiceFixture {
     }
   }
 
+  @Test
+  void aLogPositionIncludesCommitsThatAreNotOnDiskYet() throws Exception {
+    DataSource database = database("unflushed");
+    Database own = new Database(database);
+    String insert =
+        """
+        SET LOCAL synchronous_commit = off; SELECT cutline.send('other', 'text', NULL, 'one')
+        """;
+    own.transaction(connection -> Database.one(connection, row -> row, insert));
+    String committed = read(database, "SELECT pg_current_wal_insert_lsn()").getFirst();
+    try (Pin pin = Pin.take(own, false)) {
+      assertThat(read(database, "SELECT '%s'::pg_lsn >= '%s'".formatted(pin.lsn(), committed)))
+          .containsExactly("t");
+    }
+  }
+
   /** Returns the database of a service that has joined, and no longer runs. */
   private DataSource stopped(String name) throws Exception {
     DataSource database = database(name);
@@ -280,10 +296,24 @@ class CutsTest extends ServiceFixture {
                   return method.invoke(database, arguments);
                 });
     Service service = idle("halted", counted);
-    execute(database, "UPDATE cutline.service SET stopped = 'by a test', announced = 5");
+    execute(database, "UPDATE cutline.service SET stopped = 'by a test'");
     queries.set(0);
     service.extract(Map.of(Service.HEADER, service.epoch() + ".5"));
     assertThat(queries).hasValue(1);
+  }
+
+  @Test
+  void messagesArriveAfterAnInstanceWithoutKafkaHasBelievedForgedHeaders() throws Exception {
+    DataSource sender = database("believes");
+    DataSource receiver = database("doubts");
+    Service service = start("believes", sender);
+    start("doubts", receiver);
+    send(sender, "doubts", "one");
+    awaitEffects(receiver, "one");
+    long announced = ServiceRow.state(new Database(sender)).announced();
+    new Cuts(service, new Database(sender)).skip(announced + 2_000);
+    send(sender, "doubts", "two");
+    awaitEffects(receiver, "one", "two");
   }
 
   @Test
