@@ -5,52 +5,68 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
- * The parts of a database's schema that must not change between a snapshot and the end of its dump.
- * A table that was truncated or rewritten would be empty in the dump. If an object was renamed or
- * dropped, {@code pg_dump} would mix the old and the new schema, and the restore would fail.
- *
- * @param names each object's name, keyed by a text that changes if the object does
+ * The parts of a database's schema that must not change between a snapshot and its dump. A table
+ * that was truncated or rewritten would be empty in the dump. If an object was renamed or dropped,
+ * {@code pg_dump} would mix the old and the new schema, and the restore would fail.
  */
-record Catalog(Map<String, String> names) {
+record Catalog(Set<Entry> entries) {
+
+  /**
+   * An object in the database.
+   *
+   * @param affectsData whether a change matters even after {@code pg_dump} has locked the tables
+   *     and read the schema
+   * @param details a string that changes when the object changes
+   */
+  private record Entry(String name, boolean affectsData, String details) {}
 
   private static final String QUERY =
       """
-      SELECT o::text, name FROM (
-        SELECT oid, relnamespace, relname, concat(CASE WHEN relkind IN ('r', 'S') THEN relfilenode END,
+      SELECT name, affects_data, o::text FROM (
+        SELECT oid, relnamespace, relname, relkind IN ('c', 'S'), concat(CASE WHEN relkind IN ('r', 'S') THEN relfilenode END,
           ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 ORDER BY attnum)) FROM pg_class c
-        UNION ALL SELECT oid, typnamespace, typname, '' FROM pg_type WHERE typrelid = 0 AND typelem = 0
-        UNION ALL SELECT e.oid, typnamespace, typname, enumlabel::text FROM pg_enum e JOIN pg_type t ON t.oid = enumtypid
-        UNION ALL SELECT oid, pronamespace, proname, '' FROM pg_proc
-        UNION ALL SELECT oid, collnamespace, collname, '' FROM pg_collation
-        UNION ALL SELECT oid, cfgnamespace, cfgname, '' FROM pg_ts_config
-        UNION ALL SELECT oid, oid, nspname, '' FROM pg_namespace) o (id, schema, name, details)
+        UNION ALL SELECT e.oid, typnamespace, typname, true, enumlabel::text FROM pg_enum e JOIN pg_type t ON t.oid = enumtypid
+        UNION ALL SELECT oid, typnamespace, typname, false, '' FROM pg_type WHERE typrelid = 0 AND typelem = 0
+        UNION ALL SELECT oid, pronamespace, proname, false, CASE prosrc WHEN '' THEN xmin::text END FROM pg_proc -- BEGIN ATOMIC
+        UNION ALL SELECT t.oid, relnamespace, tgname, false, t.xmin::text FROM pg_trigger t JOIN pg_class c ON c.oid = tgrelid
+        UNION ALL SELECT oid, stxnamespace, stxname, false, '' FROM pg_statistic_ext
+        UNION ALL SELECT oid, oprnamespace, oprname, false, '' FROM pg_operator
+        UNION ALL SELECT oid, opcnamespace, opcname, false, '' FROM pg_opclass
+        UNION ALL SELECT oid, connamespace, conname, false, '' FROM pg_constraint
+        UNION ALL SELECT oid, dictnamespace, dictname, false, '' FROM pg_ts_dict
+        UNION ALL SELECT oid, collnamespace, collname, false, '' FROM pg_collation
+        UNION ALL SELECT oid, cfgnamespace, cfgname, false, '' FROM pg_ts_config
+        UNION ALL SELECT oid, oid, nspname, true, '' FROM pg_namespace) o (id, schema, name, affects_data, details)
       WHERE schema IN (SELECT oid FROM pg_namespace WHERE nspname NOT LIKE 'pg\\_%') ORDER BY id
       """;
 
   static Catalog read(Connection connection) throws SQLException {
-    Map<String, String> names = new LinkedHashMap<>();
+    Set<Entry> entries = new LinkedHashSet<>();
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(QUERY)) {
       while (row.next()) {
-        names.put(row.getString(1), row.getString(2));
+        entries.add(new Entry(row.getString(1), row.getBoolean(2), row.getString(3)));
       }
     }
-    return new Catalog(names);
+    return new Catalog(entries);
   }
 
-  void requireUnchanged(Services.Database database) throws SQLException, BackupException {
+  static Catalog read(Services.Database database) throws SQLException {
     try (Connection connection = database.connect()) {
-      Map<String, String> now = read(connection).names();
-      for (Map.Entry<String, String> before : names.entrySet()) {
-        if (!now.containsKey(before.getKey())) {
-          throw new BackupException(
-              Kind.INCOMPLETE,
-              before.getValue() + " was truncated, altered or dropped during the dump");
-        }
+      return read(connection);
+    }
+  }
+
+  /** If {@code isOnlyData} is true, this ignores the changes that can't affect the dumped rows. */
+  void requireUnchanged(Catalog later, boolean isOnlyData) throws BackupException {
+    for (Entry entry : entries) {
+      if (!later.entries.contains(entry) && (entry.affectsData() || !isOnlyData)) {
+        throw new BackupException(
+            Kind.INCOMPLETE, entry.name() + " was truncated, altered or dropped during the dump");
       }
     }
   }

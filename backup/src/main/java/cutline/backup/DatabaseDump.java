@@ -2,15 +2,21 @@ package cutline.backup;
 
 import cutline.backup.BackupException.Kind;
 import cutline.services.ServicePart;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Dumps a service's database. Create this before taking the snapshot, because it locks the
  * database's tables.
  */
 record DatabaseDump(Services.Database database, TableLocks locks) implements AutoCloseable {
+
+  private static final long POLL_MILLIS = 100;
 
   static DatabaseDump prepare(String service, Services.Database database) throws BackupException {
     try {
@@ -28,7 +34,28 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
       locks.use("" + part.exported());
       // Read these first, because the connection may be lost during a long dump.
       Map<String, List<String>> roles = DumpedRoles.read(locks.connection());
-      Catalog catalog = Catalog.read(locks.connection());
+      dump(part, backup.file(file), Catalog.read(locks.connection()));
+      return Manifest.service(part, file, backup.digest(file), roles);
+    } catch (SQLException | BackupException e) {
+      String gaveWay = locks.watch().reason();
+      throw gaveWay == null ? e : new BackupException(Kind.INCOMPLETE, gaveWay, e);
+    }
+  }
+
+  /**
+   * Compares the catalog twice, because the locks protect only tables, and their connection may be
+   * lost. Most changes are harmless once {@code pg_dump} has read the schema. It writes nothing
+   * before that.
+   */
+  private void dump(ServicePart part, Path file, Catalog atCut) throws Exception {
+    CountDownLatch ended = new CountDownLatch(1);
+    FutureTask<Catalog> afterSchema =
+        new FutureTask<>(() -> {
+          while (file.toFile().length() == 0 && !ended.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {}
+          return Catalog.read(database);
+        });
+    Thread.ofPlatform().daemon().start(afterSchema);
+    try {
       new PostgresTool(database)
           .run(
               "pg_dump",
@@ -36,14 +63,12 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
               "--format=custom",
               "--snapshot=" + part.exported(),
               "--lock-wait-timeout=5000",
-              "--file=" + backup.file(file));
-      // The locks protect only tables, and their connection may have been lost.
-      catalog.requireUnchanged(database);
-      return Manifest.service(part, file, backup.digest(file), roles);
-    } catch (SQLException | BackupException e) {
-      String gaveWay = locks.watch().reason();
-      throw gaveWay == null ? e : new BackupException(Kind.INCOMPLETE, gaveWay, e);
+              "--file=" + file);
+    } finally {
+      ended.countDown();
     }
+    atCut.requireUnchanged(afterSchema.get(), false);
+    atCut.requireUnchanged(Catalog.read(database), true);
   }
 
   @Override

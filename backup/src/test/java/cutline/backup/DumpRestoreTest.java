@@ -138,7 +138,7 @@ class DumpRestoreTest {
         .hasMessageContaining("connect to PostgreSQL directly");
   }
 
-  /** Otherwise, a repeated restore would take the database for a complete one. */
+  /** Otherwise, a repeated restore would mistake the database for a complete one. */
   @Test
   void aRestoreThatFailsAfterTheLargeObjectsLeavesNothing() throws Exception {
     server.execute("CREATE ROLE gone");
@@ -196,10 +196,23 @@ class DumpRestoreTest {
             "ALTER TABLE sale RENAME state TO old; ALTER TABLE sale ADD state text",
             "ALTER INDEX by_state RENAME TO by_old",
             "ALTER SEQUENCE id RESTART",
+            "CREATE OR REPLACE FUNCTION one() RETURNS integer RETURN 2",
             "DROP FUNCTION one")) {
       assertThatThrownBy(() -> dumpAfter(place, migration), migration)
           .hasMessageEndingWith("dropped during the dump");
     }
+  }
+
+  @Test
+  void fewChangesMatterOnceTheSchemaHasBeenDumped() throws Exception {
+    Services.Database place =
+        database("late", "CREATE TYPE state AS ENUM ('paid'); CREATE VIEW one AS SELECT 1");
+    Catalog atCut = Catalog.read(place);
+    new PostgresTool(place).run("psql", "--command=DROP VIEW one");
+    atCut.requireUnchanged(Catalog.read(place), true);
+    new PostgresTool(place).run("psql", "--command=ALTER TYPE state RENAME VALUE 'paid' TO 'due'");
+    assertThatThrownBy(() -> atCut.requireUnchanged(Catalog.read(place), true))
+        .hasMessageStartingWith("state was");
   }
 
   /** Runs a migration between the cut and the dump, while no table is locked. */
