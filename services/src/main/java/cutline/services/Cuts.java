@@ -11,6 +11,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for this service's cuts, which another instance may be making. */
@@ -134,8 +135,10 @@ final class Cuts implements AutoCloseable {
         answer = service.isOpen() ? readAfter(cut) : null;
       }
       return answer;
+    } catch (WakeupException e) {
+      close();
+      return ask(cut);
     } catch (KafkaException e) {
-      close(); // The next question gets a new client.
       return null;
     } finally {
       askingKafka.unlock();
@@ -188,7 +191,7 @@ final class Cuts implements AutoCloseable {
     }
   }
 
-  /** Makes the current or next question to Kafka fail, so that a client that hangs is replaced. */
+  /** Replaces the client during its current or next request, because the client may hang. */
   void wakeUp() {
     KafkaConsumer<String, byte[]> consumer = client;
     if (consumer != null) {

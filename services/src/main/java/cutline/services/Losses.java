@@ -185,7 +185,7 @@ public final class Losses {
     ChannelName origin = new ChannelName(sender, channel.partition());
     repairsOf(channel.peer())
         .add(connection -> Received.skipTo(connection, origin, new Position(deleted, checksum)));
-    // The repair also skips the messages before the gap that the receiver hasn't read yet.
+    // The repair also skips any unread messages before the gap.
     long last =
         database(channel.peer()).transaction(connection -> Received.last(connection, origin));
     add(sender, channel, Kind.GONE, deleted - last, List.of());

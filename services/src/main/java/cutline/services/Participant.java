@@ -83,8 +83,8 @@ final class Participant implements AutoCloseable {
     control.requireBroker(); // A relay that can't read claims couldn't object to a copy.
     long announced = right.database().transaction(right::keep).announced();
     if (announced > control.lastRead()) {
-      // An instance that can't reach Kafka may have believed a forged header. The other services
-      // would ignore all messages with that number.
+      // An instance that can't reach Kafka may have announced a forged header's number. Fill the
+      // topic up to it, or the other services would ignore this service's messages.
       control.fillUpTo(announced);
     }
     renewAt = now + RENEWAL_INTERVAL.toNanos();

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class Received {
 
   /**
-   * The messages handled in a channel. If a sender's database has lost its last commits, it gives
-   * the same numbers to other messages. So two positions match only if their checksums do, too.
+   * The messages handled in a channel. If a sender's database has lost its last commits, it reuses
+   * their numbers for other messages. So two positions match only if their checksums do, too.
    *
    * @param number the last message's number
    * @param checksum a checksum of the order and the times of all these messages; never negative

@@ -179,7 +179,7 @@ final class ServiceRow {
             WHERE relnamespace = 'cutline'::regnamespace AND (relname IN ('service', 'received', 'set_aside')
               -- Be more patient with the application's own transactions.
               OR relname = 'outbox' AND mode = 'RowExclusiveLock'
-                AND state_change < now() - interval '10 s' AND query NOT ILIKE '%COPY%'))
+                AND state_change < now() - interval '10 s' AND query !~* '\\mCOPY\\s'))
         """);
   }
 
