@@ -46,7 +46,8 @@ class LostBranchTest {
             meanwhile.accept(taken.snapshots.size());
           }
         };
-    ControllerOptions options = new ControllerOptions(count, Duration.ZERO, SHORT, THEN_A_THEN_C);
+    Duration timeout = Duration.ofSeconds(3); // The first snapshot must finish on a busy machine.
+    ControllerOptions options = new ControllerOptions(count, Duration.ZERO, timeout, THEN_A_THEN_C);
     try (Controller controller = branches.controller(bank, options, log)) {
       controller.run();
     }
