@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +43,12 @@ final class Relay implements Service.Loop {
   /** Delays the resending of large messages, whose copies would otherwise fill a slow network. */
   private static final long DELAY_NANOS_PER_BYTE = 50_000;
 
+  /** If an earlier message was lost, the receiver has to drop up to this many in a channel. */
+  private static final int MAX_SENT_AHEAD = 10_000;
+
+  /** How many missing topics to look for again each second. Each takes a round trip to Kafka. */
+  private static final int MAX_RECHECKED = 10;
+
   private static final class Channel {
     private long number;
     private long checksum;
@@ -50,8 +58,11 @@ final class Relay implements Service.Loop {
 
     private long sent;
 
-    /** How far messages had been sent when a confirmation was overdue. */
+    /** How far messages have been sent, if {@link #sent} has gone back to resend some. */
     private long sentBefore;
+
+    /** Whether a confirmation is overdue, although nothing shows that a message was lost. */
+    private volatile boolean isProbing;
 
     private long retryDelay = RETRY_DELAY.toNanos();
     private long waitingSince;
@@ -64,8 +75,17 @@ final class Relay implements Service.Loop {
       sent = stored.deleted();
     }
 
+    /**
+     * Returns whether a new message may be sent although a confirmation is overdue. The
+     * confirmation may only be waiting in this service's topic, behind a backlog or a slow handler.
+     */
+    private boolean maySendAhead(long next) {
+      return isProbing && next == sentBefore + 1 && next - deleted <= MAX_SENT_AHEAD;
+    }
+
     private void confirmed(long upTo, long now) {
       if (upTo > deleted) {
+        isProbing = false;
         deleted = upTo;
         if (upTo > sent) { // More was confirmed than was resent, so the receiver is only slow.
           sent = Math.max(upTo, sentBefore);
@@ -81,6 +101,7 @@ final class Relay implements Service.Loop {
   private final RelayRight right;
   private final Map<ChannelName, Channel> channels = new HashMap<>();
   private final Map<String, Boolean> receivers = new ConcurrentHashMap<>();
+  private final SequencedSet<String> missing = new LinkedHashSet<>();
   private final Set<String> reportedMissing = new HashSet<>();
 
   /** The bytes that Kafka has not acknowledged yet. A limit keeps its client from blocking. */
@@ -129,7 +150,9 @@ final class Relay implements Service.Loop {
       long dueAt = System.nanoTime();
       while (service.isOpen()) {
         if (participant.renewIfDue()) {
-          receivers.values().removeIf(exists -> !exists);
+          for (int i = 0; i < MAX_RECHECKED && !missing.isEmpty(); i++) {
+            receivers.remove(missing.removeFirst());
+          }
         }
         Duration pause = Duration.ofNanos(Math.max(0, dueAt - System.nanoTime()));
         announced = Math.max(announced, participant.react(pause));
@@ -219,10 +242,12 @@ final class Relay implements Service.Loop {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")
-  private void send(KafkaProducer<String, byte[]> producer, Participant participant, Row row) {
+  private void send(KafkaProducer<String, byte[]> producer, Participant participant, Row row)
+      throws Exception {
     Channel channel = channel(row.channel());
     String receiver = row.channel().peer();
-    if (row.number() != channel.sent + 1 || !exists(receiver, participant)) {
+    boolean isNext = row.number() == channel.sent + 1;
+    if (!(isNext || channel.maySendAhead(row.number())) || !exists(receiver, participant)) {
       return;
     }
     if (channel.sent == channel.deleted) {
@@ -230,7 +255,11 @@ final class Relay implements Service.Loop {
       channel.maxBytes = 0;
     }
     channel.maxBytes = Math.max(channel.maxBytes, row.bytes());
-    channel.sent++;
+    if (isNext) {
+      channel.sent++;
+    } else {
+      channel.sentBefore++;
+    }
     sentAt = System.nanoTime();
     Message message = row.message();
     String topic = Broker.topic(service.epoch(), receiver);
@@ -252,6 +281,9 @@ final class Relay implements Service.Loop {
         record,
         (metadata, failure) -> {
           unacknowledged.addAndGet(-bytes);
+          if (failure != null) {
+            channel.isProbing = false;
+          }
           // Log only one failure per receiver until its topic has been checked again.
           if (failure != null && receivers.remove(receiver) != null) {
             service.warn("Kafka did not accept a message: " + failure);
@@ -264,9 +296,10 @@ final class Relay implements Service.Loop {
    * Returns whether a receiver's topic exists. If a message were sent to a missing topic, Kafka
    * would create the topic with too few partitions.
    */
-  private boolean exists(String receiver, Participant participant) {
+  private boolean exists(String receiver, Participant participant) throws Exception {
     Boolean exists = receivers.get(receiver);
     if (exists == null) {
+      participant.renewIfDue(); // A faulty service may send to thousands of names.
       String reason = "service %s has never been started";
       try {
         exists = participant.hasTopicOf(receiver);
@@ -275,6 +308,9 @@ final class Relay implements Service.Loop {
         reason = "Kafka's ACLs deny access to the topic of service %s";
       }
       receivers.put(receiver, exists);
+      if (!exists) {
+        missing.add(receiver);
+      }
       if (!exists && reportedMissing.add(receiver)) {
         service.warn(reason.formatted(receiver) + ", so messages to it are waiting");
       }
@@ -300,6 +336,7 @@ final class Relay implements Service.Loop {
       long delay = channel.retryDelay + channel.maxBytes * DELAY_NANOS_PER_BYTE;
       boolean isLate = channel.sent > channel.deleted && now - channel.waitingSince >= delay;
       if (isLate) {
+        channel.isProbing = true;
         channel.sentBefore = Math.max(channel.sentBefore, channel.sent);
         channel.sent = channel.deleted;
         channel.retryDelay = Math.min(2 * channel.retryDelay, MAX_RETRY_DELAY.toNanos());
