@@ -78,6 +78,7 @@ final class HandlerConnection implements AutoCloseable {
     return (Connection) proxy(Connection.class, connection, null);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private Object proxy(Class<?> type, Object target, @Nullable Object parent) {
     return Proxy.newProxyInstance(
         HandlerConnection.class.getClassLoader(),
@@ -85,7 +86,9 @@ final class HandlerConnection implements AutoCloseable {
         (self, method, arguments) -> {
           String name = method.getName();
           if (name.equals("getConnection") || name.equals("getStatement")) {
-            return parent;
+            return method.getReturnType().isInstance(parent) ? parent : null;
+          } else if (name.equals("equals")) {
+            return self == arguments[0];
           } else if (parent == null && name.equals("close")) {
             return null;
           } else if (name.equals("cancel")) { // Must not wait for the statement that it cancels.

@@ -378,9 +378,10 @@ final class Receiver implements Service.Loop {
 
   private static Message message(ConsumerRecord<String, byte[]> record, Numbered numbered) {
     Map<String, String> headers = new LinkedHashMap<>();
+    Header envelope = record.headers().lastHeader(Envelope.HEADER);
     for (Header header : record.headers()) {
       byte[] value = header.value();
-      if (value != null && !header.key().equals(Envelope.HEADER)) {
+      if (value != null && !header.equals(envelope)) {
         headers.put(header.key(), new String(value, StandardCharsets.UTF_8));
       }
     }

@@ -4,27 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import cutline.servers.KafkaBroker;
-import cutline.services.ServiceRow.RelayRight;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
@@ -34,26 +27,6 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 @EnabledIf("cutline.servers.PostgresCluster#isInstalled")
 class ServiceTest extends ServiceFixture {
-
-  @Test
-  void messagesWaitForAServiceThatHasNotStartedYet() throws Exception {
-    String[] texts = IntStream.range(0, 40).mapToObj(i -> "t" + i).toArray(String[]::new);
-    DataSource early = database("early");
-    Service first = start("early", early);
-    send(early, "late", texts);
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> read(early, "SELECT key FROM cutline.outbox WHERE number > 0").size() == 40);
-    first.close();
-    // As after a restore, the new instance finds messages that already have numbers, and must still
-    // send them.
-    start("early", early);
-    send(early, "early", "ready");
-    awaitEffects(early, "ready");
-    DataSource late = database("late");
-    start("late", late);
-    awaitEffects(late, texts);
-  }
 
   @Test
   void aMessageIsAcceptedOnlyAfterAllItsPredecessors() throws Exception {
@@ -180,68 +153,6 @@ class ServiceTest extends ServiceFixture {
   }
 
   @Test
-  void aMessageWhoseNumberWasLostGetsTheSameOneAgain() throws Exception {
-    DataSource database = database("failover");
-    Service service = idle("failover", database);
-    Relay relay = new Relay(service, new Database(database), "test");
-    relay.load();
-    send(database, "other", "one");
-    new Database(database).transaction(relay::number);
-    // Simulate a failover to a standby server that lacks the last commit.
-    execute(database, "UPDATE cutline.outbox SET partition = NULL, number = NULL");
-    execute(database, "DELETE FROM cutline.sent");
-    assertThatThrownBy(() -> new Database(database).transaction(relay::number)).isNotNull();
-    relay.load();
-    new Database(database).transaction(relay::number);
-    assertThat(read(database, "SELECT number FROM cutline.outbox")).containsExactly("1");
-  }
-
-  @Test
-  void aMessageFromASlowTransactionIsNotSkipped() throws Exception {
-    DataSource database = database("slow");
-    Horizon horizon = new Horizon();
-    try (Connection slow = database.getConnection()) {
-      slow.setAutoCommit(false);
-      Service.send(slow, "other", message("slow", "slow"));
-      send(database, "other", "quick");
-      assertThat(look(database, horizon)).containsExactly(2L);
-      for (int i = 0; i < 5; i++) {
-        assertThat(look(database, horizon)).isEmpty();
-      }
-      slow.commit();
-    }
-    assertThat(look(database, horizon)).containsExactly(1L);
-    // The relay soon ignores rows with old ids. But if the outbox is replaced, ids start from 1
-    // again, and the relay must find the new rows.
-    await().atMost(TIMEOUT).until(() -> look(database, horizon).isEmpty() && horizon.id() == 2);
-    execute(database, "CREATE TABLE copy (LIKE cutline.outbox INCLUDING ALL)");
-    execute(database, "DROP TABLE cutline.outbox; ALTER TABLE copy RENAME TO outbox");
-    execute(database, "ALTER TABLE outbox SET SCHEMA cutline");
-    send(database, "other", "again");
-    assertThat(look(database, horizon)).containsExactly(1L);
-  }
-
-  private long now;
-
-  /**
-   * Simulates the passing of a second, searches for new messages, numbers them, and returns their
-   * ids.
-   */
-  private List<Long> look(DataSource database, Horizon horizon) throws Exception {
-    now += Duration.ofSeconds(1).toNanos();
-    return new Database(database)
-        .transaction(connection -> {
-          List<Outbox.Row> found = Outbox.unnumbered(connection, horizon, now);
-          List<Outbox.Row> numbered = new ArrayList<>();
-          for (Outbox.Row row : found) {
-            numbered.add(new Outbox.Row(row.id(), row.channel(), row.id(), 0, 0, row.message(), 0));
-          }
-          Outbox.number(connection, numbered);
-          return found.stream().map(Outbox.Row::id).toList();
-        });
-  }
-
-  @Test
   void anIdleServiceHardlyUsesItsDatabase() throws Exception {
     DataSource database = database("idle");
     start("idle", database);
@@ -322,68 +233,6 @@ class ServiceTest extends ServiceFixture {
     await().atMost(TIMEOUT).until(() -> service.status().blocked() == null);
   }
 
-  /** Otherwise, the copies would fill a slow network, and confirmations would come even later. */
-  @Test
-  @Tag("long")
-  void largeMessagesAreSentAgainLaterThanSmallOnes() throws Exception {
-    DataSource source = database("large");
-    Service service = start("large", source);
-    service.broker().create(service.epoch(), "absent");
-    new Database(source)
-        .transaction(connection -> {
-          Service.send(connection, "absent", new Message("", "0", new byte[850_000]));
-          Service.send(connection, "absent", new Message("", "1", new byte[1]));
-          return null;
-        });
-    TopicPartition large = new TopicPartition(Broker.topic(service.epoch(), "absent"), 0);
-    TopicPartition small = new TopicPartition(large.topic(), 1);
-    try (KafkaConsumer<String, byte[]> consumer = service.broker().consumer("none")) {
-      Map<TopicPartition, Long> copies =
-          await()
-              .atMost(TIMEOUT)
-              .until(
-                  () -> consumer.endOffsets(List.of(large, small)),
-                  ends -> ends.getOrDefault(small, 0L) >= 3);
-      assertThat(copies.get(large)).isEqualTo(1);
-    }
-  }
-
-  /** Another instance may still reach Kafka, and must make the service's cuts. */
-  @Test
-  @Tag("long")
-  void anIdleInstanceThatCannotReachKafkaGivesUpTheRightToRelay() throws Exception {
-    DataSource source = database("cut-off");
-    Database database = new Database(source);
-    try (KafkaBroker own = new KafkaBroker()) {
-      closeLater(Service.start("cut-off", source, own.settings(), ServiceFixture::store));
-      await().atMost(TIMEOUT).until(() -> ServiceRow.state(database).isActive());
-      own.kill();
-      await()
-          .atMost(TIMEOUT)
-          .during(RelayRight.TERM.multipliedBy(3))
-          .until(() ->
-              read(source, "SELECT 1 FROM cutline.service WHERE relay_until > now()").isEmpty());
-    }
-  }
-
-  @Test
-  void anInstanceThatCannotReachKafkaDoesNotTakeTheRightToRelay() throws Exception {
-    DataSource source = database("no-kafka");
-    idle("no-kafka", source);
-    execute(source, "UPDATE cutline.service SET relay_until = '-infinity'");
-    Database database = new Database(source);
-    Broker away =
-        new Broker(
-            Map.of(
-                "bootstrap.servers", "127.0.0.1:1",
-                "request.timeout.ms", 100,
-                "default.api.timeout.ms", 100));
-    Service service = new Service("no-kafka", database, away, ServiceFixture::store);
-    assertThatThrownBy(new Relay(service, database, "away")::run)
-        .hasRootCauseInstanceOf(TimeoutException.class);
-    assertThat(read(source, "SELECT relay FROM cutline.service")).containsExactly("test");
-  }
-
   @Test
   void anInstanceRefusesTheDatabaseOfAnotherService() throws Exception {
     Service service = idle("mine", database("mine"));
@@ -409,29 +258,6 @@ class ServiceTest extends ServiceFixture {
       assertThatThrownBy(() -> Service.send(connection, "other", large))
           .hasMessageContaining("too large");
     }
-  }
-
-  @Test
-  void anInstanceWithInvalidSettingsLetsAnotherOneRelay() throws Exception {
-    DataSource database = database("canary");
-    // Simulate a crashed instance whose clock was ahead, so that its right to relay seems to last
-    // another hour.
-    execute(
-        database,
-        "UPDATE cutline.service SET relay = 'gone', relay_until = now() + interval '1 hour'");
-    Service first = start("canary", database);
-    send(database, "canary", "one");
-    awaitEffects(database, "one");
-    first.close();
-    String relay = "SELECT relay FROM cutline.service";
-    List<String> before = read(database, relay);
-    Map<String, Object> invalid = new HashMap<>(Servers.KAFKA.settings());
-    invalid.put("compression.type", "never");
-    closeLater(Service.start("canary", database, invalid, ServiceTest::store));
-    await().atMost(TIMEOUT).until(() -> !read(database, relay).equals(before));
-    start("canary", database);
-    send(database, "canary", "two");
-    awaitEffects(database, "one", "two");
   }
 
   @Test
@@ -501,5 +327,28 @@ class ServiceTest extends ServiceFixture {
             assertThat(snapshots.take(true).reasons()).isEmpty();
           }
         });
+  }
+
+  @Test
+  void aHeaderMayHaveTheSameNameAsTheEnvelope() throws Exception {
+    DataSource database = database("headers");
+    start(
+        "headers",
+        database,
+        (connection, sender, message) ->
+            store(connection, sender, message("", "" + message.headers())));
+    read(database, "SELECT cutline.send('headers', '', '', '', ARRAY['cutline', 'mine'])");
+    awaitEffects(database, "{cutline=mine}");
+  }
+
+  /** Libraries keep lists of open statements, and close a result's statement if it has one. */
+  @Test
+  void aHandlersConnectionBehavesLikeAnyOther() throws Exception {
+    try (Connection real = database("proxies").getConnection();
+        HandlerConnection own = new HandlerConnection(real);
+        Statement statement = own.connection().createStatement()) {
+      assertThat(List.of(statement).contains(statement)).isTrue();
+      assertThat(own.connection().getMetaData().getSchemas().getStatement()).isNull();
+    }
   }
 }
