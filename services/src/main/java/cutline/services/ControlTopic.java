@@ -130,12 +130,13 @@ final class ControlTopic implements AutoCloseable {
    * again.
    */
   @SuppressWarnings("FutureReturnValueIgnored")
-  void fillUpTo(long number) {
+  void fillUpTo(long number) throws Exception {
+    ProducerRecord<String, byte[]> empty = new ProducerRecord<>(partition.topic(), 0, null, null);
     for (long missing = number - end(); missing > 0; missing = number - end()) {
-      for (long i = 0; i < Math.min(MAX_FILLED, missing / 8 + 1); i++) {
-        producer.send(new ProducerRecord<>(partition.topic(), 0, null, null));
+      for (long i = 1; i < Math.min(MAX_FILLED, missing / 8 + 1); i++) {
+        producer.send(empty);
       }
-      producer.flush();
+      producer.send(empty).get(); // Throws if Kafka refuses the entries.
     }
   }
 

@@ -10,14 +10,16 @@ import cutline.services.ServiceRow.RelayRight;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 @EnabledIf("cutline.servers.PostgresCluster#isInstalled")
@@ -233,18 +235,19 @@ class CutsTest extends ServiceFixture {
   void relaysThatRefillALostTopicTogetherAddFewExtraEntries() throws Exception {
     Broker broker = new Broker(Servers.KAFKA.settings());
     long epoch = newEpoch();
-    List<CompletableFuture<Void>> relays = new ArrayList<>();
+    List<Future<?>> relays = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       relays.add(
-          CompletableFuture.runAsync(
-              () -> {
-                try (ControlTopic control = new ControlTopic(broker, epoch)) {
-                  control.fillUpTo(2_000);
-                }
-              },
-              command -> Thread.ofPlatform().start(command)));
+          Database.THREADS.submit(() -> {
+            try (ControlTopic control = new ControlTopic(broker, epoch)) {
+              control.fillUpTo(2_000);
+              return null;
+            }
+          }));
     }
-    relays.forEach(CompletableFuture::join);
+    for (Future<?> relay : relays) {
+      relay.get();
+    }
     try (ControlTopic control = new ControlTopic(broker, epoch)) {
       assertThat(control.end()).isBetween(2_000L, 2_100L);
     }
@@ -336,5 +339,15 @@ class CutsTest extends ServiceFixture {
     awaitEffects(database, others);
     assertThat(read(database, "SELECT max(cut)::text FROM cutline.service").getFirst())
         .hasSizeLessThan(5);
+  }
+
+  @Test
+  @Timeout(120)
+  void refillingATopicFailsIfItsEntriesAreRefused() throws Exception {
+    Map<String, Object> settings = new HashMap<>(Servers.KAFKA.settings());
+    settings.put("max.request.size", 1);
+    try (ControlTopic control = new ControlTopic(new Broker(settings), newEpoch())) {
+      assertThatThrownBy(() -> control.fillUpTo(1_000)).hasMessageContaining("max.request.size");
+    }
   }
 }
