@@ -196,8 +196,12 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
   /** Accepts losses, and lets all services continue. The services need not be restarted. */
   public void accept(Losses losses) throws Exception {
     connected(kafka -> {
-      losses.accept();
-      return losses;
+      try {
+        losses.accept();
+        return losses;
+      } catch (IllegalStateException e) { // The list is out of date.
+        throw new BackupException(Kind.INCOMPLETE, "" + e.getMessage(), e);
+      }
     });
   }
 

@@ -62,7 +62,11 @@ public final class Losses {
     }
   }
 
+  /** The messages that a receiver will skip: those above {@code after}, up to {@code last}. */
+  private record Gap(String receiver, ChannelName origin, long after, long last) {}
+
   private final Broker broker;
+  private final List<Gap> gaps = new ArrayList<>();
   private final SortedMap<String, Database> databases = new TreeMap<>();
   private final SortedMap<String, Loss> losses = new TreeMap<>();
 
@@ -183,11 +187,13 @@ public final class Losses {
             .transaction(connection -> Outbox.numbered(connection, channel, deleted, deleted + 1));
     long checksum = next.isEmpty() ? sent.checksum() : next.getFirst().previous();
     ChannelName origin = new ChannelName(sender, channel.partition());
-    repairsOf(channel.peer())
-        .add(connection -> Received.skipTo(connection, origin, new Position(deleted, checksum)));
+
     // The repair also skips any unread messages before the gap.
     long last =
         database(channel.peer()).transaction(connection -> Received.last(connection, origin));
+    gaps.add(new Gap(channel.peer(), origin, last, deleted));
+    repairsOf(channel.peer())
+        .add(connection -> Received.skipTo(connection, origin, new Position(deleted, checksum)));
     add(sender, channel, Kind.GONE, deleted - last, List.of());
   }
 
@@ -218,9 +224,21 @@ public final class Losses {
   /**
    * Accepts the losses, and lets all services continue. The services need not be restarted.
    * Channels that have continued since {@link #find} are left alone.
+   *
+   * @throws IllegalStateException if a receiver has since handled some of the messages listed as
+   *     {@link Kind#GONE}. Then call {@link #find} again
    */
   public void accept() throws Exception {
     long newest = newestSnapshot();
+    for (Gap gap : gaps) {
+      long handled = database(gap.receiver()).transaction(own -> Received.last(own, gap.origin()));
+      if (handled != gap.after() && handled < gap.last()) {
+        throw new IllegalStateException(
+            "nothing was changed, because %s has handled more messages in the meantime:"
+                    .formatted(gap.receiver())
+                + " wait until it has caught up, and run the command again");
+      }
+    }
     for (String service : databases.keySet()) {
       database(service)
           .transaction(connection -> {

@@ -190,7 +190,9 @@ class LossesTest extends ServiceFixture {
     addToTopic(partition, 4); // The receiver will skip this message, too.
     Losses losses = find();
     assertThat(losses.list()).extracting(LossesTest::text).containsExactly("GONE 2 []");
-    losses.accept();
+    receive(partition, after(4)); // It was faster than the user, who would now repeat the effect.
+    assertThatThrownBy(losses::accept).hasMessageContaining("run the command again");
+    find().accept();
     assertThat(find().list()).isEmpty();
   }
 
