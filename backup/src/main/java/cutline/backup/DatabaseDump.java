@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
@@ -67,8 +68,14 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
     } finally {
       ended.countDown();
     }
-    atCut.requireUnchanged(afterSchema.get(), false);
-    atCut.requireUnchanged(Catalog.read(database), true);
+    Catalog atEnd = Catalog.read(database);
+    try {
+      atCut.requireUnchanged(afterSchema.get(), false);
+    } catch (ExecutionException e) {
+      // One refused connection must not cost a dump that has taken hours.
+      atCut.requireUnchanged(atEnd, false);
+    }
+    atCut.requireUnchanged(atEnd, true);
   }
 
   @Override
