@@ -33,6 +33,17 @@ public record Inbox(long waiting, Duration oldest) {
     return new Database(database).transaction(Inbox::read);
   }
 
+  /**
+   * Ends the transactions that have taken a message, and have been transmitting a statement other
+   * than {@code COPY} for more than 10 seconds. Call this every few seconds, or a frozen instance
+   * can hold up its message's key forever.
+   *
+   * @return how many transactions were ended
+   */
+  public static long endFrozen(DataSource database) throws Exception {
+    return new Database(database).transaction(FrozenSessions::endInInbox);
+  }
+
   static Inbox read(Connection connection) throws SQLException {
     return Database.one(
         connection,

@@ -286,7 +286,7 @@ public final class Service implements AutoCloseable {
   /** If {@code failure} is a lock timeout, a frozen instance may be holding the lock. */
   void endFrozen(Exception failure) throws Exception {
     if (Retries.state(failure).equals(Retries.LOCK_TIMEOUT)
-        && database.transaction(ServiceRow::endFrozen) > 0) {
+        && database.transaction(FrozenSessions::end) > 0) {
       warn("ended the transaction of a frozen instance");
     }
   }

@@ -162,27 +162,6 @@ final class ServiceRow {
     return owner == null;
   }
 
-  /**
-   * Ends the transactions of instances that froze in the middle of sending a statement, and returns
-   * how many there were. None of PostgreSQL's timeouts before version 17 covers this case.
-   */
-  static long endFrozen(Connection connection) throws SQLException {
-    return Database.number(
-        connection,
-        """
-        SET LOCAL ROLE NONE; -- Sessions belong to the role that has logged in.
-        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
-        WHERE datname = current_database() AND (usename = session_user OR pg_has_role('pg_signal_backend', 'USAGE')
-            AND usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))
-          AND state = 'active' AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
-          AND pid IN (SELECT pid FROM pg_locks JOIN pg_class ON oid = relation
-            WHERE relnamespace = 'cutline'::regnamespace AND (relname IN ('service', 'received', 'set_aside')
-              -- Be more patient with the application's own transactions.
-              OR relname = 'outbox' AND mode = 'RowExclusiveLock'
-                AND state_change < now() - interval '10 s' AND query !~* '\\mCOPY\\s'))
-        """);
-  }
-
   static Identity identity(Connection connection) throws SQLException {
     return Database.one(
         connection,

@@ -56,6 +56,10 @@ final class SetAsideRetry {
         } catch (Throwable e) {
           database.requireReady(); // Otherwise, the message isn't to blame.
           refused.add(each.order());
+          if (Retries.state(e).equals(Retries.LOCK_TIMEOUT)) {
+            database.transaction(
+                FrozenSessions::end); // Otherwise, every later call would fail, too.
+          }
           attempt.report(
               result.state() == Future.State.FAILED && !attempt.isAbandoned
                   ? Retries.text(result.exceptionNow())

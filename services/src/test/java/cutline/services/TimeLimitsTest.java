@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -27,6 +28,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.core.BaseConnection;
 
@@ -76,7 +79,7 @@ class TimeLimitsTest extends ServiceFixture {
         }
         Connection frozen = freeze("roles", "SELECT FROM cutline.service");
         try {
-          await().atMost(TIMEOUT).until(() -> ServiceRow.endFrozen(other) > 0);
+          await().atMost(TIMEOUT).until(() -> FrozenSessions.end(other) > 0);
         } finally {
           frozen.abort(Runnable::run);
         }
@@ -84,23 +87,32 @@ class TimeLimitsTest extends ServiceFixture {
     }
   }
 
-  @Test
-  void anApplicationThatFreezesInTheMiddleOfAStatementLosesItsLocks() throws Exception {
-    DataSource database = database("half-upload");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anApplicationThatFreezesInTheMiddleOfAStatementLosesItsLocks(boolean hasSidecar)
+      throws Exception {
+    String name = "half-upload-" + hasSidecar;
+    DataSource database = database(name);
     PipedOutputStream rest = new PipedOutputStream();
     InputStream half = new PipedInputStream(rest, 500_000);
     rest.write(new byte[500_000]);
-    String send = "SELECT cutline.send('other', 'text', NULL, 'one')";
-    Connection importing = freeze("half-upload", send);
+    String lock =
+        hasSidecar
+            ? "SELECT cutline.receive()"
+            : "SELECT cutline.send('other', 'text', NULL, 'one')";
+    Connection importing = freeze(name, lock);
     try (Connection frozen = database.getConnection();
         Connection other = database.getConnection()) {
       frozen.setAutoCommit(false);
-      run(frozen, send);
-      PreparedStatement upload = frozen.prepareStatement("SELECT length(?)");
+      run(frozen, lock);
+      PreparedStatement upload =
+          frozen.prepareStatement("SELECT /* not a copy statement */ length(?)");
       upload.setBinaryStream(1, half, 1_000_000);
       Future<Boolean> uploaded = Database.THREADS.submit(() -> upload.execute());
       try {
-        assertThat(await().atMost(TIMEOUT).until(() -> ServiceRow.endFrozen(other), n -> n > 0))
+        Callable<Long> end =
+            () -> hasSidecar ? Inbox.endFrozen(database) : FrozenSessions.end(other);
+        assertThat(await().atMost(TIMEOUT).until(end, n -> n > 0))
             .as("ended sessions, without the one that runs COPY")
             .isOne();
       } finally {
@@ -108,6 +120,22 @@ class TimeLimitsTest extends ServiceFixture {
         await().atMost(TIMEOUT).until(uploaded::isDone);
         importing.abort(Runnable::run);
       }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aRetryTakesAMessageAwayFromAFrozenInstance() throws Exception {
+    DataSource source = database("half-retry");
+    execute(
+        source,
+        "INSERT INTO cutline.set_aside (sender, type, headers, payload, reason) VALUES ('', '', '{}', '', '')");
+    Service service = idle("half-retry", source);
+    Connection frozen = freeze("half-retry", "DELETE FROM cutline.set_aside");
+    try {
+      assertThat(service.retry() + service.retry()).isOne();
+    } finally {
+      frozen.abort(Runnable::run);
     }
   }
 

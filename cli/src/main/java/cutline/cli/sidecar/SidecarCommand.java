@@ -11,13 +11,16 @@ import cutline.cli.command.LibraryLog;
 import cutline.services.Inbox;
 import cutline.services.Service;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import javax.sql.DataSource;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
@@ -37,6 +40,8 @@ public final class SidecarCommand implements Callable<Integer> {
   private static final int MAX_CONNECTIONS = 6;
 
   private static final int CONNECTION_TIMEOUT_MILLIS = 5_000;
+  private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
+  private static final System.Logger LOG = System.getLogger(Service.class.getName());
 
   @Option(
       names = "--service",
@@ -85,7 +90,7 @@ public final class SidecarCommand implements Callable<Integer> {
       }
       service.retry(); // Whatever kept these messages out of the inbox may have been fixed.
       System.out.printf("The sidecar of %s is running. Press Ctrl-C to stop it.%n", name);
-      Thread.currentThread().join();
+      watchInbox(database);
     } catch (InterruptedException e) {
       // A signal has asked for this stop.
     } catch (IllegalArgumentException | IllegalStateException e) {
@@ -101,6 +106,25 @@ public final class SidecarCommand implements Callable<Integer> {
           "Kafka at %s: %s".formatted(kafka.get("bootstrap.servers"), cause.getMessage()));
     }
     return interrupts.exitCode();
+  }
+
+  /** Takes messages away from frozen instances of the service, until this thread is interrupted. */
+  private void watchInbox(DataSource database) throws InterruptedException {
+    boolean isFailing = false;
+    while (true) {
+      Thread.sleep(WATCH_INTERVAL);
+      try {
+        if (Inbox.endFrozen(database) > 0) {
+          LOG.log(Level.WARNING, name + ": ended the transaction of a frozen instance");
+        }
+        isFailing = false;
+      } catch (Exception e) {
+        if (!isFailing) {
+          LOG.log(Level.WARNING, name + ": could not look for frozen instances: " + e);
+        }
+        isFailing = true;
+      }
+    }
   }
 
   /** Completes the options from the file, and returns the settings for Kafka's clients. */

@@ -1,0 +1,37 @@
+package cutline.services;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Ends the sessions of instances that froze in the middle of sending a statement. None of
+ * PostgreSQL's timeouts before version 17 covers this case.
+ */
+final class FrozenSessions {
+
+  private static final String END =
+      """
+      SET LOCAL ROLE NONE; -- Sessions belong to the role that has logged in.
+      SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
+      WHERE datname = current_database() AND (usename = session_user OR pg_has_role('pg_signal_backend', 'USAGE')
+          AND usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))
+        AND state = 'active' AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
+        AND pid IN (SELECT pid FROM pg_locks JOIN pg_class ON oid = relation
+          WHERE relnamespace = 'cutline'::regnamespace AND relname = ANY (?::name[])
+            -- Be more patient with the application's own transactions.
+            AND (relname NOT IN ('outbox', 'inbox') OR mode = 'RowExclusiveLock'
+              AND state_change < now() - interval '10 s' AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)))
+      """;
+
+  private FrozenSessions() {}
+
+  /** Ends the sessions for which the library may be waiting, and returns how many there were. */
+  static long end(Connection connection) throws SQLException {
+    return Database.number(connection, END, "{service, received, set_aside, outbox}");
+  }
+
+  /** Ends the sessions that hold a message from the inbox, and returns how many there were. */
+  static long endInInbox(Connection connection) throws SQLException {
+    return Database.number(connection, END, "{inbox}");
+  }
+}
