@@ -85,14 +85,14 @@ public final class Losses {
    * Compares what all services have sent and received. The services may be running.
    *
    * @param databases each service's database. The user needs the privileges of a service
-   * @throws IllegalStateException if a database belongs to another service, has never been used or
-   *     has been replaced, or if a service must be started first, because it has not received all
-   *     messages yet
+   * @throws IllegalStateException if a database belongs to another service, has never been used, is
+   *     a copy or has been replaced, or if a service must be started first, because it has not
+   *     received all messages yet
    */
   public static Losses find(Map<String, ?> kafka, Map<String, DataSource> databases)
       throws Exception {
     Losses found = new Losses(kafka, databases);
-    found.refuseReplaced();
+    found.requireOwners();
     found.compare();
     return found;
   }
@@ -127,13 +127,15 @@ public final class Losses {
     }
   }
 
-  /** An old primary knows nothing of the new one's messages, although they aren't lost. */
-  private void refuseReplaced() throws Exception {
+  /**
+   * An old primary or a copy doesn't know the service's newest messages, although they aren't lost.
+   */
+  private void requireOwners() throws Exception {
     try (ControlTopic control = new ControlTopic(broker, epoch)) {
       for (String service : databases.keySet()) {
         ServiceRow.Identity identity = database(service).transaction(ServiceRow::identity);
         RelayRight none = new RelayRight(database(service), "none");
-        new Membership(service, none, control, identity).refuseIfReplaced();
+        new Membership(service, none, control, identity).requireOwner();
       }
     }
   }

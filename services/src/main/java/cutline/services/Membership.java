@@ -89,11 +89,7 @@ final class Membership {
     boolean isKnown = control.hasTopicOf(service);
     boolean isSameKafka = topic.equals(identity.control());
     if (isKnown && !isInPlace()) {
-      throw new Service.Stopped(
-          "this database is a copy of the database of service %s".formatted(service)
-              + ". If you have restored all services from a backup, run \"cutline backup restore\""
-              + " to finish"
-              + WAY_OUT);
+      throw copyRefused();
     }
     if (isSameKafka && before != null && !isChosen) {
       requireNewestState();
@@ -142,20 +138,50 @@ final class Membership {
     return owner.number() <= identity.read();
   }
 
-  /** Throws an {@link IllegalStateException} if another database has replaced this one. */
-  void refuseIfReplaced() {
+  private Service.Stopped copyRefused() {
+    return new Service.Stopped(
+        "this database is a copy of the database of service %s".formatted(service)
+            + ". If you have restored all services from a backup, run \"cutline backup restore\""
+            + " to finish"
+            + WAY_OUT);
+  }
+
+  /** Throws an {@link IllegalStateException} if the service uses another database. */
+  void requireOwner() throws Exception {
     Join owner = owner(entries(0, control.end()));
-    if (owner != null
-        && !(CHOSEN.equals(identity.joined()) || isOlder(owner))
-        && !(owner.id().equals(identity.id()) || owner.server().equals(identity.server()))) {
+    if (owner == null
+        || CHOSEN.equals(identity.joined())
+        || owner.server().equals(identity.server())) {
+      return;
+    }
+    if (!isOlder(owner) && !owner.id().equals(identity.id())) {
       throw new IllegalStateException(
           "another database has taken over service %s: connect to %s instead"
               .formatted(service, owner.address()));
     }
+    try {
+      if (!isInPlace()) {
+        throw copyRefused();
+      }
+      requireNoOtherIsActive();
+    } catch (Service.Stopped e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+  }
+
+  /** Asks for objections without raising any, because this database isn't going to join now. */
+  private void requireNoOtherIsActive() throws Exception {
+    long claim = addClaim();
+    long until = System.nanoTime() + OBJECTION_TIMEOUT.toNanos();
+    while (System.nanoTime() - until < 0) {
+      for (Entry entry : control.read(POLL_TIMEOUT)) {
+        stopIfObjection(entry, "" + claim);
+      }
+    }
   }
 
   /** A service reports its part of a snapshot only after it has committed the snapshot's cut. */
-  private void requireNewestState() throws Service.Stopped {
+  private void requireNewestState() throws Exception {
     Pattern newer = Pattern.compile("(\\d{1,18}) %s\n".formatted(service));
     List<Entry> parts =
         control.find(
@@ -168,6 +194,9 @@ final class Membership {
                   && Long.parseLong(part.group(1)) > identity.cut();
             });
     if (!parts.isEmpty()) {
+      requireNoOtherIsActive(); // If this is an old copy, nothing is lost.
+      right.renew(); // Fails if the loss has been accepted in the meantime.
+
       throw new Service.Stopped(
           "this database has lost its newest data. If you have restored all services from a backup,"
               + " run \"cutline backup restore\" to finish. After a failover, run \"cutline backup"
@@ -228,9 +257,14 @@ final class Membership {
     return owner;
   }
 
-  private long claim() throws Exception {
+  private long addClaim() throws Exception {
     long claim = control.add(ControlTopic.CLAIM, words(identity.id(), identity.server()));
     control.seekAfter(claim);
+    return claim;
+  }
+
+  private long claim() throws Exception {
+    long claim = addClaim();
     long until = System.nanoTime() + OBJECTION_TIMEOUT.toNanos();
     do {
       react(control.read(POLL_TIMEOUT), "" + claim);
@@ -247,14 +281,17 @@ final class Membership {
 
   private void react(List<Entry> entries, String claim) throws Exception {
     for (Entry entry : entries) {
-      if (entry.kind().equals(ControlTopic.OBJECTION)
-          && entry.text().startsWith(words(claim, ""))) {
-        throw new Service.Stopped(
-            "another database is already active for service %s: %s"
-                    .formatted(service, entry.text().split(" ", -1)[2])
-                + WAY_OUT);
-      }
+      stopIfObjection(entry, claim);
       react(entry);
+    }
+  }
+
+  private void stopIfObjection(Entry entry, String claim) throws Service.Stopped {
+    if (entry.kind().equals(ControlTopic.OBJECTION) && entry.text().startsWith(words(claim, ""))) {
+      throw new Service.Stopped(
+          "another database is already active for service %s: %s"
+                  .formatted(service, entry.text().split(" ", -1)[2])
+              + WAY_OUT);
     }
   }
 
@@ -277,7 +314,8 @@ final class Membership {
         || entry.text().startsWith(words(identity.id(), identity.server()))) {
       return;
     }
-    if (entry.kind().equals(ControlTopic.CLAIM)) {
+    if (entry.kind().equals(ControlTopic.CLAIM)
+        && !entry.text().endsWith(" " + identity.server())) {
       right.renew();
       control.add(ControlTopic.OBJECTION, words("" + entry.number(), identity.address()));
     } else if (entry.kind().equals(ControlTopic.JOIN)) {

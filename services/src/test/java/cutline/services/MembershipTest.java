@@ -62,6 +62,8 @@ class MembershipTest extends ServiceFixture {
       control.add(ControlTopic.PART, "%s original\n".formatted(control.end() + 1));
     }
     assertThat(awaitStopped(start("original", copy))).contains("is a copy");
+    assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("original", copy)))
+        .hasMessageContaining("is a copy");
     start("original", original);
     send(original, "original", "one", "two");
     awaitEffects(original, "one", "two");
@@ -116,6 +118,23 @@ class MembershipTest extends ServiceFixture {
     execute(original, "UPDATE cutline.service SET stopped = NULL");
     execute(original, FAKE_RESTART);
     assertThat(awaitStopped(start("primary", original))).contains("already uses another database");
+  }
+
+  /** Otherwise, somebody would undo the effects of messages that the original still knows. */
+  @Test
+  void anOldPhysicalCopyDoesNotReportALoss() throws Exception {
+    DataSource original = database("current");
+    Service service = start("current", original);
+    send(original, "current", "one");
+    awaitEffects(original, "one");
+    DataSource copy = copy(original, "outdated");
+    execute(copy, FAKE_RESTART);
+    try (ControlTopic control = new ControlTopic(service.broker(), service.epoch())) {
+      control.add(ControlTopic.PART, "%s current\n".formatted(control.end() + 1));
+    }
+    assertThat(awaitStopped(start("current", copy))).contains("already active");
+    assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("current", copy)))
+        .hasMessageContaining("already active");
   }
 
   @Test
