@@ -6,6 +6,11 @@ import java.sql.SQLException;
 /**
  * Ends the sessions of instances that froze in the middle of sending a statement. None of
  * PostgreSQL's timeouts before version 17 covers this case.
+ *
+ * <p>If the driver closes an old cursor just before that statement, the session even looks idle,
+ * although its idle timeout no longer runs. To spare an administrator's idle transaction, we
+ * recognize our own by their {@code ROW SHARE} lock on {@code cutline.service} or {@code
+ * cutline.hanging}.
  */
 final class FrozenSessions {
 
@@ -15,19 +20,21 @@ final class FrozenSessions {
       SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
       WHERE datname = current_database() AND (usename = session_user OR pg_has_role('pg_signal_backend', 'USAGE')
           AND usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))
-        AND state = 'active' AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
+        AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
         AND pid IN (SELECT pid FROM pg_locks JOIN pg_class ON oid = relation
-          WHERE relnamespace = 'cutline'::regnamespace AND relname = ANY (?::name[])
+          WHERE relnamespace = 'cutline'::regnamespace AND relname = ANY (?::name[]) AND CASE
+            WHEN state <> 'active' THEN relname IN ('service', 'hanging') AND mode = 'RowShareLock'
             -- Be more patient with the application's own transactions.
-            AND (relname NOT IN ('outbox', 'inbox') OR mode = 'RowExclusiveLock'
-              AND state_change < now() - interval '10 s' AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)))
+            WHEN relname IN ('outbox', 'inbox') THEN mode = 'RowExclusiveLock'
+              AND state_change < now() - interval '10 s' AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)
+            ELSE true END)
       """;
 
   private FrozenSessions() {}
 
   /** Ends the sessions for which the library may be waiting, and returns how many there were. */
   static long end(Connection connection) throws SQLException {
-    return Database.number(connection, END, "{service, received, set_aside, outbox}");
+    return Database.number(connection, END, "{service, hanging, received, set_aside, outbox}");
   }
 
   /** Ends the sessions that hold a message from the inbox, and returns how many there were. */

@@ -82,7 +82,8 @@ final class SetAsideRetry {
 
     private int take(Connection connection) throws Exception {
       String sql =
-          "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id()::xid, "
+          "LOCK cutline.hanging IN ROW SHARE MODE; " // See FrozenSessions.
+              + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id()::xid, "
               + StoredMessage.COLUMNS;
       Database.Row<Message> stored =
           row -> {

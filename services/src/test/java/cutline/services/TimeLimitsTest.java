@@ -139,6 +139,22 @@ class TimeLimitsTest extends ServiceFixture {
     }
   }
 
+  @Test
+  void aFrozenHandlerIsEndedAlthoughItsSessionLooksIdle() throws Exception {
+    DataSource source = database("looks-idle");
+    try (OpenTransaction admin = OpenTransaction.begin(source);
+        OpenTransaction frozen = OpenTransaction.begin(source);
+        Connection other = source.getConnection()) {
+      run(admin.connection(), "DELETE FROM cutline.set_aside; DELETE FROM cutline.hanging");
+      Envelope.Numbered message = new Envelope.Numbered("sender", 1, 100, 0, 0, 0, "text");
+      Received.arrive(
+          new Database(source), frozen.connection(), new ChannelName("sender", 0), message, null);
+      run(frozen.connection(), "SET LOCAL idle_in_transaction_session_timeout = 0");
+      await().atMost(TIMEOUT).until(() -> FrozenSessions.end(other) > 0);
+      admin.connection().commit();
+    }
+  }
+
   /** An unfinished COPY leaves the server in the same state as half of a statement does. */
   private static Connection freeze(String database, String lock) throws SQLException {
     Connection frozen =
