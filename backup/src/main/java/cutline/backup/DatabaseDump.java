@@ -7,7 +7,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
@@ -68,14 +67,8 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
     } finally {
       ended.countDown();
     }
-    Catalog atEnd = Catalog.read(database);
-    try {
-      atCut.requireUnchanged(afterSchema.get(), false);
-    } catch (ExecutionException e) {
-      // One refused connection must not cost a dump that has taken hours.
-      atCut.requireUnchanged(atEnd, false);
-    }
-    atCut.requireUnchanged(atEnd, true);
+    atCut.requireUnchanged(afterSchema.get(), false);
+    atCut.requireUnchanged(Catalog.read(database), true);
   }
 
   @Override

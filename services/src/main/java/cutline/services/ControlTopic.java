@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -160,6 +161,11 @@ final class ControlTopic implements AutoCloseable {
    */
   boolean hasTopicOf(String service) {
     return consumer.partitionsFor(Broker.topic(epoch, service)).size() >= Broker.PARTITIONS;
+  }
+
+  /** Returns the names of all topics in the cluster. */
+  Set<String> topics() {
+    return consumer.listTopics().keySet();
   }
 
   @Override

@@ -4,6 +4,7 @@ import cutline.services.ServiceRow.RelayRight;
 import cutline.services.ServiceRow.State;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Acts for a service in the control topic: joins the other services, and makes the service's cuts.
@@ -105,6 +106,10 @@ final class Participant implements AutoCloseable {
 
   boolean hasTopicOf(String other) {
     return control.hasTopicOf(other);
+  }
+
+  Set<String> topics() {
+    return control.topics();
   }
 
   /** Also releases the pinned states. */

@@ -10,10 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,8 +44,8 @@ final class Relay implements Service.Loop {
   /** If an earlier message was lost, the receiver has to drop up to this many in a channel. */
   private static final int MAX_SENT_AHEAD = 10_000;
 
-  /** How many missing topics to look for again each second. Each takes a round trip to Kafka. */
-  private static final int MAX_RECHECKED = 10;
+  /** If more topics are missing, the relay lists all topics instead of asking for each one. */
+  private static final int MAX_LOOKUPS = 10;
 
   private static final class Channel {
     private long number;
@@ -101,12 +99,13 @@ final class Relay implements Service.Loop {
   private final RelayRight right;
   private final Map<ChannelName, Channel> channels = new HashMap<>();
   private final Map<String, Boolean> receivers = new ConcurrentHashMap<>();
-  private final SequencedSet<String> missing = new LinkedHashSet<>();
+
   private final Set<String> reportedMissing = new HashSet<>();
 
   /** The bytes that Kafka has not acknowledged yet. A limit keeps its client from blocking. */
   private final AtomicLong unacknowledged = new AtomicLong();
 
+  private @Nullable Set<String> topics;
   private Horizon horizon = new Horizon();
   private long announced;
   private long checkAt;
@@ -150,9 +149,8 @@ final class Relay implements Service.Loop {
       long dueAt = System.nanoTime();
       while (service.isOpen()) {
         if (participant.renewIfDue()) {
-          for (int i = 0; i < MAX_RECHECKED && !missing.isEmpty(); i++) {
-            receivers.remove(missing.removeFirst());
-          }
+          receivers.values().removeIf(exists -> !exists);
+          topics = null;
         }
         Duration pause = Duration.ofNanos(Math.max(0, dueAt - System.nanoTime()));
         announced = Math.max(announced, participant.react(pause));
@@ -242,8 +240,7 @@ final class Relay implements Service.Loop {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")
-  private void send(KafkaProducer<String, byte[]> producer, Participant participant, Row row)
-      throws Exception {
+  private void send(KafkaProducer<String, byte[]> producer, Participant participant, Row row) {
     Channel channel = channel(row.channel());
     String receiver = row.channel().peer();
     boolean isNext = row.number() == channel.sent + 1;
@@ -296,21 +293,23 @@ final class Relay implements Service.Loop {
    * Returns whether a receiver's topic exists. If a message were sent to a missing topic, Kafka
    * would create the topic with too few partitions.
    */
-  private boolean exists(String receiver, Participant participant) throws Exception {
+  private boolean exists(String receiver, Participant participant) {
     Boolean exists = receivers.get(receiver);
     if (exists == null) {
-      participant.renewIfDue(); // A faulty service may send to thousands of names.
+      if (topics == null && reportedMissing.size() > MAX_LOOKUPS) {
+        topics = participant.topics(); // A faulty service may send to thousands of names.
+      }
       String reason = "service %s has never been started";
       try {
-        exists = participant.hasTopicOf(receiver);
+        exists =
+            (topics == null || topics.contains(Broker.topic(service.epoch(), receiver)))
+                && participant.hasTopicOf(receiver);
       } catch (TopicAuthorizationException e) { // Messages to other services must not wait.
         exists = false;
         reason = "Kafka's ACLs deny access to the topic of service %s";
       }
       receivers.put(receiver, exists);
-      if (!exists) {
-        missing.add(receiver);
-      }
+
       if (!exists && reportedMissing.add(receiver)) {
         service.warn(reason.formatted(receiver) + ", so messages to it are waiting");
       }
