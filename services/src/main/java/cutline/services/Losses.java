@@ -5,6 +5,8 @@ import cutline.services.Received.Position;
 import cutline.services.ServiceRow.RelayRight;
 import cutline.services.TopicLog.Entry;
 import cutline.services.Transactions.Work;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -63,7 +65,24 @@ public final class Losses {
   }
 
   /** The messages that a receiver will skip: those above {@code after}, up to {@code last}. */
-  private record Gap(String receiver, ChannelName origin, long after, long last) {}
+  private record Gap(String receiver, ChannelName origin, long after, Position last) {
+
+    /** Locks the channel, and throws if the receiver has handled some of the messages after all. */
+    private long lock(Connection connection) throws SQLException {
+      long handled = Received.lock(connection, origin);
+      if (handled != after && handled < last.number()) {
+        throw new IllegalStateException(
+            "%s has handled some of the messages listed as lost:".formatted(receiver)
+                + " wait until it has caught up, and run the command again");
+      }
+      return handled;
+    }
+
+    private int skip(Connection connection) throws SQLException {
+      lock(connection);
+      return Received.skipTo(connection, origin, last);
+    }
+  }
 
   private final Broker broker;
   private final List<Gap> gaps = new ArrayList<>();
@@ -193,9 +212,9 @@ public final class Losses {
     // The repair also skips any unread messages before the gap.
     long last =
         database(channel.peer()).transaction(connection -> Received.last(connection, origin));
-    gaps.add(new Gap(channel.peer(), origin, last, deleted));
-    repairsOf(channel.peer())
-        .add(connection -> Received.skipTo(connection, origin, new Position(deleted, checksum)));
+    Gap gap = new Gap(channel.peer(), origin, last, new Position(deleted, checksum));
+    gaps.add(gap);
+    repairsOf(channel.peer()).add(gap::skip);
     add(sender, channel, Kind.GONE, deleted - last, List.of());
   }
 
@@ -232,14 +251,8 @@ public final class Losses {
    */
   public void accept() throws Exception {
     long newest = newestSnapshot();
-    for (Gap gap : gaps) {
-      long handled = database(gap.receiver()).transaction(own -> Received.last(own, gap.origin()));
-      if (handled != gap.after() && handled < gap.last()) {
-        throw new IllegalStateException(
-            "nothing was changed, because %s has handled more messages in the meantime:"
-                    .formatted(gap.receiver())
-                + " wait until it has caught up, and run the command again");
-      }
+    for (Gap gap : gaps) { // If possible, fail before anything is changed.
+      database(gap.receiver()).transaction(gap::lock);
     }
     for (String service : databases.keySet()) {
       database(service)

@@ -108,6 +108,13 @@ final class Received {
     return positions(connection, List.of(origin)).getOrDefault(origin, Position.NONE).number();
   }
 
+  /** Like {@link #last}, but keeps the channel at that message until the transaction ends. */
+  static long lock(Connection connection, ChannelName origin) throws SQLException {
+    String sql =
+        "SELECT max(number) FROM (SELECT * FROM cutline.received WHERE sender = ? AND partition = ? FOR UPDATE) r";
+    return Database.number(connection, sql, origin.peer(), origin.partition());
+  }
+
   /** Starts a channel at a message. Fails if another instance was faster. */
   static int start(Connection connection, ChannelName origin, Position at) throws SQLException {
     String sql =
