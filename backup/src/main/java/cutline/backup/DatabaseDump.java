@@ -4,6 +4,7 @@ import cutline.backup.BackupException.Kind;
 import cutline.services.ServicePart;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -17,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 record DatabaseDump(Services.Database database, TableLocks locks) implements AutoCloseable {
 
   private static final long POLL_MILLIS = 100;
+  private static final int MAX_ATTEMPTS = 3;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   static DatabaseDump prepare(String service, Services.Database database) throws BackupException {
     try {
@@ -52,7 +55,7 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
     FutureTask<Catalog> afterSchema =
         new FutureTask<>(() -> {
           while (file.toFile().length() == 0 && !ended.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {}
-          return Catalog.read(database);
+          return currentCatalog();
         });
     Thread.ofPlatform().daemon().start(afterSchema);
     try {
@@ -68,7 +71,21 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
       ended.countDown();
     }
     atCut.requireUnchanged(afterSchema.get(), false);
-    atCut.requireUnchanged(Catalog.read(database), true);
+    atCut.requireUnchanged(currentCatalog(), true);
+  }
+
+  /** Tries several times, because one refused connection must not cost a dump that took hours. */
+  private Catalog currentCatalog() throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return Catalog.read(database);
+      } catch (SQLException e) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+        Thread.sleep(RETRY_DELAY);
+      }
+    }
   }
 
   @Override
