@@ -20,7 +20,7 @@ final class FrozenSessions {
       SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
       WHERE datname = current_database() AND (usename = session_user OR pg_has_role('pg_signal_backend', 'USAGE')
           AND usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))
-        AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
+        AND state <> 'idle' AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
         AND pid IN (SELECT pid FROM pg_locks JOIN pg_class ON oid = relation
           WHERE relnamespace = 'cutline'::regnamespace AND relname = ANY (?::name[]) AND CASE
             WHEN state <> 'active' THEN relname IN ('service', 'hanging') AND mode = 'RowShareLock'

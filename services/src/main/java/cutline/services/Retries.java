@@ -179,6 +179,11 @@ final class Retries {
     }
   }
 
+  /** A handler's own query timeout may end its wait for a lock before the lock timeout does. */
+  static boolean mayHaveWaitedForLock(Throwable failure) {
+    return state(failure).matches(LOCK_TIMEOUT + "|" + CANCELED);
+  }
+
   static String state(@Nullable Throwable failure) {
     Throwable cause = failure;
     for (int i = 0; i < MAX_CAUSES && cause != null; i++) { // Causes may form a cycle.

@@ -283,10 +283,9 @@ public final class Service implements AutoCloseable {
     log(Level.WARNING, sentence, null);
   }
 
-  /** If {@code failure} is a lock timeout, a frozen instance may be holding the lock. */
+  /** If {@code failure} is a timeout, a frozen instance may be holding a lock. */
   void endFrozen(Exception failure) throws Exception {
-    if (Retries.state(failure).equals(Retries.LOCK_TIMEOUT)
-        && database.transaction(FrozenSessions::end) > 0) {
+    if (Retries.mayHaveWaitedForLock(failure) && database.transaction(FrozenSessions::end) > 0) {
       warn("ended the transaction of a frozen instance");
     }
   }

@@ -56,7 +56,7 @@ final class SetAsideRetry {
         } catch (Throwable e) {
           database.requireReady(); // Otherwise, the message isn't to blame.
           refused.add(each.order());
-          if (Retries.state(e).equals(Retries.LOCK_TIMEOUT)) {
+          if (Retries.mayHaveWaitedForLock(e)) {
             database.transaction(
                 FrozenSessions::end); // Otherwise, every later call would fail, too.
           }

@@ -155,6 +155,26 @@ class TimeLimitsTest extends ServiceFixture {
     }
   }
 
+  @Test
+  void aFrozenInstanceIsEndedAlthoughHandlersHaveTheirOwnTimeout() throws Exception {
+    DataSource source = database("impatient");
+    Connection frozen = freeze("impatient", "SELECT pg_advisory_xact_lock(1) FROM cutline.service");
+    try {
+      start(
+          "impatient",
+          source,
+          (connection, sender, message) -> {
+            run(connection, "SET LOCAL statement_timeout = '1s'");
+            run(connection, "SELECT pg_advisory_xact_lock(1)");
+            store(connection, sender, message);
+          });
+      send(source, "impatient", "one");
+      awaitEffects(source, "one");
+    } finally {
+      frozen.abort(Runnable::run);
+    }
+  }
+
   /** An unfinished COPY leaves the server in the same state as half of a statement does. */
   private static Connection freeze(String database, String lock) throws SQLException {
     Connection frozen =
