@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -33,8 +34,8 @@ final class Receiver implements Service.Loop {
   private static final Duration POSTPONEMENT = Duration.ofMillis(500);
   private static final Duration HANDOVER_DELAY = Duration.ofMillis(500);
 
-  /** Poll at least this often, or Kafka takes the consumer's partitions away. */
-  private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(30);
+  /** No instance can take over a frozen one's partitions until all others have polled. */
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(500);
 
   private static final String SLOW =
       "a message handler or its commit has been running for more than 20 seconds";
@@ -184,6 +185,12 @@ final class Receiver implements Service.Loop {
       }
       if (!pause.isZero() || System.nanoTime() - polledAt > MAX_POLL_INTERVAL.toNanos()) {
         pollPaused(consumer, pause).forEach(records::add);
+        if (pause
+            .isZero()) { // Keep a failing message, or its attempts would start again elsewhere.
+          Set<TopicPartition> own = consumer.assignment();
+          records.removeIf(
+              each -> !own.contains(new TopicPartition(each.topic(), each.partition())));
+        }
       }
     }
   }
