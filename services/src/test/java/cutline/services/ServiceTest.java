@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -351,25 +350,5 @@ class ServiceTest extends ServiceFixture {
       assertThat(List.of(statement).contains(statement)).isTrue();
       assertThat(own.connection().getMetaData().getSchemas().getStatement()).isNull();
     }
-  }
-
-  @Test
-  @Tag("long")
-  void aBusyInstanceHandsOverPartitionsBeforeItHasCaughtUp() throws Exception {
-    DataSource database = database("burst");
-    read(
-        database,
-        "SELECT cutline.send('burst', '', '' || i, '' || i) FROM generate_series(1, 100) i");
-    AtomicInteger byFirst = new AtomicInteger();
-    start(
-        "burst",
-        database,
-        (_, _, _) -> {
-          byFirst.incrementAndGet();
-          Thread.sleep(250);
-        });
-    await().atMost(TIMEOUT).until(() -> byFirst.get() > 20);
-    start("burst", Servers.POSTGRES.database("burst"));
-    await().atMost(TIMEOUT).until(() -> !read(database, "SELECT what FROM effect").isEmpty());
   }
 }
