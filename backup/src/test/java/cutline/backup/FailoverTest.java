@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 @EnabledIf("cutline.servers.PostgresCluster#isInstalled")
+@Tag("long")
 class FailoverTest {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);

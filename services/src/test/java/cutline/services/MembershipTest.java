@@ -15,8 +15,10 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class MembershipTest extends ServiceFixture {
 
   /** Makes the database look as if its server had restarted after the service joined. */

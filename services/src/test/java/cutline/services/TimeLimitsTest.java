@@ -34,6 +34,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.core.BaseConnection;
 
 /** Frozen instances and hanging handlers lose their locks, but slow handlers keep them. */
+@Tag("long")
 class TimeLimitsTest extends ServiceFixture {
 
   @Test
@@ -124,7 +125,6 @@ class TimeLimitsTest extends ServiceFixture {
   }
 
   @Test
-  @Tag("long")
   void aRetryTakesAMessageAwayFromAFrozenInstance() throws Exception {
     DataSource source = database("half-retry");
     execute(
@@ -286,7 +286,6 @@ class TimeLimitsTest extends ServiceFixture {
   /**
    * No other transaction can see the rows of a channel while its first message is being handled.
    */
-  @Tag("long")
   @Test
   void aConnectionThatDiesSilentlyDuringTheFirstMessageIsClosed() throws Exception {
     DataSource database = database("silent");
@@ -304,7 +303,6 @@ class TimeLimitsTest extends ServiceFixture {
     awaitEffects(database, "one");
   }
 
-  @Tag("long")
   @Test
   void aSlowStatementIsReportedButKeepsRunning() throws Exception {
     DataSource database = database("slow-handler");
@@ -401,7 +399,6 @@ class TimeLimitsTest extends ServiceFixture {
     awaitEffects(source, "one");
   }
 
-  @Tag("long")
   @Test
   void aConnectionWithoutATransactionIsClosedOnlyIfItIsSilent() throws Exception {
     DataSource source = database("after-commit");
