@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 
 /**
  * Makes the service's cuts, which record the state of its database for each snapshot. This class
@@ -79,11 +81,24 @@ final class Cutter implements AutoCloseable {
     release(kept -> kept.pin().exported() == null);
     for (Entry each :
         snapshots.subList(Math.max(0, snapshots.size() - MAX_PARTS), snapshots.size())) {
-      String text = (each.number() > skipped ? part : ServicePart.late(service)).text();
-      control.add(ControlTopic.PART, "%s %s\n%s".formatted(each.number(), service, text));
+      report(each.number(), each.number() > skipped ? part : ServicePart.late(service));
     }
     if (newest <= skipped) {
       control.fillUpTo(skipped);
+    }
+  }
+
+  private void report(long snapshot, ServicePart part) throws Exception {
+    String head = "%s %s\n".formatted(snapshot, service);
+    try {
+      control.add(ControlTopic.PART, head + part.text());
+    } catch (ExecutionException e) {
+      if (!(e.getCause() instanceof RecordTooLargeException)) {
+        throw e;
+      }
+      String reason =
+          "it has too many receivers to list in a Kafka record: see \"Messages to a wrong name\" in docs/services.md";
+      control.add(ControlTopic.PART, head + ServicePart.failed(service, reason).text());
     }
   }
 

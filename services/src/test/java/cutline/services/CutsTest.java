@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -348,6 +349,22 @@ class CutsTest extends ServiceFixture {
     settings.put("max.request.size", 1);
     try (ControlTopic control = new ControlTopic(new Broker(settings), newEpoch())) {
       assertThatThrownBy(() -> control.fillUpTo(1_000)).hasMessageContaining("max.request.size");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aPartThatIsTooLargeForKafkaIsReplacedByTheReason() throws Exception {
+    DataSource database = database("crowded");
+    execute(
+        database,
+        "INSERT INTO cutline.sent SELECT md5('' || i), 0 FROM generate_series(1, 20000) i");
+    start("crowded", database);
+    try (ServiceSnapshots snapshots =
+        new ServiceSnapshots(Servers.KAFKA.settings(), Map.of("crowded", database))) {
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> snapshots.take(false).reasons().toString().contains("too many receivers"));
     }
   }
 }
