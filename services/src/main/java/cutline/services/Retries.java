@@ -59,8 +59,12 @@ final class Retries {
   private final Map<Integer, Postponed> postponed = new ConcurrentHashMap<>();
 
   private final Consumer<String> log;
-  private Duration waited = Duration.ZERO;
-  private Duration lastAt = Duration.ZERO;
+
+  /**
+   * When a temporary error last got a message set aside; {@code null} if a retry has worked since.
+   */
+  private @Nullable Duration gaveUpAt;
+
   private volatile @Nullable String blocked;
   private volatile Duration blockedAt = Duration.ZERO;
 
@@ -89,7 +93,9 @@ final class Retries {
       blocked = reason;
       blockedAt = now;
     }
-    boolean mayWait = state(why).matches(TEMPORARY) && hasTime(attempt.plus(pause), now);
+    boolean isTemporary = state(why).matches(TEMPORARY);
+    boolean mayWait =
+        isTemporary && (gaveUpAt == null || now.minus(gaveUpAt).compareTo(MAX_RETRY_TIME) > 0);
     // If the message crashes the database, most of the time passes between the attempts.
     boolean keepsCrashing =
         !state(why).matches(CONFLICT) && now.minus(last.since()).compareTo(MAX_RETRY_TIME) > 0;
@@ -98,6 +104,9 @@ final class Retries {
         spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state(why).equals(CANCELED));
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
     boolean isLast = !mayRetry || isTooSlow || state(why).equals(Database.NO_SUCH_CURSOR);
+    if (isLast && isTemporary) {
+      gaveUpAt = now;
+    }
     String verdict = last.verdict() == null && isLast ? text(why) : last.verdict();
     failures.put(partition, new Failure(sentAt, last.since(), attempts, spent, verdict));
     return verdict == null ? pause : null;
@@ -107,12 +116,6 @@ final class Retries {
   @Nullable String verdict(int partition, long sentAt) {
     Failure last = failures.get(partition);
     return last != null && last.sentAt() == sentAt ? last.verdict() : null;
-  }
-
-  private boolean hasTime(Duration spent, Duration now) {
-    waited = now.minus(lastAt).compareTo(MAX_RETRY_TIME) > 0 ? spent : waited.plus(spent);
-    lastAt = now;
-    return waited.compareTo(MAX_RETRY_TIME) <= 0;
   }
 
   void postpone(int partition, @Nullable Throwable why, Duration now) {
@@ -153,7 +156,7 @@ final class Retries {
     Failure last = failures.get(partition);
     if (last != null && last.sentAt() == sentAt) {
       failures.remove(partition);
-      waited = last.verdict() == null ? Duration.ZERO : waited;
+      gaveUpAt = last.verdict() == null ? null : gaveUpAt;
     }
     blocked = null;
   }

@@ -139,4 +139,16 @@ class RetriesTest {
     assertThat(isLast(0, 7, new IllegalStateException())).isTrue();
     assertThat(isLast(1, 3, new IllegalStateException())).isTrue();
   }
+
+  /** Another instance has handled the message during which this one was frozen. */
+  @Test
+  void aLongFreezeDoesNotUseUpTheTimeOfOtherMessages() {
+    Retries thawed = new Retries(line -> {});
+    Duration frozen = Retries.MAX_RETRY_TIME.plusSeconds(10);
+    thawed.fail(0, 1, new SQLException("idle for too long", "25P03"), frozen, frozen);
+    SQLException locked = new SQLException("locked", Retries.LOCK_TIMEOUT);
+    for (int i = 0; i < 20; i++) {
+      assertThat(thawed.fail(1, 2, locked, Duration.ZERO, frozen.plusSeconds(i))).isNotNull();
+    }
+  }
 }
