@@ -39,7 +39,8 @@ final class Membership {
   private static final String WAY_OUT =
       ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, and"
           + " run \"UPDATE cutline.service SET joined = NULL, stopped = NULL\" in it. If it should"
-          + " replace the other database, stop everything that uses the other database, and run"
+          + " replace the other database, stop everything that uses the other database,"
+          + " make sure that this one has all its data, and run"
           + " \"UPDATE cutline.service SET joined = 'chosen', stopped = NULL\" in this one";
 
   /**
