@@ -143,6 +143,7 @@ final class Confirmations {
     Set<ChannelName> unknown = Forgotten.unknown(connection, last).keySet();
     if (!unknown.isEmpty()) {
       throw Service.outdated(
+          connection,
           "%s has received messages that this database has not sent"
               .formatted(unknown.iterator().next().peer()));
     }

@@ -115,7 +115,7 @@ final class Membership {
     }
     String claim = before == null ? NEW : isChosen ? CHOSEN : "" + claim();
     String id = UUID.randomUUID().toString();
-    database.transaction(connection -> ServiceRow.set(connection, "joining = ?::uuid", id));
+    write(connection -> ServiceRow.set(connection, "joining = ?::uuid", id));
     String text =
         words(identity.id(), identity.server(), id, isLost ? CHOSEN : claim, identity.address());
     long joined = control.add(ControlTopic.JOIN, text);
@@ -139,8 +139,19 @@ final class Membership {
     return owner.number() <= identity.read();
   }
 
+  private Service.Stopped stopped(String reason) {
+    return new Service.Stopped(identity.server(), reason);
+  }
+
+  private void write(Transactions.Work<Integer> change) throws Exception {
+    database.transaction(connection -> {
+      ServiceRow.requireServer(connection, identity.server());
+      return change.in(connection);
+    });
+  }
+
   private Service.Stopped copyRefused() {
-    return new Service.Stopped(
+    return stopped(
         "this database is a copy of the database of service %s".formatted(service)
             + ". If you have restored all services from a backup, run \"cutline backup restore\""
             + " to finish"
@@ -198,7 +209,7 @@ final class Membership {
       requireNoOtherIsActive(); // If this is an old copy, nothing is lost.
       right.renew(); // Fails if the loss has been accepted in the meantime.
 
-      throw new Service.Stopped(
+      throw stopped(
           "this database has lost its newest data. If you have restored all services from a backup,"
               + " run \"cutline backup restore\" to finish. After a failover, run \"cutline backup"
               + " accept-loss\" to see what is lost, and to continue without it");
@@ -206,13 +217,13 @@ final class Membership {
   }
 
   private void store(Join join, String topic) throws Exception {
-    database.transaction(
+    write(
         connection -> ServiceRow.join(connection, join.id(), join.server(), topic, join.number()));
   }
 
   private Service.Stopped belongsToAnother(String topic) {
     boolean hasMoved = identity.control() != null && !topic.equals(identity.control());
-    return new Service.Stopped(
+    return stopped(
         "service %s already uses another database".formatted(service)
             + (hasMoved
                 ? ", or an instance has used this database with another Kafka cluster (compare the"
@@ -289,7 +300,7 @@ final class Membership {
 
   private void stopIfObjection(Entry entry, String claim) throws Service.Stopped {
     if (entry.kind().equals(ControlTopic.OBJECTION) && entry.text().startsWith(words(claim, ""))) {
-      throw new Service.Stopped(
+      throw stopped(
           "another database is already active for service %s: %s"
                   .formatted(service, entry.text().split(" ", -1)[2])
               + WAY_OUT);
@@ -323,7 +334,7 @@ final class Membership {
       Join join = Join.of(entry);
       if (!join.server().equals(identity.server())
           && join.equals(owner(entries(0, control.end())))) {
-        throw new Service.Stopped(
+        throw stopped(
             "another database has taken over service %s: %s".formatted(service, join.address())
                 + WAY_OUT);
       }

@@ -30,6 +30,9 @@ final class Participant implements AutoCloseable {
     this.right = right;
     this.state = state;
     ServiceRow.Identity identity = right.database().transaction(ServiceRow::identity);
+    if (state.hasJoined() && !identity.server().equals(identity.joined())) {
+      throw ServiceRow.serverChanged();
+    }
     control = new ControlTopic(broker, state.epoch());
     cutter = new Cutter(service, right, control);
     membership = new Membership(service, right, control, identity);

@@ -350,6 +350,7 @@ final class Receiver implements Service.Loop {
     long last = arrival.isNext() ? numbered.number() - 1 : Received.last(connection, origin);
     if (numbered.deleted() > last) {
       throw Service.outdated(
+          connection,
           "%s has deleted messages that this database has not received"
               .formatted(numbered.sender()));
     }

@@ -53,8 +53,19 @@ public final class Service implements AutoCloseable {
   static final class Stopped extends Exception {
     private static final long serialVersionUID = 1;
 
-    Stopped(String reason) {
+    /** The {@link ServiceRow#SERVER} value of the database that must stop. */
+    private final String server;
+
+    Stopped(String server, String reason) {
       super(reason);
+      this.server = server;
+    }
+
+    int store(Connection connection) throws SQLException {
+      ServiceRow.requireServer(connection, server);
+      // The administrator may have chosen this database since the loop looked at it.
+      String change = "stopped = ? WHERE joined IS DISTINCT FROM 'chosen'";
+      return ServiceRow.set(connection, change, "" + getMessage());
     }
   }
 
@@ -183,9 +194,7 @@ public final class Service implements AutoCloseable {
     try {
       loop.run();
     } catch (Stopped e) { // Store the reason now that the loop has released its locks.
-      // The administrator may have chosen this database since the loop looked at it.
-      String change = "stopped = ? WHERE joined IS DISTINCT FROM 'chosen'";
-      database.transaction(connection -> ServiceRow.set(connection, change, "" + e.getMessage()));
+      database.transaction(e::store);
       throw e;
     } catch (SQLException e) {
       endFrozen(e);
@@ -303,8 +312,9 @@ public final class Service implements AutoCloseable {
     }
   }
 
-  static Stopped outdated(String evidence) {
+  static Stopped outdated(Connection connection, String evidence) throws SQLException {
     return new Stopped(
+        ServiceRow.identity(connection).server(),
         evidence
             + ": it has lost its newest data, or it is an old copy. To see what is lost, and to"
             + " continue without it, run \"cutline backup accept-loss\"");

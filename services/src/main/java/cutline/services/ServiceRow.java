@@ -182,6 +182,18 @@ final class ServiceRow {
             + " replace(current_database(), ' ', '_')), relay_read, cut, control, joining, restored FROM cutline.service");
   }
 
+  /** Throws if a connection leads to another server than an earlier one did, such as a copy. */
+  static void requireServer(Connection connection, String server) throws SQLException {
+    if (!identity(connection).server().equals(server)) {
+      throw serverChanged();
+    }
+  }
+
+  static IllegalStateException serverChanged() {
+    return new IllegalStateException(
+        "the database server has changed: if this continues, check that its address leads to only one server");
+  }
+
   static int set(Connection connection, String changes, Object... arguments) throws SQLException {
     return Database.update(connection, "UPDATE cutline.service SET " + changes, arguments);
   }
