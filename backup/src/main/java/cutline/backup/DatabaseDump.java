@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
@@ -70,8 +71,13 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
     } finally {
       ended.countDown();
     }
-    atCut.requireUnchanged(afterSchema.get(), false);
-    atCut.requireUnchanged(currentCatalog(), true);
+    Catalog atEnd = currentCatalog();
+    try {
+      atCut.requireUnchanged(afterSchema.get(), false);
+    } catch (ExecutionException e) { // pg_dump may have taken the last free connection.
+      atCut.requireUnchanged(atEnd, false);
+    }
+    atCut.requireUnchanged(atEnd, true);
   }
 
   /** Tries several times, because one refused connection must not cost a dump that took hours. */
