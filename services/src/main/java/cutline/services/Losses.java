@@ -73,7 +73,8 @@ public final class Losses {
       if (handled != after && handled < last.number()) {
         throw new IllegalStateException(
             "%s has handled some of the messages listed as lost:".formatted(receiver)
-                + " wait until it has caught up, and run the command again");
+                + " wait until it has caught up, and run the command again."
+                + " Keep this list, because its other losses may have been accepted already");
       }
       return handled;
     }

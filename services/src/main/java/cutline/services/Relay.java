@@ -299,7 +299,9 @@ final class Relay implements Service.Loop {
       if (topics == null && reportedMissing.size() > MAX_LOOKUPS) {
         topics = participant.topics(); // A faulty service may send to thousands of names.
       }
-      String reason = "service %s has never been started";
+      String reason =
+          "service %s has never been started"
+              + (topics == null ? "" : ", or Kafka's ACLs hide its topic");
       try {
         exists =
             (topics == null || topics.contains(Broker.topic(service.epoch(), receiver)))
@@ -310,7 +312,9 @@ final class Relay implements Service.Loop {
       }
       receivers.put(receiver, exists);
 
-      if (!exists && reportedMissing.add(receiver)) {
+      if (exists) {
+        reportedMissing.remove(receiver);
+      } else if (reportedMissing.add(receiver)) {
         service.warn(reason.formatted(receiver) + ", so messages to it are waiting");
       }
     }
