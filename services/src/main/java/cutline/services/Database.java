@@ -82,6 +82,8 @@ final class Database {
   /** Which characters outside ASCII the database can store. Its encoding may lack some. */
   private final Map<Integer, Boolean> storable = new ConcurrentHashMap<>();
 
+  private volatile @Nullable String url;
+
   Database(DataSource source) {
     this(source, null, HANDLER_TIMEOUT);
   }
@@ -94,6 +96,19 @@ final class Database {
 
   Duration handlerTimeout() {
     return handlerTimeout;
+  }
+
+  /**
+   * Returns the JDBC URL without its options, which may contain a password. The result is cached,
+   * because some drivers report another URL after a failover.
+   */
+  String url() throws Exception {
+    String known = url;
+    if (known == null) {
+      known = read(connection -> "" + connection.getMetaData().getURL()).split("\\?", 2)[0];
+      url = known;
+    }
+    return known;
   }
 
   boolean canHandle() {
@@ -177,7 +192,14 @@ final class Database {
       throws SQLException {
     // KeepAlive must give up first, so that it can tell other instances before the locks are gone.
     long millis = handlerTimeout.plus(handlerTimeout.dividedBy(20)).toMillis();
-    return query(connection, row, HANDLING + millis + "; " + sql, arguments);
+    String all = HANDLING + millis + "; " + sql;
+    if (framework != null) {
+      return query(connection, row, all, arguments);
+    }
+    connection.setAutoCommit(true); // Otherwise, the driver sends BEGIN in a packet of its own.
+    List<T> rows = query(connection, row, "BEGIN; " + all, arguments);
+    connection.setAutoCommit(false);
+    return rows;
   }
 
   /** Calls a handler in a {@link #handling} transaction. Its statements may take minutes. */

@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Makes sure that only one database at a time acts for a service.
  *
  * <p>A copy of a database, such as a standby after a failover, has the same service name as the
- * original. Therefore, a database must join again whenever its server process has changed. It
- * writes a claim to the control topic and waits for objections. If another database is active under
- * the same name, the relay of that database raises an objection, and the new database stops before
- * it has received anything. If the other database was offline, it stops as soon as it finds the new
+ * original. Therefore, a database must join again whenever its server process has changed. After a
+ * restart or a failover, the service still uses the same URL, so a database with another URL is
+ * refused as a copy.
+ *
+ * <p>The same URL may still lead to a copy, for example in another network. So the database writes
+ * a claim to the control topic and waits for objections. If another database is active under the
+ * same name, the relay of that database raises an objection, and the new database stops before it
+ * has received anything. If the other database was offline, it stops as soon as it finds the new
  * database's entry. If both databases join at the same time, only the first entry counts.
  */
 final class Membership {
@@ -36,10 +40,24 @@ final class Membership {
   /** Written instead of a claim's number if the administrator has chosen this database. */
   private static final String CHOSEN = "chosen";
 
-  private static final String WAY_OUT =
+  private static final String RESTORED =
+      ". If you have restored all services from a backup, run \"cutline backup restore\" to finish";
+
+  private static final String LOST_DATA =
+      "this database has lost its newest data"
+          + RESTORED
+          + ". After a failover, run \"cutline backup accept-loss\" to see what is lost, and to continue without it";
+
+  private static final String UNKNOWN_URL =
+      "this database may be a copy: its server has changed or restarted, and the service has never used the URL ";
+
+  private static final String TEST_COPY =
       ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, and"
-          + " run \"UPDATE cutline.service SET joined = NULL, stopped = NULL\" in it. If it should"
-          + " replace the other database, stop everything that uses the other database,"
+          + " run \"UPDATE cutline.service SET joined = NULL, stopped = NULL\" in it";
+
+  private static final String WAY_OUT =
+      TEST_COPY
+          + ". If it should replace the other database, stop everything that uses the other database,"
           + " make sure that this one has all its data, and run"
           + " \"UPDATE cutline.service SET joined = 'chosen', stopped = NULL\" in this one";
 
@@ -78,6 +96,39 @@ final class Membership {
         || joined.split("/", 2)[0].equals(identity.server().split("/", 2)[0]);
   }
 
+  static void recordUrl(Database database) throws Exception {
+    String url = database.url();
+    database.transaction(connection -> ServiceRow.addUrl(connection, url));
+  }
+
+  /** Refuses a physical copy, even if the original is unable to object. */
+  private void requireKnownUrl() throws Exception {
+    String url = database.url();
+    if (!identity.server().equals(identity.joined()) && !identity.urls().contains(url)) {
+      throw stopped(
+          UNKNOWN_URL
+              + url
+              + RESTORED
+              + TEST_COPY
+              + ". If it is the original, or the new primary after a failover, run"
+              + " \"UPDATE cutline.service SET urls = array_prepend('%s', urls)\" in it"
+                  .formatted(url.replace("'", "''")));
+    }
+  }
+
+  /**
+   * Resumes a service that stopped because of an unknown URL, if this instance's URL is known.
+   * Returns whether it did.
+   */
+  static boolean resumeIfUrlIsKnown(Database database, @Nullable String stopped) throws Exception {
+    if (stopped == null || !stopped.startsWith(UNKNOWN_URL)) {
+      return false;
+    }
+    String url = database.url();
+    String change = "stopped = NULL WHERE stopped = ? AND ? = ANY (urls)";
+    return database.transaction(connection -> ServiceRow.set(connection, change, stopped, url)) > 0;
+  }
+
   /**
    * Joins the other services. A service's topic is created after the service's first join, so an
    * existing topic means that a database has already joined under this name.
@@ -89,8 +140,11 @@ final class Membership {
     boolean isChosen = CHOSEN.equals(before);
     boolean isKnown = control.hasTopicOf(service);
     boolean isSameKafka = topic.equals(identity.control());
-    if (isKnown && !isInPlace()) {
+    if ((isKnown || isSameKafka) && !isInPlace()) {
       throw copyRefused();
+    }
+    if ((isKnown || isSameKafka) && before != null && !isChosen) {
+      requireKnownUrl();
     }
     if (isSameKafka && before != null && !isChosen) {
       requireNewestState();
@@ -153,8 +207,7 @@ final class Membership {
   private Service.Stopped copyRefused() {
     return stopped(
         "this database is a copy of the database of service %s".formatted(service)
-            + ". If you have restored all services from a backup, run \"cutline backup restore\""
-            + " to finish"
+            + RESTORED
             + WAY_OUT);
   }
 
@@ -174,6 +227,10 @@ final class Membership {
     try {
       if (!isInPlace()) {
         throw copyRefused();
+      }
+      // A service stops with LOST_DATA only after its own URL has passed this check.
+      if (!LOST_DATA.equals(ServiceRow.state(database).stopped())) {
+        requireKnownUrl();
       }
       requireNoOtherIsActive();
     } catch (Service.Stopped e) {
@@ -209,16 +266,16 @@ final class Membership {
       requireNoOtherIsActive(); // If this is an old copy, nothing is lost.
       right.renew(); // Fails if the loss has been accepted in the meantime.
 
-      throw stopped(
-          "this database has lost its newest data. If you have restored all services from a backup,"
-              + " run \"cutline backup restore\" to finish. After a failover, run \"cutline backup"
-              + " accept-loss\" to see what is lost, and to continue without it");
+      throw stopped(LOST_DATA);
     }
   }
 
   private void store(Join join, String topic) throws Exception {
-    write(
-        connection -> ServiceRow.join(connection, join.id(), join.server(), topic, join.number()));
+    String url = database.url();
+    write(connection -> {
+      ServiceRow.join(connection, join.id(), join.server(), topic, join.number());
+      return ServiceRow.addUrl(connection, url);
+    });
   }
 
   private Service.Stopped belongsToAnother(String topic) {

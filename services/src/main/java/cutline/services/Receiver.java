@@ -185,8 +185,8 @@ final class Receiver implements Service.Loop {
       }
       if (!pause.isZero() || System.nanoTime() - polledAt > MAX_POLL_INTERVAL.toNanos()) {
         pollPaused(consumer, pause).forEach(records::add);
-        if (pause
-            .isZero()) { // Keep a failing message, or its attempts would start again elsewhere.
+        // Keep a failing message, or its attempts would start again elsewhere.
+        if (pause.isZero()) {
           Set<TopicPartition> own = consumer.assignment();
           records.removeIf(
               each -> !own.contains(new TopicPartition(each.topic(), each.partition())));

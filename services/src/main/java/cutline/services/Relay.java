@@ -105,6 +105,9 @@ final class Relay implements Service.Loop {
   /** The bytes that Kafka has not acknowledged yet. A limit keeps its client from blocking. */
   private final AtomicLong unacknowledged = new AtomicLong();
 
+  /** The database's id when this instance last recorded its URL there. */
+  private @Nullable String urlAddedTo;
+
   private @Nullable Set<String> topics;
   private Horizon horizon = new Horizon();
   private long announced;
@@ -122,6 +125,13 @@ final class Relay implements Service.Loop {
   public void run() throws Exception {
     ServiceRow.State state = ServiceRow.state(database);
     service.check(state);
+    if (Membership.resumeIfUrlIsKnown(database, state.stopped())) {
+      return;
+    }
+    if (state.hasJoined() && !state.id().equals(urlAddedTo)) {
+      Membership.recordUrl(database);
+      urlAddedTo = state.id();
+    }
     state = state.isRelayed() || state.stopped() != null ? null : takeOver();
     if (state == null) {
       Thread.sleep(STANDBY_INTERVAL);
@@ -145,6 +155,7 @@ final class Relay implements Service.Loop {
     try (KafkaProducer<String, byte[]> producer = service.broker().producer();
         Participant participant = new Participant(service.name(), service.broker(), right, state)) {
       announced = participant.start();
+      Membership.recordUrl(database); // Another instance may have joined since the first look.
       load();
       long dueAt = System.nanoTime();
       while (service.isOpen()) {

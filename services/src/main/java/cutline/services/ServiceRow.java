@@ -36,6 +36,7 @@ final class ServiceRow {
       "relay_until BETWEEN clock_timestamp() AND clock_timestamp() + 2 * " + RelayRight.INTERVAL;
 
   private static final int VERSION = 1;
+  private static final int MAX_URLS = 100;
   private static final String NO_RELAY = "relay = NULL, relay_until = '-infinity'";
 
   /**
@@ -102,6 +103,7 @@ final class ServiceRow {
    * @param control the id of the control topic in which this database last joined
    * @param joining the next id, while this database is joining
    * @param restored the backup with which this epoch started, if there is one
+   * @param urls the JDBC URLs that instances and backups have used
    */
   record Identity(
       String id,
@@ -112,7 +114,8 @@ final class ServiceRow {
       long cut,
       @Nullable String control,
       @Nullable String joining,
-      @Nullable String restored) {}
+      @Nullable String restored,
+      List<String> urls) {}
 
   private ServiceRow() {}
 
@@ -175,11 +178,12 @@ final class ServiceRow {
                 row.getLong(6),
                 row.getString(7),
                 row.getString(8),
-                row.getString(9)),
+                row.getString(9),
+                List.of((String[]) row.getArray(10).getArray())),
         "SELECT id, joined, "
             + SERVER
             + ", concat(host(inet_server_addr()), ':', inet_server_port(), '/',"
-            + " replace(current_database(), ' ', '_')), relay_read, cut, control, joining, restored FROM cutline.service");
+            + " replace(current_database(), ' ', '_')), relay_read, cut, control, joining, restored, urls FROM cutline.service");
   }
 
   /** Throws if a connection leads to another server than an earlier one did, such as a copy. */
@@ -198,10 +202,22 @@ final class ServiceRow {
     return Database.update(connection, "UPDATE cutline.service SET " + changes, arguments);
   }
 
+  /**
+   * Records a URL that leads to the database that has joined. Does nothing in any other database.
+   */
+  static int addUrl(Connection connection, String url) throws SQLException {
+    String change =
+        "urls = (?::text || urls)[:%s] WHERE ? <> ALL (urls) AND %s"
+            .formatted(MAX_URLS, HAS_JOINED);
+    return set(connection, change, url, url);
+  }
+
+  /** A database that is new or was chosen forgets the URLs of the one from which it was copied. */
   static int join(Connection connection, String id, String server, String control, long number)
       throws SQLException {
     String changes =
-        "id = ?::uuid, joining = NULL, joined = ?, relay_read = ?, control = ?, announced = greatest(announced, ?)";
+        "id = ?::uuid, joining = NULL, joined = ?, relay_read = ?, control = ?, announced = greatest(announced, ?),"
+            + " urls = CASE WHEN joined <> 'chosen' THEN urls ELSE '{}' END";
     return set(connection, changes, id, server, number, control, number);
   }
 

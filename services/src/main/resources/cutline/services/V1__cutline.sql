@@ -12,6 +12,8 @@ CREATE TABLE cutline.service (
   joined      text,                            -- the server process in which this database last joined;
                                                -- a copy runs in a different process, and must ask first.
                                                -- 'chosen' if this database may replace another one
+  urls        text[]      NOT NULL DEFAULT '{}', -- how this database has been reached, newest first;
+                                               -- a copy that is reached in another way can't join
   control     text,                            -- the id of the Kafka topic in which it last joined
   announced   bigint      NOT NULL DEFAULT 0,  -- the newest snapshot announced here
   cut         bigint      NOT NULL DEFAULT 0,  -- the newest snapshot whose cut was made

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
+import cutline.servers.PostgresCluster;
 import cutline.services.ServiceRow.RelayRight;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +28,8 @@ class MembershipTest extends ServiceFixture {
       "UPDATE cutline.service SET relay = NULL, relay_until = '-infinity', joined = "
           + "split_part(%s, '/', 1) || '/1'".formatted(ServiceRow.SERVER);
 
+  private static final String URLS = "SELECT unnest(urls) FROM cutline.service";
+
   private static void awaitJoined(DataSource database) {
     await().atMost(TIMEOUT).until(() -> !read(database, JOINED).isEmpty());
   }
@@ -43,13 +47,55 @@ class MembershipTest extends ServiceFixture {
     }
   }
 
-  /** Simulates a copy made with pg_dump, which has the same rows but new tables. */
+  /**
+   * Simulates a copy made with pg_dump, which has the same rows but new tables. It seems to have
+   * the original's URL, as it might in another network.
+   */
   private static DataSource copy(DataSource original, String name) throws Exception {
     DataSource copy = database(name);
     String row = read(original, "SELECT service::text FROM cutline.service").getFirst();
     execute(copy, "DELETE FROM cutline.service");
     execute(copy, "INSERT INTO cutline.service SELECT ('%s'::cutline.service).*".formatted(row));
+    execute(copy, "UPDATE cutline.service SET urls = '{%s}'".formatted(Servers.POSTGRES.url(name)));
     return copy;
+  }
+
+  @Test
+  void aPhysicalCopyWithAnotherUrlIsRefusedWhileTheOriginalIsStopped() throws Exception {
+    DataSource original = database("asleep");
+    try (Service service = start("asleep", original)) {
+      send(original, service.name(), "one");
+      awaitEffects(original, "one");
+    }
+    try (PostgresCluster server = Servers.POSTGRES.standby()) {
+      server.execute("SELECT pg_promote()");
+      DataSource copy = server.database("asleep");
+      try (Service refused = start("asleep", copy)) {
+        assertThat(awaitStopped(refused)).contains("may be a copy", server.url("asleep"));
+        assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("asleep", copy)))
+            .hasMessageContaining("may be a copy");
+        // Follow the advice for a failover, which is the last statement in the reason.
+        execute(copy, awaitStopped(refused).replaceAll(".*\"(UPDATE .*)\".*", "$1"));
+        send(copy, "asleep", "two");
+        awaitEffects(copy, "one", "two");
+      }
+    }
+  }
+
+  @Test
+  void anInstanceThatHasNeverRelayedCanJoinWithItsOwnUrlAfterARestart() throws Exception {
+    DataSource database = database("aliased");
+    Service first = start("aliased", database);
+    awaitJoined(database);
+    String alias = Servers.POSTGRES.url("aliased").replace("127.0.0.1", "localhost");
+    try (HikariDataSource pool = PostgresCluster.pool(alias + "?sslpassword=secret");
+        Service second = start("aliased", pool)) {
+      await().atMost(TIMEOUT).until(() -> read(database, URLS).contains(alias));
+      first.close();
+      execute(database, FAKE_RESTART);
+      send(database, second.name(), "one");
+      awaitEffects(database, "one");
+    }
   }
 
   @Test
