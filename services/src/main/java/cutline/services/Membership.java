@@ -228,10 +228,7 @@ final class Membership {
       if (!isInPlace()) {
         throw copyRefused();
       }
-      // A service stops with LOST_DATA only after its own URL has passed this check.
-      if (!LOST_DATA.equals(ServiceRow.state(database).stopped())) {
-        requireKnownUrl();
-      }
+      requireKnownUrl();
       requireNoOtherIsActive();
     } catch (Service.Stopped e) {
       throw new IllegalStateException(e.getMessage(), e);
