@@ -111,7 +111,7 @@ final class Membership {
               + RESTORED
               + TEST_COPY
               + ". If it is the original, or the new primary after a failover, run"
-              + " \"UPDATE cutline.service SET urls = array_prepend('%s', urls)\" in it"
+              + " \"UPDATE cutline.service SET stopped = NULL, urls = array_prepend('%s', urls)\" in it"
                   .formatted(url.replace("'", "''")));
     }
   }

@@ -83,7 +83,7 @@ class MembershipTest extends ServiceFixture {
   }
 
   @Test
-  void anInstanceThatHasNeverRelayedCanJoinWithItsOwnUrlAfterARestart() throws Exception {
+  void anyInstanceWithAKnownUrlResumesTheServiceAfterARestart() throws Exception {
     DataSource database = database("aliased");
     Service first = start("aliased", database);
     awaitJoined(database);
@@ -96,6 +96,15 @@ class MembershipTest extends ServiceFixture {
       send(database, second.name(), "one");
       awaitEffects(database, "one");
     }
+    // An instance with an unknown URL must not keep those with a known one from resuming.
+    execute(database, FAKE_RESTART + ", urls = array_remove(urls, '%s')".formatted(alias));
+    try (HikariDataSource pool = PostgresCluster.pool(alias);
+        Service unknown = start("aliased", pool)) {
+      assertThat(awaitStopped(unknown)).contains("may be a copy");
+    }
+    start("aliased", database);
+    send(database, "aliased", "two");
+    awaitEffects(database, "one", "two");
   }
 
   @Test
