@@ -111,6 +111,10 @@ final class Database {
     return known;
   }
 
+  boolean hasFramework() {
+    return framework != null;
+  }
+
   boolean canHandle() {
     return framework == null || framework.isReady();
   }
@@ -203,10 +207,15 @@ final class Database {
   }
 
   /** Calls a handler in a {@link #handling} transaction. Its statements may take minutes. */
-  void call(MessageHandler handler, Connection connection, String sender, Message message)
+  void call(
+      MessageHandler handler,
+      Connection connection,
+      String sender,
+      Message message,
+      boolean isBatch)
       throws Exception {
     connection.setNetworkTimeout(Runnable::run, 2 * (int) handlerTimeout.toMillis());
-    try (HandlerConnection own = new HandlerConnection(connection)) {
+    try (HandlerConnection own = new HandlerConnection(connection, isBatch)) {
       handler.handle(own.connection(), sender, message);
     } catch (VirtualMachineError e) {
       connection.abort(Runnable::run); // The driver may have sent only half of a statement.

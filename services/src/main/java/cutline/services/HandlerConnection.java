@@ -32,6 +32,10 @@ final class HandlerConnection implements AutoCloseable {
 
   private static final Pattern CLOSES_ALL = pattern(SKIP + "CLOSE\\s+ALL\\b.*");
 
+  /** A single statement of these kinds can't commit or undo what other messages have done. */
+  private static final Pattern PLAIN =
+      pattern("\\s*+(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH)\\b[^;]*+[;\\s]*+");
+
   /** The SQLSTATE of a refused commit. The transaction is over, so nothing refuses the next one. */
   private static final String REFUSED_COMMIT = "2D000";
 
@@ -42,15 +46,19 @@ final class HandlerConnection implements AutoCloseable {
       List.of(Statement.class, ResultSet.class, DatabaseMetaData.class);
 
   private final Connection connection;
+  private final boolean isBatch;
 
   /** Held while a statement runs, so that {@link #close} waits for the end of the statement. */
   private final ReadWriteLock running = new ReentrantReadWriteLock();
 
   private boolean isClosed;
-  private volatile boolean hasTriedToEnd;
 
-  HandlerConnection(Connection connection) {
+  /** Why the transaction must not commit, even if the handler has caught the exception. */
+  private volatile @Nullable String reason;
+
+  HandlerConnection(Connection connection, boolean isBatch) {
     this.connection = connection;
+    this.isBatch = isBatch;
   }
 
   private static Pattern pattern(String regex) {
@@ -66,8 +74,8 @@ final class HandlerConnection implements AutoCloseable {
     running.writeLock().lock();
     try {
       isClosed = true;
-      if (hasTriedToEnd) { // The handler may have caught the exception from rollback().
-        throw new IllegalStateException(MUST_NOT_END);
+      if (reason != null) {
+        throw new IllegalStateException(reason);
       }
     } finally {
       running.writeLock().unlock();
@@ -109,7 +117,7 @@ final class HandlerConnection implements AutoCloseable {
                 : result;
           } catch (InvocationTargetException e) {
             if (Retries.state(e.getCause()).equals(REFUSED_COMMIT)) {
-              hasTriedToEnd = true;
+              reason = MUST_NOT_END;
             }
             throw e.getCause();
           } finally {
@@ -122,11 +130,13 @@ final class HandlerConnection implements AutoCloseable {
     boolean hasSql =
         method.startsWith("execute") || method.startsWith("prepare") || method.equals("addBatch");
     String sql = hasSql && arguments != null ? "" + arguments[0] : "";
-    if (ends(method, arguments)
-        || ENDS.matcher(sql).matches()
-        || (hasTriedToEnd && !method.equals("close"))) {
-      hasTriedToEnd = true;
-      throw new IllegalStateException(MUST_NOT_END);
+    if (ends(method, arguments) || ENDS.matcher(sql).matches()) {
+      reason = MUST_NOT_END;
+    } else if (isBatch && !isPlain(method, sql)) {
+      reason = "this message needs its own transaction, and will be handled again";
+    }
+    if (reason != null && !method.equals("close")) {
+      throw new IllegalStateException(reason);
     } else if (CLOSES_ALL.matcher(sql).matches()) {
       throw new IllegalStateException(
           "a message handler must close its cursors by name: CLOSE ALL would close Cutline's, too");
@@ -147,5 +157,11 @@ final class HandlerConnection implements AutoCloseable {
       case "setAutoCommit" -> arguments != null && arguments[0].equals(true);
       default -> false;
     };
+  }
+
+  private static boolean isPlain(String method, String sql) {
+    return !method.equals("setSavepoint")
+        && !method.equals("unwrap")
+        && (sql.isEmpty() || PLAIN.matcher(sql).matches());
   }
 }

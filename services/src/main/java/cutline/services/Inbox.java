@@ -17,9 +17,13 @@ public record Inbox(long waiting, Duration oldest) {
   /** A {@link MessageHandler} that adds the message to the table, and wakes up the service. */
   public static void add(Connection connection, String sender, Message message)
       throws SQLException {
-    Database.update(
+    Database.query(
         connection,
-        "INSERT INTO cutline.inbox (sender, %s) VALUES (?, ?, ?, ?::text[], ?); NOTIFY cutline_inbox"
+        row -> row,
+        """
+        WITH added AS (INSERT INTO cutline.inbox (sender, %s) VALUES (?, ?, ?, ?::text[], ?))
+        SELECT pg_notify('cutline_inbox', '')
+        """
             .formatted(StoredMessage.COLUMNS),
         sender,
         message.key(),

@@ -19,4 +19,18 @@ public interface MessageHandler {
    *     message and later messages with the same key: see {@link Service#retry}
    */
   void handle(Connection connection, String sender, Message message) throws Exception;
+
+  /**
+   * Lets waiting messages share a transaction, which is much faster. Pass the result directly to
+   * {@link Service#start}. If a batch fails, its messages are handled again, one at a time.
+   *
+   * <p>Use this only if neither {@code handler} nor its SQL functions and triggers rely on having a
+   * transaction to themselves. The messages in a batch share temporary tables, settings, locks, the
+   * transaction's id and {@code now()}. Deferred constraints are checked after the last message.
+   *
+   * <p>This has no effect if a framework such as Spring runs the {@link Transactions}.
+   */
+  static MessageHandler batched(MessageHandler handler) {
+    return new Batch.Handler(handler);
+  }
 }

@@ -46,7 +46,16 @@ final class Received {
    * @param transaction PostgreSQL's id of the transaction that handles the message
    */
   record Arrival(
-      ServiceRow.State state, boolean isNext, @Nullable String reason, long transaction) {}
+      ServiceRow.State state, boolean isNext, @Nullable String reason, long transaction) {
+
+    static Arrival of(ResultSet row) throws SQLException {
+      return new Arrival(
+          ServiceRow.State.of(row),
+          row.getBoolean("is_next"),
+          row.getString("reason"),
+          row.getLong("xid"));
+    }
+  }
 
   static final String SHORT_LOCK_TIMEOUT = "SET LOCAL lock_timeout = '100ms'";
 
@@ -83,12 +92,7 @@ final class Received {
     return database
         .begin(
             connection,
-            row ->
-                new Arrival(
-                    ServiceRow.State.of(row),
-                    row.getBoolean("is_next"),
-                    row.getString("reason"),
-                    row.getLong("xid")),
+            Arrival::of,
             ARRIVE,
             numbered.position().checksum(),
             origin.peer(),

@@ -37,6 +37,9 @@ final class Receiver implements Service.Loop {
   /** No instance can take over a frozen one's partitions until all others have polled. */
   private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(500);
 
+  /** How many records are handled one at a time after a batch has failed. */
+  private static final int UNBATCHED_AFTER_FAILURE = 200;
+
   private static final String SLOW =
       "a message handler or its commit has been running for more than 20 seconds";
 
@@ -62,6 +65,7 @@ final class Receiver implements Service.Loop {
   private final Retries retries;
   private long polledAt;
   private boolean hasIgnored;
+  private int unbatched;
 
   /**
    * Whether more messages are waiting. Then commits don't wait for the disk, which takes longer
@@ -162,8 +166,12 @@ final class Receiver implements Service.Loop {
         if (envelope instanceof Confirmation confirmation) {
           confirm(confirmation, records);
         }
-        boolean isHandled = envelope instanceof Numbered numbered && handle(record, numbered);
-        retries.handled(records.remove().partition(), isHandled ? sentAt : 0);
+        if (!(envelope instanceof Numbered numbered)) {
+          retries.handled(records.remove().partition(), 0);
+        } else if (!tryBatch(records, numbered.snapshot())) {
+          boolean isHandled = handle(record, numbered);
+          retries.handled(records.remove().partition(), isHandled ? sentAt : 0);
+        }
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
         if (isReplaced) {
@@ -290,6 +298,45 @@ final class Receiver implements Service.Loop {
     return slow != null && slow.equals(running) ? SLOW : retries.blocked();
   }
 
+  /** Returns whether a batch was tried. If it has committed, its records are removed. */
+  private boolean tryBatch(Queue<ConsumerRecord<String, byte[]>> records, long snapshot) {
+    unbatched = Math.max(0, unbatched - 1);
+    if (unbatched > 0 || !(handler instanceof Batch.Handler) || database.hasFramework()) {
+      return false;
+    }
+    Batch batch = new Batch(records, snapshot);
+    List<Batch.Entry> entries = batch.entries();
+    if (entries.size() < 2
+        || entries.stream()
+            .anyMatch(
+                each -> retries.hasFailed(each.origin().partition(), each.numbered().sentAt()))) {
+      return false;
+    }
+    isBehind = records.size() > entries.size();
+    if (handle(batch)) {
+      for (Batch.Entry entry : batch.entries()) {
+        confirmations.received(entry.origin());
+        retries.handled(records.remove().partition(), entry.numbered().sentAt());
+      }
+    } else {
+      unbatched = UNBATCHED_AFTER_FAILURE;
+    }
+    return true;
+  }
+
+  /** Returns whether the batch has committed. It may have become shorter. */
+  boolean handle(Batch batch) {
+    try {
+      return database.handling(
+          connection -> take(connection, batch), this::abandonHandler, this::hasLostTransaction);
+    } catch (Throwable e) {
+      service.log(Level.DEBUG, "handling messages one at a time: " + Retries.text(e), null);
+      return false;
+    } finally {
+      afterHandler();
+    }
+  }
+
   /** Returns whether the message was the next one in its channel. */
   private boolean handle(ConsumerRecord<String, byte[]> record, Numbered numbered)
       throws Exception {
@@ -311,10 +358,25 @@ final class Receiver implements Service.Loop {
       }
       throw e;
     } finally {
-      running = null;
-      if (!isReplaced) {
-        Thread.interrupted(); // A handler may set this flag, which would interrupt the next one.
-      }
+      afterHandler();
+    }
+  }
+
+  private void call(
+      Connection connection, Batch.Entry entry, Received.Arrival arrival, boolean isBatch)
+      throws Exception {
+    running = new Running(entry.origin(), entry.numbered().number(), arrival.transaction());
+    Message message = message(entry.record(), entry.numbered());
+    database.call(handler, connection, entry.origin().peer(), message, isBatch);
+    if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
+      throw new InterruptedException("the handler was interrupted");
+    }
+  }
+
+  private void afterHandler() {
+    running = null;
+    if (!isReplaced) {
+      Thread.interrupted(); // A handler may set this flag, which would interrupt the next one.
     }
   }
 
@@ -331,9 +393,10 @@ final class Receiver implements Service.Loop {
   }
 
   /**
-   * Handles a message, or sets it aside if {@code reason} is given. Each message has its own
-   * transaction. Otherwise, temporary tables, settings or savepoints that one handler leaves could
-   * change the effect of the next message. Returns whether the message was the next one.
+   * Handles a message, or sets it aside if {@code reason} is given. By default, each message has
+   * its own transaction. Otherwise, temporary tables, settings or savepoints that one handler
+   * leaves could change the effect of the next message. Returns whether the message was the next
+   * one.
    */
   boolean take(
       Connection connection,
@@ -363,11 +426,7 @@ final class Receiver implements Service.Loop {
       String why = reason == null ? arrival.reason() : reason;
       try {
         if (why == null) {
-          running = new Running(origin, numbered.number(), arrival.transaction());
-          database.call(handler, connection, origin.peer(), message(record, numbered));
-          if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
-            throw new InterruptedException("the handler was interrupted");
-          }
+          call(connection, new Batch.Entry(origin, numbered, record), arrival, false);
         } else {
           SetAside.put(
               database, connection, origin, numbered.number(), message(record, numbered), why);
@@ -382,6 +441,28 @@ final class Receiver implements Service.Loop {
       throw new Refused(isNext, e);
     }
     return isNext;
+  }
+
+  private boolean take(Connection connection, Batch batch) throws Exception {
+    Received.Arrival arrival = batch.arrive(database, connection);
+    requireActive(arrival.state(), batch.entries().getFirst().numbered());
+    if (!arrival.isNext()) {
+      throw new IllegalStateException("a message is out of order, or has to be set aside");
+    }
+    Runnable terminate = () -> database.terminate(arrival.transaction(), service::warn);
+    try (KeepAlive limit = new KeepAlive(Batch.TIMEOUT, terminate, () -> false)) {
+      limit.start(connection);
+      long commitAt = System.nanoTime() + Batch.COMMIT_DELAY.toNanos();
+      int count = 0;
+      do {
+        call(connection, batch.entries().get(count++), arrival, true);
+      } while (count < batch.entries().size()
+          && System.nanoTime() - commitAt < 0
+          && !Thread.currentThread().isInterrupted());
+      batch.keepFirst(connection, count);
+      database.handled(connection, !isBehind);
+      return true;
+    }
   }
 
   private static Message message(ConsumerRecord<String, byte[]> record, Numbered numbered) {

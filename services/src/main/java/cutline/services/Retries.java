@@ -112,6 +112,11 @@ final class Retries {
     return verdict == null ? pause : null;
   }
 
+  boolean hasFailed(int partition, long sentAt) {
+    Failure last = failures.get(partition);
+    return last != null && last.sentAt() == sentAt;
+  }
+
   /** Returns why a message must be set aside, if that has been decided but has failed so far. */
   @Nullable String verdict(int partition, long sentAt) {
     Failure last = failures.get(partition);

@@ -98,7 +98,7 @@ final class SetAsideRetry {
         throw e;
       }
       for (Message message : messages) {
-        database.call(handler, connection, waiting.sender(), message);
+        database.call(handler, connection, waiting.sender(), message, false);
       }
       database.handled(connection, true);
       return messages.size();

@@ -115,7 +115,7 @@ class HandlerTest extends ServiceFixture {
         (own, _, _) -> assertThatThrownBy(own::rollback).hasMessageContaining("must not end");
     try (OpenTransaction transaction = database.open()) {
       assertThatThrownBy(
-              () -> database.call(handler, transaction.connection(), "a", message("b", "c")))
+              () -> database.call(handler, transaction.connection(), "a", message("b", "c"), false))
           .isInstanceOf(IllegalStateException.class);
     }
   }
@@ -139,7 +139,7 @@ class HandlerTest extends ServiceFixture {
           (own, sender, message) -> {
             throw new StackOverflowError();
           };
-      assertThatThrownBy(() -> database.call(recursive, connection, "a", message("b", "c")))
+      assertThatThrownBy(() -> database.call(recursive, connection, "a", message("b", "c"), false))
           .isInstanceOf(StackOverflowError.class);
       assertThat(connection.isValid(0)).isFalse();
     }

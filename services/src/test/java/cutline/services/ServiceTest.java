@@ -345,7 +345,7 @@ class ServiceTest extends ServiceFixture {
   @Test
   void aHandlersConnectionBehavesLikeAnyOther() throws Exception {
     try (Connection real = database("proxies").getConnection();
-        HandlerConnection own = new HandlerConnection(real);
+        HandlerConnection own = new HandlerConnection(real, false);
         Statement statement = own.connection().createStatement()) {
       assertThat(List.of(statement).contains(statement)).isTrue();
       assertThat(own.connection().getMetaData().getSchemas().getStatement()).isNull();

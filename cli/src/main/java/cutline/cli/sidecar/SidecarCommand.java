@@ -9,6 +9,7 @@ import cutline.cli.command.HostPort;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.LibraryLog;
 import cutline.services.Inbox;
+import cutline.services.MessageHandler;
 import cutline.services.Service;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -84,7 +85,8 @@ public final class SidecarCommand implements Callable<Integer> {
     Map<String, String> kafka = configure();
     Interrupts interrupts = new Interrupts();
     try (HikariDataSource database = pool();
-        Service service = Service.start(name, database, kafka, Inbox::add)) {
+        Service service =
+            Service.start(name, database, kafka, MessageHandler.batched(Inbox::add))) {
       if (listen != null) {
         serve(listen, new Monitor(service, database));
       }

@@ -2,6 +2,7 @@ package cutline.services.bank;
 
 import cutline.servers.PostgresCluster;
 import cutline.services.Message;
+import cutline.services.MessageHandler;
 import cutline.services.Service;
 import java.io.IOException;
 import java.io.InputStream;
@@ -136,7 +137,7 @@ public final class ServiceBank implements AutoCloseable {
 
   static Service instance(String name, DataSource database, Map<String, String> kafka)
       throws Exception {
-    return Service.start(name, database, kafka, ServiceBank::receive);
+    return Service.start(name, database, kafka, MessageHandler.batched(ServiceBank::receive));
   }
 
   private static void receive(Connection connection, String sender, Message message)

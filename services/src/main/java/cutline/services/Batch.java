@@ -1,0 +1,138 @@
+package cutline.services;
+
+import cutline.services.Envelope.Numbered;
+import cutline.services.Received.Position;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Messages that share a transaction. A batch is only a shortcut: if anything unusual happens, it is
+ * rolled back, and the {@link Receiver} handles its messages one at a time.
+ */
+final class Batch {
+
+  /** Larger batches would save little more, and would wait for each other's locks more often. */
+  private static final int MAX_MESSAGES = 32;
+
+  /** After this time, a batch commits the messages that it has handled so far. */
+  static final Duration COMMIT_DELAY = Duration.ofMillis(50);
+
+  /** After this time, a batch is rolled back, because it holds the locks of other messages. */
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private static final String MOVE =
+      """
+      UPDATE cutline.received r SET number = m.number, checksum = m.checksum
+      FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[])
+        AS m (sender, partition, old_number, old_checksum, number, checksum)
+      WHERE (r.sender, r.partition, r.number, r.checksum) = (m.sender, m.partition, old_number, old_checksum)
+        AND r.number > 0
+      """;
+
+  /**
+   * The short lock timeout also applies to the handlers. So in a deadlock, the batch gives up
+   * before PostgreSQL would abort one of the application's transactions.
+   */
+  private static final String ARRIVE =
+      "%s; WITH moved AS (%s RETURNING m.*) %s"
+          .formatted(
+              Received.SHORT_LOCK_TIMEOUT,
+              MOVE,
+              ServiceRow.State.and(
+                  """
+                  (SELECT count(*) FROM moved) = ?
+                    AND NOT EXISTS (SELECT FROM cutline.hanging h JOIN moved USING (sender, partition)
+                      WHERE h.number > old_number FOR KEY SHARE OF h)
+                    AND NOT EXISTS (SELECT FROM unnest(?::text[]) k,
+                      LATERAL (SELECT FROM cutline.set_aside WHERE key = k LIMIT 1) s) AS is_next,
+                  NULL AS reason, pg_current_xact_id()::xid AS xid\
+                  """));
+
+  /** A handler that allows batches. */
+  record Handler(MessageHandler each) implements MessageHandler {
+    @Override
+    public void handle(Connection connection, String sender, Message message) throws Exception {
+      each.handle(connection, sender, message);
+    }
+  }
+
+  record Entry(ChannelName origin, Numbered numbered, ConsumerRecord<String, byte[]> record) {}
+
+  private final List<Entry> entries = new ArrayList<>();
+  private final Map<ChannelName, Position> before = new TreeMap<>();
+  private final Map<ChannelName, Position> after = new TreeMap<>();
+
+  /**
+   * Collects the first records, as long as they are messages that follow each other in their
+   * channels, and need no later cut than {@code snapshot}.
+   */
+  Batch(Iterable<ConsumerRecord<String, byte[]>> records, long snapshot) {
+    for (ConsumerRecord<String, byte[]> record : records) {
+      if (entries.size() == MAX_MESSAGES
+          || !(Envelope.of(record) instanceof Numbered numbered)
+          || numbered.snapshot() > snapshot
+          || numbered.number() == 1
+          || numbered.number() <= numbered.deleted()) {
+        break;
+      }
+      ChannelName origin = new ChannelName(numbered.sender(), record.partition());
+      Position previous = new Position(numbered.number() - 1, numbered.previous());
+      if (!after.getOrDefault(origin, previous).equals(previous)) {
+        break;
+      }
+      before.putIfAbsent(origin, previous);
+      after.put(origin, numbered.position());
+      entries.add(new Entry(origin, numbered, record));
+    }
+  }
+
+  List<Entry> entries() {
+    return entries;
+  }
+
+  /**
+   * Begins the transaction, and moves the channels past all messages. The batch counts as next only
+   * if all its messages are, and none has to be set aside.
+   */
+  Received.Arrival arrive(Database database, Connection connection) throws SQLException {
+    List<String> keys = new ArrayList<>();
+    for (Entry entry : entries) {
+      if (entry.record().key() != null) {
+        keys.add(database.storable(connection, entry.record().key()));
+      }
+    }
+    List<Object> arguments = new ArrayList<>(move(before, after));
+    arguments.add(before.size());
+    arguments.add(keys.toArray(String[]::new));
+    return database.begin(connection, Received.Arrival::of, ARRIVE, arguments.toArray()).getFirst();
+  }
+
+  /** Moves the channels back, so that only the first {@code count} messages count as handled. */
+  void keepFirst(Connection connection, int count) throws SQLException {
+    if (count == entries.size()) {
+      return;
+    }
+    entries.subList(count, entries.size()).clear();
+    Map<ChannelName, Position> reached = new TreeMap<>(before);
+    entries.forEach(each -> reached.put(each.origin(), each.numbered().position()));
+    if (Database.update(connection, MOVE, move(after, reached).toArray()) != reached.size()) {
+      throw new IllegalStateException("a message handler has changed cutline.received");
+    }
+  }
+
+  private static List<Object> move(Map<ChannelName, Position> from, Map<ChannelName, Position> to) {
+    return List.of(
+        ChannelName.peers(from.keySet()),
+        ChannelName.partitions(from.keySet()),
+        Database.column(from.values(), Position::number),
+        Database.column(from.values(), Position::checksum),
+        Database.column(to.values(), Position::number),
+        Database.column(to.values(), Position::checksum));
+  }
+}

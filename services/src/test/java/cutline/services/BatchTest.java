@@ -1,0 +1,143 @@
+package cutline.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import cutline.services.Envelope.Numbered;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import javax.sql.DataSource;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Test;
+
+class BatchTest extends ServiceFixture {
+
+  private static final String POSITIONS =
+      "SELECT number FROM cutline.received WHERE number > 0 ORDER BY partition";
+
+  private static ConsumerRecord<String, byte[]> record(int partition, long number, long snapshot) {
+    String text = partition + "/" + number;
+    ConsumerRecord<String, byte[]> record =
+        new ConsumerRecord<>("", partition, 0, text, text.getBytes(StandardCharsets.UTF_8));
+    long previous = checksum(LongStream.range(1, number).toArray());
+    Envelope envelope = new Numbered("a", number, number, previous, 0, snapshot, "text");
+    record.headers().add(Envelope.HEADER, envelope.bytes());
+    return record;
+  }
+
+  /** Creates a service that has handled the first message in partitions 0 and 1. */
+  private static Service afterFirstMessages(String name, DataSource database) throws Exception {
+    execute(
+        database,
+        "INSERT INTO cutline.received SELECT 'a', generate_series(0, 1), 1, " + checksum(1));
+    return idle(name, database);
+  }
+
+  private static boolean handle(Service service, DataSource source, MessageHandler handler) {
+    Database database = new Database(source);
+    Cuts cuts = new Cuts(service, database);
+    return new Receiver(service, database, cuts, handler, new Retries(reason -> {}))
+        .handle(new Batch(List.of(record(0, 2, 0), record(0, 3, 0), record(1, 2, 0)), 0));
+  }
+
+  @Test
+  void aBatchEndsAtAGapARepeatedMessageOrALaterSnapshot() {
+    for (var last : List.of(record(0, 4, 0), record(0, 2, 0), record(0, 3, 1))) {
+      Batch batch = new Batch(List.of(record(0, 2, 0), record(1, 7, 0), last, record(1, 8, 0)), 0);
+      assertThat(batch.entries()).hasSize(2);
+    }
+  }
+
+  @Test
+  void aSlowBatchCommitsOnlyTheMessagesThatItHasHandled() throws Exception {
+    DataSource database = database("slow-batch");
+    Service service = afterFirstMessages("slow-batch", database);
+    MessageHandler slow =
+        (connection, sender, message) -> {
+          store(connection, sender, message);
+          Thread.sleep(Batch.COMMIT_DELAY.multipliedBy(2));
+        };
+    await().atMost(TIMEOUT).until(() -> handle(service, database, slow));
+    assertThat(read(database, POSITIONS)).containsExactly("2", "1");
+    assertThat(handle(service, database, (connection, sender, message) -> {})).isFalse();
+    awaitEffects(database, "0/2");
+  }
+
+  @Test
+  void aBatchHasNoEffectIfAMessageMustBeSetAside() throws Exception {
+    DataSource database = database("aside-batch");
+    Service service = afterFirstMessages("aside-batch", database);
+    execute(database, "INSERT INTO cutline.hanging VALUES ('a', 0, 3)");
+    assertThat(handle(service, database, ServiceFixture::store)).isFalse();
+    execute(database, "DELETE FROM cutline.hanging");
+    execute(
+        database,
+        "INSERT INTO cutline.set_aside VALUES (DEFAULT, now(), 'a', '1/2', '', '{}', '', '')");
+    assertThat(handle(service, database, ServiceFixture::store)).isFalse();
+    awaitEffects(database);
+    execute(database, "DELETE FROM cutline.set_aside");
+    await().atMost(TIMEOUT).until(() -> handle(service, database, Inbox::add));
+  }
+
+  @Test
+  void aBatchHasNoEffectIfAHandlerCouldAffectOtherMessages() throws Exception {
+    DataSource database = database("odd-batch");
+    Service service = afterFirstMessages("odd-batch", database);
+    for (String way :
+        List.of(
+            "setSavepoint()",
+            "unwrap()",
+            "SAVEPOINT s",
+            "SET LOCAL timezone = 'UTC'",
+            "CREATE TEMP TABLE t ()",
+            "SELECT 1; ROLLBACK; INSERT INTO effect VALUES (''); COMMIT")) {
+      MessageHandler handler =
+          (connection, sender, message) -> {
+            store(connection, sender, message);
+            try {
+              switch (way) {
+                case "setSavepoint()" -> connection.setSavepoint();
+                case "unwrap()" -> connection.unwrap(Connection.class);
+                default -> run(connection, way);
+              }
+            } catch (IllegalStateException e) {
+              // Hiding the error must not help.
+            }
+          };
+      assertThat(handle(service, database, handler)).as(way).isFalse();
+    }
+    assertThat(read(database, POSITIONS)).containsExactly("1", "1");
+    awaitEffects(database);
+  }
+
+  @Test
+  void aBatchReleasesItsLocksWhileItsHandlerHangs() throws Exception {
+    DataSource database = database("hanging-batch");
+    Service service = afterFirstMessages("hanging-batch", database);
+    MessageHandler waiting =
+        (connection, sender, message) ->
+            read(
+                database,
+                "WITH r AS (%s FOR UPDATE) INSERT INTO effect SELECT count(*) FROM r RETURNING what"
+                    .formatted(POSITIONS));
+    assertThat(handle(service, database, waiting)).isFalse();
+    awaitEffects(database, "2");
+  }
+
+  @Test
+  void messagesShareTransactionsButOnlyTheBadOneIsSetAside() throws Exception {
+    DataSource database = database("batches");
+    Service service = start("batches", database, MessageHandler.batched(ServiceFixture::store));
+    String[] texts = IntStream.range(0, 1_000).mapToObj(i -> "" + i).toArray(String[]::new);
+    execute(database, "INSERT INTO effect VALUES ('999')");
+    send(database, "batches", texts);
+    awaitEffects(database, texts);
+    await().atMost(TIMEOUT).until(() -> service.status().unconfirmed() == 0);
+    assertThat(read(database, "SELECT key FROM cutline.set_aside")).containsExactly("999");
+    assertThat(read(database, "SELECT DISTINCT xmin::text FROM effect"))
+        .hasSizeLessThan(texts.length);
+  }
+}
