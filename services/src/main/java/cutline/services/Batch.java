@@ -26,6 +26,9 @@ final class Batch {
   /** After this time, a batch is rolled back, because it holds the locks of other messages. */
   static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /** After this time, the receiver stops waiting for a handler whose batch was rolled back. */
+  static final Duration HANDLER_TIMEOUT = Duration.ofSeconds(5);
+
   private static final String MOVE =
       """
       UPDATE cutline.received r SET number = m.number, checksum = m.checksum
@@ -48,17 +51,17 @@ final class Batch {
                   """
                   (SELECT count(*) FROM moved) = ?
                     AND NOT EXISTS (SELECT FROM cutline.hanging h JOIN moved USING (sender, partition)
-                      WHERE h.number > old_number FOR KEY SHARE OF h)
+                      WHERE h.number > old_number AND h.number <= moved.number FOR KEY SHARE OF h)
                     AND NOT EXISTS (SELECT FROM unnest(?::text[]) k,
                       LATERAL (SELECT FROM cutline.set_aside WHERE key = k LIMIT 1) s) AS is_next,
                   NULL AS reason, pg_current_xact_id()::xid AS xid\
                   """));
 
   /** A handler that allows batches. */
-  record Handler(MessageHandler each) implements MessageHandler {
+  record Handler(MessageHandler delegate) implements MessageHandler {
     @Override
     public void handle(Connection connection, String sender, Message message) throws Exception {
-      each.handle(connection, sender, message);
+      delegate.handle(connection, sender, message);
     }
   }
 
@@ -70,7 +73,7 @@ final class Batch {
 
   /**
    * Collects the first records, as long as they are messages that follow each other in their
-   * channels, and need no later cut than {@code snapshot}.
+   * channels, and were not sent after a snapshot newer than {@code snapshot}.
    */
   Batch(Iterable<ConsumerRecord<String, byte[]>> records, long snapshot) {
     for (ConsumerRecord<String, byte[]> record : records) {
@@ -97,8 +100,8 @@ final class Batch {
   }
 
   /**
-   * Begins the transaction, and moves the channels past all messages. The batch counts as next only
-   * if all its messages are, and none has to be set aside.
+   * Begins the transaction, and moves the channels past all messages. {@code isNext} is true only
+   * if each message is the next in its channel, and none has to be set aside.
    */
   Received.Arrival arrive(Database database, Connection connection) throws SQLException {
     List<String> keys = new ArrayList<>();

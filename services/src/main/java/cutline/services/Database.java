@@ -163,7 +163,11 @@ final class Database {
    */
   <T extends @Nullable Object> T handling(
       Work<T> work, Runnable onTimeout, Callable<Boolean> isLost) throws Exception {
-    try (KeepAlive keepAlive = new KeepAlive(handlerTimeout, onTimeout, isLost)) {
+    return handling(work, new KeepAlive(handlerTimeout, onTimeout, isLost));
+  }
+
+  <T extends @Nullable Object> T handling(Work<T> work, KeepAlive keepAlive) throws Exception {
+    try (keepAlive) {
       Work<T> pinged = connection -> work.in(keepAlive.start(connection));
       return framework == null ? run(pinged) : framework.run(pinged);
     }

@@ -27,8 +27,9 @@ public interface MessageHandler {
    * <p>Use this only if neither {@code handler} nor its SQL functions and triggers rely on having a
    * transaction to themselves. The messages in a batch share temporary tables, settings, locks, the
    * transaction's id and {@code now()}. Deferred constraints are checked after the last message.
+   * Waiting for a lock fails after 100 ms, and no function may catch that error.
    *
-   * <p>This has no effect if a framework such as Spring runs the {@link Transactions}.
+   * <p>Batching is turned off if a framework such as Spring runs the {@link Transactions}.
    */
   static MessageHandler batched(MessageHandler handler) {
     return new Batch.Handler(handler);

@@ -43,7 +43,7 @@ final class Receiver implements Service.Loop {
   private static final String SLOW =
       "a message handler or its commit has been running for more than 20 seconds";
 
-  private record Running(ChannelName origin, long number, long transaction) {}
+  private record Running(ChannelName origin, Numbered message, long transaction) {}
 
   private static final class Refused extends Exception {
     private static final long serialVersionUID = 1;
@@ -65,7 +65,7 @@ final class Receiver implements Service.Loop {
   private final Retries retries;
   private long polledAt;
   private boolean hasIgnored;
-  private int unbatched;
+  private int messagesUntilBatch;
 
   /**
    * Whether more messages are waiting. Then commits don't wait for the disk, which takes longer
@@ -263,8 +263,8 @@ final class Receiver implements Service.Loop {
         "a message from %s will be set aside, because its handler did not return"
             .formatted(hanging.origin().peer()));
     try {
-      database.transaction(
-          connection -> SetAside.addHanging(connection, hanging.origin(), hanging.number()));
+      database.transaction(connection ->
+          SetAside.addHanging(connection, hanging.origin(), hanging.message().number()));
       // An instance that is already waiting for the message's lock doesn't see the new row.
       Thread.sleep(HANDOVER_DELAY);
     } catch (Exception e) {
@@ -274,6 +274,19 @@ final class Receiver implements Service.Loop {
       service.replaceReceiver();
     }
     database.terminate(hanging.transaction(), service::warn);
+  }
+
+  /**
+   * Starts a new receiver, which handles the slow message alone. The batch no longer holds that
+   * message's lock, so the message would otherwise hold up one instance after another.
+   */
+  private void abandonBatch() {
+    Running hanging = running;
+    if (hanging != null && !isReplaced) {
+      service.warn("interrupting a message handler that is too slow for a batch");
+      retries.suspect(hanging.origin().partition(), hanging.message().sentAt(), now());
+      service.replaceReceiver();
+    }
   }
 
   /** Stops this receiver, and returns a new one that keeps counting the failed attempts. */
@@ -300,8 +313,8 @@ final class Receiver implements Service.Loop {
 
   /** Returns whether a batch was tried. If it has committed, its records are removed. */
   private boolean tryBatch(Queue<ConsumerRecord<String, byte[]>> records, long snapshot) {
-    unbatched = Math.max(0, unbatched - 1);
-    if (unbatched > 0 || !(handler instanceof Batch.Handler) || database.hasFramework()) {
+    messagesUntilBatch = Math.max(0, messagesUntilBatch - 1);
+    if (messagesUntilBatch > 0 || !(handler instanceof Batch.Handler) || database.hasFramework()) {
       return false;
     }
     Batch batch = new Batch(records, snapshot);
@@ -309,7 +322,7 @@ final class Receiver implements Service.Loop {
     if (entries.size() < 2
         || entries.stream()
             .anyMatch(
-                each -> retries.hasFailed(each.origin().partition(), each.numbered().sentAt()))) {
+                each -> retries.isSuspect(each.origin().partition(), each.numbered().sentAt()))) {
       return false;
     }
     isBehind = records.size() > entries.size();
@@ -319,7 +332,7 @@ final class Receiver implements Service.Loop {
         retries.handled(records.remove().partition(), entry.numbered().sentAt());
       }
     } else {
-      unbatched = UNBATCHED_AFTER_FAILURE;
+      messagesUntilBatch = UNBATCHED_AFTER_FAILURE;
     }
     return true;
   }
@@ -328,7 +341,8 @@ final class Receiver implements Service.Loop {
   boolean handle(Batch batch) {
     try {
       return database.handling(
-          connection -> take(connection, batch), this::abandonHandler, this::hasLostTransaction);
+          connection -> take(connection, batch),
+          new KeepAlive(Batch.HANDLER_TIMEOUT, this::abandonBatch, () -> false));
     } catch (Throwable e) {
       service.log(Level.DEBUG, "handling messages one at a time: " + Retries.text(e), null);
       return false;
@@ -365,7 +379,7 @@ final class Receiver implements Service.Loop {
   private void call(
       Connection connection, Batch.Entry entry, Received.Arrival arrival, boolean isBatch)
       throws Exception {
-    running = new Running(entry.origin(), entry.numbered().number(), arrival.transaction());
+    running = new Running(entry.origin(), entry.numbered(), arrival.transaction());
     Message message = message(entry.record(), entry.numbered());
     database.call(handler, connection, entry.origin().peer(), message, isBatch);
     if (isReplaced) { // The handler may have stopped halfway when it was interrupted.

@@ -34,6 +34,26 @@ final class Retries {
   /** SQLSTATEs of conflicts with other transactions. */
   static final String CONFLICT = "40...|" + LOCK_TIMEOUT;
 
+  /** SQLSTATEs for temporary errors that have none, because a pool or a framework detects them. */
+  private static final Map<String, String> IMPLIED_STATES =
+      Map.of(
+          "java.sql.SQLTransientException",
+          "08000",
+          "java.sql.SQLRecoverableException",
+          "08000",
+          "jakarta.persistence.OptimisticLockException",
+          "40001",
+          "org.hibernate.StaleStateException",
+          "40001",
+          "org.jooq.exception.DataChangedException",
+          "40001",
+          "org.springframework.dao.TransientDataAccessException",
+          "40001",
+          "org.springframework.jdbc.CannotGetJdbcConnectionException",
+          "08000",
+          "org.springframework.transaction.CannotCreateTransactionException",
+          "08000");
+
   /**
    * The failed attempts to handle a message. The last one leaves a {@code verdict}.
    *
@@ -112,7 +132,12 @@ final class Retries {
     return verdict == null ? pause : null;
   }
 
-  boolean hasFailed(int partition, long sentAt) {
+  /** Keeps a message out of batches, without counting an attempt. */
+  void suspect(int partition, long sentAt, Duration now) {
+    failures.put(partition, new Failure(sentAt, now, 0, Duration.ZERO, null));
+  }
+
+  boolean isSuspect(int partition, long sentAt) {
     Failure last = failures.get(partition);
     return last != null && last.sentAt() == sentAt;
   }
@@ -194,12 +219,16 @@ final class Retries {
 
   static String state(@Nullable Throwable failure) {
     Throwable cause = failure;
+    String implied = "";
     for (int i = 0; i < MAX_CAUSES && cause != null; i++) { // Causes may form a cycle.
-      if (cause instanceof SQLException e) {
-        return "" + e.getSQLState();
+      if (cause instanceof SQLException e && e.getSQLState() != null) {
+        return e.getSQLState();
+      }
+      for (Class<?> type = cause.getClass(); type != null; type = type.getSuperclass()) {
+        implied = IMPLIED_STATES.getOrDefault(type.getName(), implied);
       }
       cause = cause.getCause();
     }
-    return "";
+    return implied;
   }
 }

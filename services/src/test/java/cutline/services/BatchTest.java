@@ -7,6 +7,8 @@ import cutline.services.Envelope.Numbered;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
@@ -111,20 +113,7 @@ class BatchTest extends ServiceFixture {
     }
     assertThat(read(database, POSITIONS)).containsExactly("1", "1");
     awaitEffects(database);
-  }
-
-  @Test
-  void aBatchReleasesItsLocksWhileItsHandlerHangs() throws Exception {
-    DataSource database = database("hanging-batch");
-    Service service = afterFirstMessages("hanging-batch", database);
-    MessageHandler waiting =
-        (connection, sender, message) ->
-            read(
-                database,
-                "WITH r AS (%s FOR UPDATE) INSERT INTO effect SELECT count(*) FROM r RETURNING what"
-                    .formatted(POSITIONS));
-    assertThat(handle(service, database, waiting)).isFalse();
-    awaitEffects(database, "2");
+    await().atMost(TIMEOUT).until(() -> handle(service, database, ServiceFixture::store));
   }
 
   @Test
@@ -139,5 +128,30 @@ class BatchTest extends ServiceFixture {
     assertThat(read(database, "SELECT key FROM cutline.set_aside")).containsExactly("999");
     assertThat(read(database, "SELECT DISTINCT xmin::text FROM effect"))
         .hasSizeLessThan(texts.length);
+  }
+
+  @Test
+  void aMessageThatHangsInABatchIsHandledAgainAndInOrder() throws Exception {
+    DataSource database = database("hanging-batch");
+    AtomicBoolean hasHung = new AtomicBoolean();
+    String earlier = "SELECT count(*) FROM effect WHERE xmin = pg_current_xact_id()::xid";
+    start(
+        "hanging-batch",
+        database,
+        MessageHandler.batched((connection, sender, message) -> {
+          if (Database.number(connection, earlier) > 0 && !hasHung.getAndSet(true)) {
+            new CountDownLatch(1).await();
+          }
+          Database.update(
+              connection,
+              "INSERT INTO effect SELECT ? || count(*) FROM effect",
+              text(message) + "=");
+        }));
+    execute(
+        database,
+        "DO $$ BEGIN PERFORM cutline.send('hanging-batch', '', 'key', i::text) FROM generate_series(0, 499) i; END $$");
+    awaitEffects(
+        database, IntStream.range(0, 500).mapToObj(i -> i + "=" + i).toArray(String[]::new));
+    assertThat(hasHung).isTrue();
   }
 }

@@ -3,6 +3,7 @@ package cutline.services;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,5 +151,11 @@ class RetriesTest {
     for (int i = 0; i < 20; i++) {
       assertThat(thawed.fail(1, 2, locked, Duration.ZERO, frozen.plusSeconds(i))).isNotNull();
     }
+  }
+
+  @Test
+  void aTemporaryErrorWithoutAnSqlStateIsRetriedForMinutes() {
+    Exception noConnection = new SQLTransientConnectionException("the pool is empty");
+    assertThat(attempts(1, new IllegalStateException(noConnection))).isGreaterThan(60);
   }
 }

@@ -63,7 +63,11 @@ public final class BenchCommand implements Callable<Integer> {
           new Benchmark(
               List.of("services"),
               "services with a database each: the effect of snapshots, and the cost of transfers",
-              ServiceFigures::measure),
+              setting -> ServiceFigures.measure(setting, false)),
+          new Benchmark(
+              List.of("batches"),
+              "the same, with services that handle messages in batches",
+              setting -> ServiceFigures.measure(setting, true)),
           new Benchmark(
               List.of("peers.postgresql"),
               "durable transfers compared with PostgreSQL",

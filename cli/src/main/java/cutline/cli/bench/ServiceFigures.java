@@ -35,6 +35,7 @@ final class ServiceFigures {
   private static final int IDLE_TRANSFERS = 200;
   private static final int BACKLOG = 20_000;
 
+  private final String prefix;
   private final Setting setting;
   private final Servers servers;
   private final ServiceBank bank;
@@ -46,7 +47,12 @@ final class ServiceFigures {
   private volatile long cutUntil = System.nanoTime();
 
   private ServiceFigures(
-      Setting setting, Servers servers, ServiceBank bank, ServiceSnapshots snapshots) {
+      String prefix,
+      Setting setting,
+      Servers servers,
+      ServiceBank bank,
+      ServiceSnapshots snapshots) {
+    this.prefix = prefix;
     this.setting = setting;
     this.servers = servers;
     this.bank = bank;
@@ -55,17 +61,19 @@ final class ServiceFigures {
     run = half.compareTo(MAX_RUN) < 0 ? half : MAX_RUN;
   }
 
-  static void measure(Setting setting) throws Exception {
+  static void measure(Setting setting, boolean isBatched) throws Exception {
     LibraryLog.to(_ -> {});
     try (Servers servers = new Servers(ServersJar.get(), NAMES)) {
       servers.await();
       servers.create();
       try (ServiceBank bank = new ServiceBank(servers.databases(), servers.kafka()).open()) {
+        bank.useBatches(isBatched);
         bank.start(INSTANCES, Duration.ZERO);
         bank.awaitMoney(TIMEOUT);
         try (ServiceSnapshots snapshots =
             new ServiceSnapshots(servers.kafka(), servers.databases())) {
-          new ServiceFigures(setting, servers, bank, snapshots).measure();
+          new ServiceFigures(isBatched ? "batches" : "services", setting, servers, bank, snapshots)
+              .measure();
         }
       }
     }
@@ -78,19 +86,19 @@ final class ServiceFigures {
     var _ = rate(run, false); // The receivers catch up with the backlog from the full load.
     cuts = new Histogram(3);
     var _ = rate(run, true);
-    setting.figures().printPercentiles("services.cut", cuts);
+    setting.figures().printPercentiles(prefix + ".cut", cuts);
 
     bank.settle(TIMEOUT);
     Histogram transfers = new Histogram(3);
     for (int i = 0; i < IDLE_TRANSFERS; i++) {
       transfers.recordValue(bank.timeTransfer());
     }
-    setting.figures().printPercentiles("services.transfer", transfers);
+    setting.figures().printPercentiles(prefix + ".transfer", transfers);
     double plain = plainRate();
-    setting.figures().print("services.transfers.without-messages", plain, "1/s", 1);
-    setting.figures().print("services.transfer-cost", plain / full, "ratio", 1);
+    setting.figures().print(prefix + ".transfers.without-messages", plain, "1/s", 1);
+    setting.figures().print(prefix + ".transfer-cost", plain / full, "ratio", 1);
     double received = bank.receiveBacklog(BACKLOG, TIMEOUT.multipliedBy(5));
-    setting.figures().print("services.backlog", received, "1/s", 1);
+    setting.figures().print(prefix + ".backlog", received, "1/s", 1);
   }
 
   /**
@@ -111,10 +119,10 @@ final class ServiceFigures {
       bank.load().time(_ -> {});
     }
     FigureOutput figures = setting.figures();
-    figures.printMedian("services.transfers", without, "1/s", pairs);
-    figures.printMedian("services.snapshot-ratio", ratios, "ratio", pairs);
-    figures.printPercentiles("services.transaction", outside);
-    figures.printPercentiles("services.transaction.during-cut", during);
+    figures.printMedian(prefix + ".transfers", without, "1/s", pairs);
+    figures.printMedian(prefix + ".snapshot-ratio", ratios, "ratio", pairs);
+    figures.printPercentiles(prefix + ".transaction", outside);
+    figures.printPercentiles(prefix + ".transaction.during-cut", during);
     return FigureOutput.median(without);
   }
 

@@ -59,6 +59,7 @@ public final class ServiceBank implements AutoCloseable {
   private final Map<String, List<Service>> instances = new ConcurrentHashMap<>();
   private final List<Thread> clients = new ArrayList<>();
   private final Load load = new Load();
+  private boolean isBatched;
 
   public ServiceBank(SortedMap<String, DataSource> databases, Map<String, String> kafka) {
     this.databases = databases;
@@ -95,6 +96,11 @@ public final class ServiceBank implements AutoCloseable {
     return this;
   }
 
+  /** Sets whether instances that start from now on handle their messages in batches. */
+  public void useBatches(boolean isBatched) {
+    this.isBatched = isBatched;
+  }
+
   public long total() {
     return INITIAL_BALANCE * ACCOUNTS * databases.size();
   }
@@ -120,7 +126,7 @@ public final class ServiceBank implements AutoCloseable {
 
   /** Starts an instance of a service, without a client. */
   public Service start(String service) throws Exception {
-    Service instance = instance(service, database(service), kafka);
+    Service instance = instance(service, database(service), kafka, isBatched);
     instances.computeIfAbsent(service, unknown -> new CopyOnWriteArrayList<>()).add(instance);
     return instance;
   }
@@ -135,9 +141,12 @@ public final class ServiceBank implements AutoCloseable {
     return Objects.requireNonNull(databases.get(service));
   }
 
-  static Service instance(String name, DataSource database, Map<String, String> kafka)
+  static Service instance(
+      String name, DataSource database, Map<String, String> kafka, boolean isBatched)
       throws Exception {
-    return Service.start(name, database, kafka, MessageHandler.batched(ServiceBank::receive));
+    MessageHandler handler = ServiceBank::receive;
+    return Service.start(
+        name, database, kafka, isBatched ? MessageHandler.batched(handler) : handler);
   }
 
   private static void receive(Connection connection, String sender, Message message)

@@ -51,11 +51,13 @@ public final class ServiceProcess {
 
   public static void main(String[] arguments) throws Exception {
     DataSource database = PostgresCluster.pool(arguments[1]);
+    boolean isBatched = arguments[0].endsWith("1"); // Faults must hit both kinds of receivers.
     Service service = null;
     while (service == null) {
       try {
         service =
-            ServiceBank.instance(arguments[0], database, Map.of("bootstrap.servers", arguments[2]));
+            ServiceBank.instance(
+                arguments[0], database, Map.of("bootstrap.servers", arguments[2]), isBatched);
       } catch (Exception e) {
         System.out.println("can't start yet: " + e);
         Thread.sleep(200);
