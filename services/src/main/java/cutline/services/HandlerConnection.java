@@ -133,7 +133,9 @@ final class HandlerConnection implements AutoCloseable {
     if (ends(method, arguments) || ENDS.matcher(sql).matches()) {
       reason = MUST_NOT_END;
     } else if (isBatch && !isPlain(method, sql)) {
-      reason = "this message needs its own transaction, and will be handled again";
+      reason =
+          "a batch allows only single statements that start with SELECT, INSERT, UPDATE, DELETE,"
+              + " MERGE or WITH, and no savepoints or unwrap(). This message will be handled again";
     }
     if (reason != null && !method.equals("close")) {
       throw new IllegalStateException(reason);

@@ -461,7 +461,8 @@ final class Receiver implements Service.Loop {
     Received.Arrival arrival = batch.arrive(database, connection);
     requireActive(arrival.state(), batch.entries().getFirst().numbered());
     if (!arrival.isNext()) {
-      throw new IllegalStateException("a message is out of order, or has to be set aside");
+      throw new IllegalStateException(
+          "a message has arrived twice or too early, or has to be set aside");
     }
     Runnable terminate = () -> database.terminate(arrival.transaction(), service::warn);
     try (KeepAlive limit = new KeepAlive(Batch.TIMEOUT, terminate, () -> false)) {

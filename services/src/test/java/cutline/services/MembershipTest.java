@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import cutline.servers.PostgresCluster;
 import cutline.services.ServiceRow.RelayRight;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -389,5 +390,25 @@ class MembershipTest extends ServiceFixture {
     assertThatThrownBy(() -> original.transaction(stopped::store))
         .hasMessageContaining("server has changed");
     assertThat(copy.transaction(stopped::store)).isOne();
+  }
+
+  @Test
+  void aDatabaseRemembersItsNewestUrlsUntilItIsChosen() throws Exception {
+    DataSource source = database("many-urls");
+    idle("many-urls", source);
+    try (Connection connection = source.getConnection()) {
+      for (int i = 0; i <= 100; i++) {
+        ServiceRow.addUrl(connection, "url" + i);
+      }
+      ServiceRow.Identity identity = ServiceRow.identity(connection);
+      ServiceRow.join(connection, identity.id(), identity.server(), "topic", 1);
+      assertThat(ServiceRow.identity(connection).urls())
+          .hasSize(100)
+          .startsWith("url100")
+          .endsWith("url1");
+      ServiceRow.set(connection, "joined = 'chosen'");
+      ServiceRow.join(connection, identity.id(), identity.server(), "topic", 2);
+      assertThat(ServiceRow.identity(connection).urls()).isEmpty();
+    }
   }
 }
