@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Messages that share a transaction. A batch is only a shortcut: if anything unusual happens, it is
@@ -31,11 +32,9 @@ final class Batch {
 
   private static final String MOVE =
       """
-      UPDATE cutline.received r SET number = m.number, checksum = m.checksum
-      FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[])
+      SELECT bool_and(cutline.move(sender, partition, old_number, old_checksum, number, checksum))
+      FROM unnest(?::text[], ?::integer[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[])
         AS m (sender, partition, old_number, old_checksum, number, checksum)
-      WHERE (r.sender, r.partition, r.number, r.checksum) = (m.sender, m.partition, old_number, old_checksum)
-        AND r.number > 0
       """;
 
   /**
@@ -43,19 +42,16 @@ final class Batch {
    * before PostgreSQL would abort one of the application's transactions.
    */
   private static final String ARRIVE =
-      "%s; WITH moved AS (%s RETURNING m.*) %s"
-          .formatted(
-              Received.SHORT_LOCK_TIMEOUT,
-              MOVE,
-              ServiceRow.State.and(
-                  """
-                  (SELECT count(*) FROM moved) = ?
-                    AND NOT EXISTS (SELECT FROM cutline.hanging h JOIN moved USING (sender, partition)
-                      WHERE h.number > old_number AND h.number <= moved.number FOR KEY SHARE OF h)
-                    AND NOT EXISTS (SELECT FROM unnest(?::text[]) k,
-                      LATERAL (SELECT FROM cutline.set_aside WHERE key = k LIMIT 1) s) AS is_next,
-                  NULL AS reason, pg_current_xact_id()::xid AS xid\
-                  """));
+      Received.SHORT_LOCK_TIMEOUT
+          + "; "
+          + ServiceRow.State.and(
+              """
+              (%s) AS is_next,
+              (SELECT max(cutline.reason(s, p, n, k))
+                FROM unnest(?::text[], ?::integer[], ?::bigint[], ?::text[]) AS m (s, p, n, k)) AS reason,
+              pg_current_xact_id()::xid AS xid
+              """
+                  .formatted(MOVE));
 
   /** A handler that allows batches. */
   record Handler(MessageHandler delegate) implements MessageHandler {
@@ -101,17 +97,19 @@ final class Batch {
 
   /**
    * Begins the transaction, and moves the channels past all messages. {@code isNext} is true only
-   * if each message is the next in its channel, and none has to be set aside.
+   * if each message is the next in its channel.
    */
   Received.Arrival arrive(Database database, Connection connection) throws SQLException {
-    List<String> keys = new ArrayList<>();
+    List<@Nullable String> keys = new ArrayList<>();
     for (Entry entry : entries) {
-      if (entry.record().key() != null) {
-        keys.add(database.storable(connection, entry.record().key()));
-      }
+      String key = entry.record().key();
+      keys.add(key == null ? null : database.storable(connection, key));
     }
+    List<ChannelName> origins = entries.stream().map(Entry::origin).toList();
     List<Object> arguments = new ArrayList<>(move(before, after));
-    arguments.add(before.size());
+    arguments.add(ChannelName.peers(origins));
+    arguments.add(ChannelName.partitions(origins));
+    arguments.add(Database.column(entries, each -> each.numbered().number()));
     arguments.add(keys.toArray(String[]::new));
     return database.begin(connection, Received.Arrival::of, ARRIVE, arguments.toArray()).getFirst();
   }
@@ -124,7 +122,7 @@ final class Batch {
     entries.subList(count, entries.size()).clear();
     Map<ChannelName, Position> reached = new TreeMap<>(before);
     entries.forEach(each -> reached.put(each.origin(), each.numbered().position()));
-    if (Database.update(connection, MOVE, move(after, reached).toArray()) != reached.size()) {
+    if (!Database.one(connection, row -> row.getBoolean(1), MOVE, move(after, reached).toArray())) {
       throw new IllegalStateException("a message handler has changed cutline.received");
     }
   }

@@ -59,25 +59,10 @@ final class Received {
 
   static final String SHORT_LOCK_TIMEOUT = "SET LOCAL lock_timeout = '100ms'";
 
-  /**
-   * Moves the channel to the message if it is the next one. Another instance may still be handling
-   * the channel's messages, so don't wait long for the lock.
-   */
   private static final String ARRIVE =
-      """
-      %s;
-      WITH moved AS (
-        UPDATE cutline.received SET number = number + 1, checksum = ?
-        WHERE sender = ? AND partition = ? AND number = ? AND number > 0 AND checksum = ?
-        RETURNING number)
-      %s;
-      SET LOCAL lock_timeout = '10s'
-      """
-          .formatted(
-              SHORT_LOCK_TIMEOUT,
-              ServiceRow.State.and(
-                  "EXISTS (SELECT FROM moved) AS is_next, %s AS reason, pg_current_xact_id()::xid AS xid"
-                      .formatted(SetAside.REASON)));
+      ServiceRow.State.and(
+          "cutline.move(?, ?, ?, ?, ?, ?) AS is_next, cutline.reason(?, ?, ?, ?) AS reason,"
+              + " pg_current_xact_id()::xid AS xid");
 
   private Received() {}
 
@@ -94,15 +79,15 @@ final class Received {
             connection,
             Arrival::of,
             ARRIVE,
-            numbered.position().checksum(),
             origin.peer(),
             origin.partition(),
             numbered.number() - 1,
             numbered.previous(),
+            numbered.number(),
+            numbered.position().checksum(),
             origin.peer(),
             origin.partition(),
             numbered.number(),
-            origin.peer(),
             key == null ? null : database.storable(connection, key))
         .getFirst();
   }

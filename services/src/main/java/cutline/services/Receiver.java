@@ -460,7 +460,7 @@ final class Receiver implements Service.Loop {
   private boolean take(Connection connection, Batch batch) throws Exception {
     Received.Arrival arrival = batch.arrive(database, connection);
     requireActive(arrival.state(), batch.entries().getFirst().numbered());
-    if (!arrival.isNext()) {
+    if (!arrival.isNext() || arrival.reason() != null) {
       throw new IllegalStateException(
           "a message has arrived twice or too early, or has to be set aside");
     }

@@ -10,23 +10,6 @@ import java.sql.SQLException;
  */
 final class SetAside {
 
-  /**
-   * An SQL expression for the reason why a message must be set aside, if any. Its parameters are
-   * the sender, partition and number, and again the sender and the key.
-   *
-   * <p>While {@link SetAsideRetry} is handling the last message with a key, this waits for the lock
-   * on that message. Otherwise, the next message would be set aside although nothing precedes it
-   * any longer. The other lock marks the transaction for {@link FrozenSessions}.
-   */
-  static final String REASON =
-      """
-      CASE
-        WHEN EXISTS (SELECT FROM cutline.hanging WHERE sender = ? AND partition = ? AND number = ? FOR KEY SHARE)
-          THEN 'its handler did not return'
-        WHEN EXISTS (SELECT FROM cutline.set_aside WHERE sender = ? AND key = ? FOR KEY SHARE)
-          THEN 'an earlier message with the same key was set aside' END\
-      """;
-
   private SetAside() {}
 
   static int addHanging(Connection connection, ChannelName origin, long number)

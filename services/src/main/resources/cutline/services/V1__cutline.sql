@@ -117,7 +117,6 @@ CREATE TABLE cutline.set_aside (
   reason    text        NOT NULL
 );
 CREATE INDEX set_aside_key ON cutline.set_aside USING hash (key); -- Keys may be too long for a B-tree.
-ALTER TABLE cutline.set_aside ALTER key SET (n_distinct = -1); -- Use the index even if all rows have one key.
 
 -- Messages whose handler has not returned for minutes. They are set aside when they arrive again.
 CREATE TABLE cutline.hanging (
@@ -126,6 +125,33 @@ CREATE TABLE cutline.hanging (
   number    bigint  NOT NULL,
   PRIMARY KEY (sender, partition, number)
 );
+
+-- The library calls the next two functions in a handler's transaction, so their settings must end with them.
+-- They always use indexes, because a plan that was made for a small table stays in use while the table grows.
+-- They don't wait long for locks, because another instance may be handling the channel's message for minutes.
+
+-- Moves an incoming channel to a new position. Returns false if it isn't at the old position.
+CREATE FUNCTION cutline.move(sender text, partition integer,
+  old_number bigint, old_checksum bigint, new_number bigint, new_checksum bigint) RETURNS boolean LANGUAGE plpgsql
+SET enable_seqscan = off SET enable_bitmapscan = off SET lock_timeout = '100ms' AS $$
+BEGIN
+  UPDATE cutline.received r SET number = new_number, checksum = new_checksum
+  WHERE (r.sender, r.partition, r.number, r.checksum) = ($1, $2, old_number, old_checksum) AND r.number > 0;
+  RETURN FOUND;
+END $$;
+
+-- Returns why a message must be set aside; NULL if it can be handled. While the last set-aside message with the
+-- key is being retried, this waits for its lock. Otherwise, the new message could be set aside although nothing
+-- precedes it any longer. The lock on cutline.hanging shows other instances that the transaction is the library's.
+CREATE FUNCTION cutline.reason(sender text, partition integer, number bigint, key text) RETURNS text LANGUAGE plpgsql
+SET enable_seqscan = off SET enable_bitmapscan = off SET lock_timeout = '100ms' SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+  RETURN CASE
+    WHEN EXISTS (SELECT FROM cutline.hanging h WHERE (h.sender, h.partition, h.number) = ($1, $2, $3) FOR KEY SHARE)
+      THEN 'its handler did not return'
+    WHEN EXISTS (SELECT FROM cutline.set_aside s WHERE (s.sender, s.key) = ($1, $4) FOR KEY SHARE)
+      THEN 'an earlier message with the same key was set aside' END;
+END $$;
 
 -- Messages that a sidecar has received, and that its service hasn't taken yet.
 CREATE TABLE cutline.inbox (

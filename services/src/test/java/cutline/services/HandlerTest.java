@@ -372,22 +372,6 @@ class HandlerTest extends ServiceFixture {
     assertThat(service.status().blocked()).isNull();
   }
 
-  /** The query runs for every message. */
-  @Test
-  void manySetAsideMessagesWithOneKeyAreNotScanned() throws Exception {
-    DataSource database = database("hot-key");
-    execute(
-        database,
-        "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
-            + " SELECT 'other', 'key', '', '{}', '', '' FROM generate_series(1, 2000);"
-            + " ANALYZE cutline.set_aside");
-    String query = SetAside.REASON.replace("?", "%s").formatted("$1", 0, 1, "$1", "$2");
-    String explain =
-        "RESET enable_seqscan; PREPARE reason AS SELECT %s; EXPLAIN EXECUTE reason('other', 'new')"
-            .formatted(query);
-    assertThat("" + read(database, explain)).contains("using set_aside_key");
-  }
-
   @Test
   void aRetryLeavesNothingSetAside() throws Exception {
     DataSource source = database("retried");
@@ -395,8 +379,7 @@ class HandlerTest extends ServiceFixture {
     String setAside =
         "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
             + " VALUES ('other', 'key', '', '{}', '%s', '')";
-    String reason = "SET lock_timeout = '100ms'; SELECT " + SetAside.REASON.replace("?", "'%s'");
-    String next = reason.formatted("other", 0, 3, "other", "key");
+    String next = "DO 'BEGIN PERFORM cutline.reason(''other'', 0, 3, ''key''); END'";
     execute(source, setAside.formatted("one"));
     List<String> handled = new ArrayList<>();
     Thread caller = Thread.currentThread(); // In a web request, it may have JPA's cached entities.
@@ -471,5 +454,30 @@ class HandlerTest extends ServiceFixture {
     execute(database, "DELETE FROM effect WHERE what = 'one'");
     assertThat(service.retry()).isEqualTo(2);
     awaitEffects(database, "one", "two", "three", "four");
+  }
+
+  @Test
+  void aMessageAlwaysUsesIndexesButLeavesTheHandlersPlansAlone() throws Exception {
+    DataSource source = database("plans");
+    execute(
+        source,
+        "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
+            + " SELECT 'a', 'hot', '', '{}', '', '' FROM generate_series(1, 2000);"
+            + " INSERT INTO cutline.received VALUES ('a', 0, 1, 0); ANALYZE cutline.received, cutline.set_aside");
+    String scans =
+        "SELECT count(*) FILTER (WHERE idx_scan > 0) FROM pg_stat_xact_user_tables WHERE relname IN ('received', 'set_aside')";
+    try (OpenTransaction transaction = OpenTransaction.begin(source)) {
+      Connection connection = transaction.connection();
+      Database database = new Database(source);
+      Received.arrive(
+          database,
+          connection,
+          new ChannelName("a", 0),
+          new Envelope.Numbered("a", 2, 2, 0, 0, 0, ""),
+          "key");
+      assertThat(Database.number(connection, scans)).isEqualTo(2);
+      assertThat(Database.query(connection, row -> row.getString(1), "SHOW enable_seqscan"))
+          .containsExactly("on");
+    }
   }
 }
