@@ -41,6 +41,10 @@ public final class Service implements AutoCloseable {
   private static final Pattern NUMBER = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})");
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  /** Short, because a clock that has jumped ahead may be corrected a moment later. */
+  private static final Duration CLOCK_INTERVAL = Duration.ofMillis(50);
+
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
   private static final System.Logger LOG = System.getLogger(Service.class.getName());
 
@@ -161,9 +165,10 @@ public final class Service implements AutoCloseable {
   /** Kafka's clients hang if the clock is set back, so this makes the loops start new clients. */
   private void watchClock() {
     for (long before = System.currentTimeMillis(), now; isOpen; before = now) {
-      LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      LockSupport.parkNanos(CLOCK_INTERVAL.toNanos());
       now = System.currentTimeMillis();
-      if (now < before) {
+      if (before - now > RETRY_DELAY.toMillis()) { // After a smaller step, waiting is faster.
+
         warn("this machine's clock was set back");
         Objects.requireNonNull(threads.get("relay")).interrupt();
         replaceReceiver();
