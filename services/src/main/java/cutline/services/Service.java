@@ -168,7 +168,6 @@ public final class Service implements AutoCloseable {
       LockSupport.parkNanos(CLOCK_INTERVAL.toNanos());
       now = System.currentTimeMillis();
       if (before - now > RETRY_DELAY.toMillis()) { // After a smaller step, waiting is faster.
-
         warn("this machine's clock was set back");
         Objects.requireNonNull(threads.get("relay")).interrupt();
         replaceReceiver();
