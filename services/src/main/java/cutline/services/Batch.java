@@ -49,7 +49,7 @@ final class Batch {
               (%s) AS is_next,
               (SELECT max(cutline.reason(s, p, n, k))
                 FROM unnest(?::text[], ?::integer[], ?::bigint[], ?::text[]) AS m (s, p, n, k)) AS reason,
-              pg_current_xact_id()::xid AS xid
+              pg_current_xact_id() AS xid
               """
                   .formatted(MOVE));
 

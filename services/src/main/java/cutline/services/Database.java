@@ -185,7 +185,7 @@ final class Database {
   void terminate(long transaction, Consumer<String> log) {
     String sql =
         "SET LOCAL ROLE NONE; SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity"
-            + " WHERE datname = current_database() AND backend_xid::text::bigint = ?";
+            + " WHERE datname = current_database() AND backend_xid = ?::text::xid8::xid";
     THREADS.execute(() -> {
       try {
         transaction(connection -> number(connection, sql, transaction));
@@ -243,6 +243,19 @@ final class Database {
         throw new IllegalStateException("a message handler ended its own transaction", e);
       }
       throw e;
+    }
+  }
+
+  /**
+   * Call this after a {@link #handling} transaction. A framework runs listeners after {@link
+   * #handled}. If one of them hides an SQL error, PostgreSQL turns the commit into a rollback, and
+   * the driver doesn't report that.
+   */
+  void requireCommitted(long transaction) throws Exception {
+    String sql = "SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'aborted'";
+    if (framework != null && read(connection -> number(connection, sql, transaction)) > 0) {
+      throw new IllegalStateException(
+          "the transaction was rolled back: a listener may have caught an SQL error during the commit");
     }
   }
 

@@ -62,7 +62,7 @@ final class Received {
   private static final String ARRIVE =
       ServiceRow.State.and(
           "cutline.move(?, ?, ?, ?, ?, ?) AS is_next, cutline.reason(?, ?, ?, ?) AS reason,"
-              + " pg_current_xact_id()::xid AS xid");
+              + " pg_current_xact_id() AS xid");
 
   private Received() {}
 

@@ -302,7 +302,7 @@ final class Receiver implements Service.Loop {
       slow = current;
       service.warn(SLOW);
     }
-    String locks = "SELECT count(*) FROM pg_locks WHERE transactionid::text::bigint = ?";
+    String locks = "SELECT count(*) FROM pg_locks WHERE transactionid = ?::text::xid8::xid";
     return current != null
         && database.transaction(own -> Database.number(own, locks, current.transaction()) == 0);
   }
@@ -361,6 +361,10 @@ final class Receiver implements Service.Loop {
           connection -> isHandled.getAndSet(take(connection, record, numbered, verdict)),
           this::abandonHandler,
           this::hasLostTransaction);
+      Running handled = running;
+      if (handled != null) {
+        database.requireCommitted(handled.transaction());
+      }
       return isHandled.get();
     } catch (Refused e) {
       throw e;

@@ -50,8 +50,6 @@ final class Retries {
           "org.springframework.dao.TransientDataAccessException",
           "40001",
           "org.springframework.jdbc.CannotGetJdbcConnectionException",
-          "08000",
-          "org.springframework.transaction.CannotCreateTransactionException",
           "08000");
 
   /**

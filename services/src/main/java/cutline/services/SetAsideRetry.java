@@ -46,9 +46,7 @@ final class SetAsideRetry {
         Attempt attempt = new Attempt(each);
         // The caller's thread may carry state, such as JPA's cached entities, that handlers must
         // not share.
-        Future<Integer> result =
-            Database.THREADS.submit(
-                () -> database.handling(attempt::take, attempt::abandon, () -> false));
+        Future<Integer> result = Database.THREADS.submit(attempt::run);
         try {
           taken += result.get(database.handlerTimeout().plusSeconds(5).toNanos(), NANOSECONDS);
         } catch (InterruptedException e) {
@@ -80,10 +78,18 @@ final class SetAsideRetry {
       this.waiting = waiting;
     }
 
+    private int run() throws Exception {
+      int taken = database.handling(this::take, this::abandon, () -> false);
+      if (taken > 0) {
+        database.requireCommitted(transaction);
+      }
+      return taken;
+    }
+
     private int take(Connection connection) throws Exception {
       String sql =
           "LOCK cutline.hanging IN ROW SHARE MODE; " // See FrozenSessions.
-              + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id()::xid, "
+              + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id(), "
               + StoredMessage.COLUMNS;
       Database.Row<Message> stored =
           row -> {

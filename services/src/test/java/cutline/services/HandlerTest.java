@@ -19,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -479,5 +480,44 @@ class HandlerTest extends ServiceFixture {
       assertThat(Database.query(connection, row -> row.getString(1), "SHOW enable_seqscan"))
           .containsExactly("on");
     }
+  }
+
+  @Test
+  void aCommitThatSilentlyRollsBackCountsAsAFailure() throws Exception {
+    DataSource source = database("silent-commit");
+    AtomicBoolean hasListener = new AtomicBoolean();
+    Transactions framework =
+        new Transactions() {
+          @Override
+          public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+            try (OpenTransaction own = OpenTransaction.begin(source)) {
+              T result = work.in(own.connection());
+              if (hasListener.getAndSet(false)) {
+                assertThatThrownBy(() -> execute(own.connection(), "SELECT 1 / 0"))
+                    .isInstanceOf(SQLException.class);
+              }
+              own.connection().commit();
+              return result;
+            }
+          }
+
+          @Override
+          public boolean isReady() {
+            return true;
+          }
+        };
+    MessageHandler handler =
+        (connection, sender, message) -> {
+          store(connection, sender, message);
+          hasListener.set(text(message).equals("bad"));
+        };
+    Service service =
+        closeLater(
+            Service.start("silent-commit", source, framework, Servers.KAFKA.settings(), handler));
+    send(source, "silent-commit", "bad", "good");
+    await().atMost(TIMEOUT).until(() -> service.status().setAside() == 1);
+    awaitEffects(source, "good");
+    assertThat(service.retry()).isZero();
+    assertThat("" + read(source, "SELECT reason FROM cutline.set_aside")).contains("rolled back");
   }
 }
