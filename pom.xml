@@ -58,7 +58,7 @@
     <jackson.version>3.2.4</jackson.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <javalin.version>7.2.3</javalin.version>
     <jline.version>4.4.8</jline.version>
     <kafka.version>4.3.1</kafka.version>

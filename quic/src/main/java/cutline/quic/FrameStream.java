@@ -26,7 +26,7 @@ final class FrameStream extends ChannelInboundHandlerAdapter {
     if (connection.isClosing()) { // Drop the frames, but wait for all streams to end.
       part.release();
       if (part.hasFin()) {
-        connection.delivered();
+        connection.delivered(context.channel());
       }
       return;
     }
@@ -53,7 +53,7 @@ final class FrameStream extends ChannelInboundHandlerAdapter {
       if (!complete) {
         throw new CorruptedFrameException("a stream ended in the middle of a frame");
       }
-      connection.delivered();
+      connection.delivered(context.channel());
     }
   }
 

@@ -19,6 +19,7 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
+import io.netty.handler.codec.quic.QuicStreamPriority;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
@@ -56,6 +57,11 @@ abstract class QuicConnection extends NettyConnection {
    * peer is still reading data.
    */
   private static final int LINGER_ROUNDS = 12;
+
+  private static final QuicStreamPriority URGENT = new QuicStreamPriority(0, false);
+
+  /** By default, streams take turns, so the peer would have to hold a part of every frame. */
+  private static final QuicStreamPriority OLDEST_FIRST = new QuicStreamPriority(1, false);
 
   final QuicChannel channel;
 
@@ -153,6 +159,7 @@ abstract class QuicConnection extends NettyConnection {
 
   final void control(QuicStreamChannel stream) {
     control = stream;
+    stream.updatePriority(URGENT);
   }
 
   /** Starts delivering frames. Call this method when both sides have agreed to the connection. */
@@ -258,6 +265,7 @@ abstract class QuicConnection extends NettyConnection {
       failed(stream.cause());
       return;
     }
+    stream.getNow().updatePriority(OLDEST_FIRST);
     opened++;
     writing++;
     int size = chunk.readableBytes();
@@ -359,7 +367,8 @@ abstract class QuicConnection extends NettyConnection {
     deliver(frame);
   }
 
-  final void delivered() {
+  final void delivered(Channel stream) {
+    later(stream::close); // Otherwise, Netty keeps the stream until the connection ends.
     delivered++;
     closeIfComplete();
   }

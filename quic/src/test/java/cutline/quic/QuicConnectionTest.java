@@ -11,6 +11,9 @@ import cutline.runtime.Connection;
 import cutline.runtime.Transport;
 import cutline.runtime.contract.Dial;
 import cutline.runtime.contract.End;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -373,6 +376,33 @@ class QuicConnectionTest {
       long distances = (System.nanoTime() - started) / SmallChunkDelay.MAX_DELAY;
       assertThat(wire.recorded()).hasSizeLessThan((int) distances + frames / 4);
     }
+  }
+
+  @Test
+  void aStreamIsClosedOnceItHasBeenRead() {
+    End end = dial();
+    end.send("hello");
+    List<Channel> streams = new CopyOnWriteArrayList<>();
+    ((QuicConnection) end.connection())
+        .channel
+        .pipeline()
+        .addFirst(
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelRead(ChannelHandlerContext context, Object stream) {
+                streams.add((Channel) stream);
+                context.fireChannelRead(stream);
+              }
+            });
+    await().atMost(End.TIMEOUT).until(() -> !accepted.isEmpty());
+    await()
+        .atMost(End.TIMEOUT)
+        .until(() -> {
+          accepted.getFirst().send("frame");
+          return !streams.isEmpty();
+        });
+    await().atMost(End.TIMEOUT).until(() -> streams.stream().noneMatch(Channel::isOpen));
+    assertThat(end.closedCalls()).isZero();
   }
 
   @Test
