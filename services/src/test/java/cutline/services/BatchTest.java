@@ -39,10 +39,8 @@ class BatchTest extends ServiceFixture {
   }
 
   private static boolean handle(Service service, DataSource source, MessageHandler handler) {
-    Database database = new Database(source);
-    Cuts cuts = new Cuts(service, database);
-    return new Receiver(service, database, cuts, handler, new Retries(reason -> {}))
-        .handle(new Batch(List.of(record(0, 2, 0), record(0, 3, 0), record(1, 2, 0)), 0));
+    return delivery(service, source, handler)
+        .handle(new Batch(List.of(record(0, 2, 0), record(0, 3, 0), record(1, 2, 0)), 0), true);
   }
 
   @Test

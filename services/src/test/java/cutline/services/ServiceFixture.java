@@ -188,4 +188,15 @@ abstract class ServiceFixture {
         .untilAsserted(() ->
             assertThat(read(database, "SELECT what FROM effect")).containsExactlyInAnyOrder(texts));
   }
+
+  static Delivery delivery(Service service, DataSource source, MessageHandler handler) {
+    Database database = new Database(source);
+    return new Delivery(
+        service,
+        database,
+        new Cuts(service, database),
+        handler,
+        new Retries(service::warn),
+        new Confirmations(service, database));
+  }
 }

@@ -32,7 +32,7 @@ class ServiceTest extends ServiceFixture {
   void aMessageIsAcceptedOnlyAfterAllItsPredecessors() throws Exception {
     DataSource database = database("order");
     Service service = idle("order", database);
-    Receiver receiver = receiver(service, database);
+    Delivery delivery = delivery(service, database, ServiceFixture::store);
     List<ConsumerRecord<String, byte[]>> records =
         List.of(
             numbered(1, 100, 0, "first"),
@@ -41,33 +41,23 @@ class ServiceTest extends ServiceFixture {
             numbered(3, 300, checksum(101, 200), "after another first"),
             numbered(3, 300, checksum(200, 100), "after another order"));
     for (ConsumerRecord<String, byte[]> record : records) {
-      take(database, receiver, record, null);
+      take(database, delivery, record, null);
     }
     awaitEffects(database, "first", "second");
   }
 
   private static void take(
       DataSource database,
-      Receiver receiver,
+      Delivery delivery,
       ConsumerRecord<String, byte[]> record,
       @Nullable String reason)
       throws Exception {
     Envelope.Numbered numbered = (Envelope.Numbered) Objects.requireNonNull(Envelope.of(record));
     new Database(database)
         .handling(connection -> {
-          receiver.take(connection, record, numbered, reason);
+          delivery.take(connection, record, numbered, reason, true);
           return numbered;
         });
-  }
-
-  private static Receiver receiver(Service service, DataSource source) {
-    Database database = new Database(source);
-    return new Receiver(
-        service,
-        database,
-        new Cuts(service, database),
-        ServiceTest::store,
-        new Retries(service::warn));
   }
 
   @Test
@@ -78,9 +68,9 @@ class ServiceTest extends ServiceFixture {
   }
 
   private static String setAside(DataSource database, String text) throws Exception {
-    Receiver receiver = receiver(idle("characters", database), database);
-    take(database, receiver, numbered(1, 100, 0, text), text);
-    take(database, receiver, numbered(2, 200, checksum(100), text), null);
+    Delivery delivery = delivery(idle("characters", database), database, ServiceFixture::store);
+    take(database, delivery, numbered(1, 100, 0, text), text);
+    take(database, delivery, numbered(2, 200, checksum(100), text), null);
     List<String> stored =
         read(database, "SELECT key || ' ' || reason FROM cutline.set_aside ORDER BY id");
     assertThat(stored.getLast()).endsWith("an earlier message with the same key was set aside");
@@ -126,7 +116,7 @@ class ServiceTest extends ServiceFixture {
     Service service = idle("repeated", database);
     Confirmations confirmations = new Confirmations(service, new Database(database));
     ConsumerRecord<String, byte[]> first = numbered(1, 100, 0, "first");
-    take(database, receiver(service, database), first, null);
+    take(database, delivery(service, database, ServiceFixture::store), first, null);
     assertThat(confirmations.isRepeated(first)).isFalse();
     confirmations.received(new ChannelName("sender", 0));
     MockProducer<String, byte[]> producer =
@@ -238,8 +228,12 @@ class ServiceTest extends ServiceFixture {
     Service service = idle("mine", database("mine"));
     DataSource other = database("theirs");
     idle("theirs", other);
-    assertThatThrownBy(
-            () -> take(other, receiver(service, other), numbered(1, 100, 0, "not for them"), null))
+    assertThatThrownBy(() ->
+            take(
+                other,
+                delivery(service, other, ServiceFixture::store),
+                numbered(1, 100, 0, "not for them"),
+                null))
         .hasMessageContaining("the database of theirs");
   }
 

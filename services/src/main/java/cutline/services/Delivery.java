@@ -1,0 +1,338 @@
+package cutline.services;
+
+import cutline.services.Envelope.Confirmation;
+import cutline.services.Envelope.Numbered;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the transactions for a {@link Receiver}, and commits each message's number together with its
+ * effect. Only the next number in a channel is accepted. Messages that arrive too early are
+ * dropped, because their sender will send them again.
+ *
+ * <p>{@code isDurable} says whether a commit waits for the disk, which takes longer than handling
+ * most messages.
+ */
+final class Delivery {
+
+  private static final Duration HANDOVER_DELAY = Duration.ofMillis(500);
+
+  private static final String SLOW =
+      "a message handler or its commit has been running for more than 20 seconds";
+
+  private record Running(ChannelName origin, Numbered message, long transaction) {}
+
+  static final class Refused extends Exception {
+    private static final long serialVersionUID = 1;
+
+    /** Whether the message may have caused the failure. */
+    final boolean isToBlame;
+
+    private Refused(boolean isToBlame, Throwable cause) {
+      super(null, cause); // super(cause) would call toString(), which may throw.
+      this.isToBlame = isToBlame;
+    }
+  }
+
+  private final Service service;
+  private final Database database;
+  private final Cuts cuts;
+  private final MessageHandler handler;
+  private final Retries retries;
+  private final Confirmations confirmations;
+
+  /**
+   * The database's id when the receiver began to read. The id changes when the service joins again,
+   * for example after a failover. Then the database may have lost messages that were already read.
+   */
+  private @Nullable String id;
+
+  private volatile @Nullable Running running;
+
+  /** The last handler that was still running at a check, after 20 seconds or more. */
+  private volatile @Nullable Running slow;
+
+  private volatile boolean isReplaced;
+
+  Delivery(
+      Service service,
+      Database database,
+      Cuts cuts,
+      MessageHandler handler,
+      Retries retries,
+      Confirmations confirmations) {
+    this.service = service;
+    this.database = database;
+    this.cuts = cuts;
+    this.handler = handler;
+    this.retries = retries;
+    this.confirmations = confirmations;
+  }
+
+  void expectDatabase(String id) {
+    this.id = id;
+  }
+
+  void markReplaced() {
+    isReplaced = true;
+  }
+
+  boolean isReplaced() {
+    return isReplaced;
+  }
+
+  @Nullable String blocked() {
+    return slow != null && slow.equals(running) ? SLOW : retries.blocked();
+  }
+
+  /** Doesn't wait long for the relay's locks, because the relay may be frozen. */
+  void confirm(List<Confirmation> all) throws Exception {
+    try {
+      database.transaction(connection -> {
+        requireActive(ServiceRow.state(connection), all.getFirst());
+        Database.update(connection, Received.SHORT_LOCK_TIMEOUT);
+        return Confirmations.apply(connection, all);
+      });
+    } catch (SQLException e) {
+      throw Retries.LOCK_TIMEOUT.equals(e.getSQLState()) ? new Refused(false, e) : e;
+    }
+  }
+
+  /** Returns whether the message was the next one in its channel. */
+  boolean handle(ConsumerRecord<String, byte[]> record, Numbered numbered, boolean isDurable)
+      throws Exception {
+    AtomicBoolean isHandled = new AtomicBoolean();
+    String verdict = retries.verdict(record.partition(), numbered.sentAt());
+    try {
+      database.handling(
+          connection -> isHandled.getAndSet(take(connection, record, numbered, verdict, isDurable)),
+          this::abandonHandler,
+          this::hasLostTransaction);
+      Running handled = running;
+      if (handled != null) {
+        database.requireCommitted(handled.transaction());
+      }
+      return isHandled.get();
+    } catch (Refused e) {
+      throw e;
+    } catch (Throwable e) {
+      // If there was a lock conflict before the handler was called, the message isn't to blame:
+      // another instance is still handling the same partition.
+      if (isHandled.get() || Retries.state(e).matches(Retries.CONFLICT)) {
+        throw new Refused(isHandled.get(), e);
+      }
+      throw e;
+    } finally {
+      afterHandler();
+    }
+  }
+
+  /** Returns whether the batch has committed. It may have become shorter. */
+  boolean handle(Batch batch, boolean isDurable) {
+    try {
+      return database.handling(
+          connection -> take(connection, batch, isDurable),
+          new KeepAlive(Batch.HANDLER_TIMEOUT, this::abandonBatch, () -> false));
+    } catch (Throwable e) {
+      service.log(Level.DEBUG, "handling messages one at a time: " + Retries.text(e), null);
+      return false;
+    } finally {
+      afterHandler();
+    }
+  }
+
+  void setAside(ConsumerRecord<String, byte[]> record, @Nullable Throwable why) throws Exception {
+    Numbered numbered = (Numbered) Objects.requireNonNull(Envelope.of(record));
+    String reason = retries.verdict(record.partition(), numbered.sentAt());
+    String sentence =
+        "a message from %s will be set aside (see cutline.set_aside): %s"
+            .formatted(numbered.sender(), reason);
+    Throwable trace = why instanceof SQLException ? null : why; // Its message says enough.
+    service.log(Level.WARNING, sentence, trace);
+    database.handling(connection -> take(connection, record, numbered, reason, true));
+  }
+
+  /**
+   * Handles a message, or sets it aside if {@code reason} is given. By default, each message has
+   * its own transaction. Otherwise, temporary tables, settings or savepoints that one handler
+   * leaves could change the effect of the next message. Returns whether the message was the next
+   * one.
+   */
+  boolean take(
+      Connection connection,
+      ConsumerRecord<String, byte[]> record,
+      Numbered numbered,
+      @Nullable String reason,
+      boolean isDurable)
+      throws Exception {
+    ChannelName origin = new ChannelName(numbered.sender(), record.partition());
+    // This also stores the new position, before the handler can change the connection's settings.
+    Received.Arrival arrival =
+        Received.arrive(database, connection, origin, numbered, record.key());
+    requireActive(arrival.state(), numbered);
+    confirmations.received(origin);
+    long last = arrival.isNext() ? numbered.number() - 1 : Received.last(connection, origin);
+    if (numbered.deleted() > last) {
+      throw Service.outdated(
+          connection,
+          "%s has deleted messages that this database has not received"
+              .formatted(numbered.sender()));
+    }
+    boolean isFirst = last == 0 && numbered.number() == 1;
+    if (isFirst && !arrival.isNext()) {
+      Received.start(connection, origin, numbered.position());
+    }
+    boolean isNext = arrival.isNext() || isFirst;
+    if (isNext) {
+      String why = reason == null ? arrival.reason() : reason;
+      try {
+        if (why == null) {
+          call(connection, new Batch.Entry(origin, numbered, record), arrival, false);
+        } else {
+          SetAside.put(
+              database, connection, origin, numbered.number(), message(record, numbered), why);
+        }
+      } catch (Throwable e) {
+        throw new Refused(true, e);
+      }
+    }
+    try {
+      database.handled(connection, isDurable);
+    } catch (SQLException | IllegalStateException e) {
+      throw new Refused(isNext, e);
+    }
+    return isNext;
+  }
+
+  private boolean take(Connection connection, Batch batch, boolean isDurable) throws Exception {
+    Received.Arrival arrival = batch.arrive(database, connection);
+    requireActive(arrival.state(), batch.entries().getFirst().numbered());
+    if (!arrival.isNext() || arrival.reason() != null) {
+      throw new IllegalStateException(
+          "a message has arrived twice or too early, or has to be set aside");
+    }
+    Runnable terminate = () -> database.terminate(arrival.transaction(), service::warn);
+    try (KeepAlive limit = new KeepAlive(Batch.TIMEOUT, terminate, () -> false)) {
+      limit.start(connection);
+      long commitAt = System.nanoTime() + Batch.COMMIT_DELAY.toNanos();
+      int count = 0;
+      do {
+        call(connection, batch.entries().get(count++), arrival, true);
+      } while (count < batch.entries().size()
+          && System.nanoTime() - commitAt < 0
+          && !Thread.currentThread().isInterrupted());
+      batch.keepFirst(connection, count);
+      database.handled(connection, isDurable);
+      return true;
+    }
+  }
+
+  private void call(
+      Connection connection, Batch.Entry entry, Received.Arrival arrival, boolean isBatch)
+      throws Exception {
+    running = new Running(entry.origin(), entry.numbered(), arrival.transaction());
+    Message message = message(entry.record(), entry.numbered());
+    database.call(handler, connection, entry.origin().peer(), message, isBatch);
+    if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
+      throw new InterruptedException("the handler was interrupted");
+    }
+  }
+
+  private void afterHandler() {
+    running = null;
+    if (!isReplaced) {
+      Thread.interrupted(); // A handler may set this flag, which would interrupt the next one.
+    }
+  }
+
+  private static Message message(ConsumerRecord<String, byte[]> record, Numbered numbered) {
+    Map<String, String> headers = new LinkedHashMap<>();
+    Header envelope = record.headers().lastHeader(Envelope.HEADER);
+    for (Header header : record.headers()) {
+      byte[] value = header.value();
+      if (value != null && !header.equals(envelope)) {
+        headers.put(header.key(), new String(value, StandardCharsets.UTF_8));
+      }
+    }
+    // A handler may change the payload, but the next attempt needs the original.
+    return new Message(numbered.type(), record.key(), headers, record.value().clone());
+  }
+
+  private void requireActive(ServiceRow.State state, Envelope envelope) throws Exception {
+    service.check(state);
+    if (!state.hasJoined()) {
+      throw new IllegalStateException(
+          "this service has not joined the other services yet, or has stopped: see its status");
+    }
+    if (id != null && !id.equals(state.id())) {
+      throw new IllegalStateException(
+          "this service has joined again, so it has to read its messages again");
+    }
+    cuts.seen(state.cut());
+    if (!state.isRelayed() || envelope.snapshot() > state.cut()) {
+      throw new Refused(
+          false, new IllegalStateException("no instance of this service is sending messages"));
+    }
+  }
+
+  /**
+   * Starts a new receiver, because a handler has not returned for minutes. The handler's message is
+   * set aside when it arrives again.
+   */
+  private void abandonHandler() {
+    Running hanging = running;
+    if (hanging == null) {
+      return;
+    }
+    service.warn(
+        "a message from %s will be set aside, because its handler did not return"
+            .formatted(hanging.origin().peer()));
+    try {
+      database.transaction(connection ->
+          SetAside.addHanging(connection, hanging.origin(), hanging.message().number()));
+      // An instance that is already waiting for the message's lock doesn't see the new row.
+      Thread.sleep(HANDOVER_DELAY);
+    } catch (Exception e) {
+      service.warn("could not tell the next instance to set the message aside: " + e);
+    }
+    if (!isReplaced) {
+      service.replaceReceiver();
+    }
+    database.terminate(hanging.transaction(), service::warn);
+  }
+
+  /**
+   * Starts a new receiver, which handles the slow message alone. The batch no longer holds that
+   * message's lock, so the message would otherwise hold up one instance after another.
+   */
+  private void abandonBatch() {
+    Running hanging = running;
+    if (hanging != null && !isReplaced) {
+      service.warn("interrupting a message handler that is too slow for a batch");
+      retries.suspect(hanging.origin().partition(), hanging.message().sentAt(), Receiver.now());
+      service.replaceReceiver();
+    }
+  }
+
+  private boolean hasLostTransaction() throws Exception {
+    Running current = running;
+    if (current != null && !current.equals(slow)) {
+      slow = current;
+      service.warn(SLOW);
+    }
+    String locks = "SELECT count(*) FROM pg_locks WHERE transactionid = ?::text::xid8::xid";
+    return current != null
+        && database.transaction(own -> Database.number(own, locks, current.transaction()) == 0);
+  }
+}
