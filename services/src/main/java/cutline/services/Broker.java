@@ -5,10 +5,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +24,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -90,8 +92,12 @@ final class Broker {
     return all;
   }
 
-  private <T> T ask(Function<Admin, KafkaFuture<T>> question) throws Exception {
-    Admin admin = Admin.create(with(Map.of(), Map.of()));
+  Admin admin() {
+    return Admin.create(with(Map.of(), Map.of()));
+  }
+
+  private <T> T ask(Function<Admin, Future<T>> question) throws Exception {
+    Admin admin = admin();
     try {
       return question.apply(admin).get();
     } finally {
@@ -160,6 +166,25 @@ final class Broker {
     return ""
         + create(controlTopic(epoch), 1, Map.of("retention.ms", "-1", "retention.bytes", "-1"))
             .topicId();
+  }
+
+  /** Returns the control topic's id; an empty text if the topic is missing. */
+  String controlId(long epoch) throws Exception {
+    return ask(admin -> controlId(admin, epoch));
+  }
+
+  static CompletableFuture<String> controlId(Admin admin, long epoch) {
+    String name = controlTopic(epoch);
+    return admin
+        .describeTopics(List.of(name))
+        .allTopicNames()
+        .toCompletionStage()
+        .toCompletableFuture()
+        .thenApply(found -> "" + Objects.requireNonNull(found.get(name)).topicId())
+        .exceptionallyCompose(e ->
+            e.getCause() instanceof UnknownTopicOrPartitionException
+                ? CompletableFuture.completedFuture("")
+                : CompletableFuture.failedFuture(e));
   }
 
   void create(long epoch, String service) throws Exception {

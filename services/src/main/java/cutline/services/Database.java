@@ -34,13 +34,15 @@ final class Database {
           + " SET LOCAL enable_hashjoin = off; SET LOCAL enable_mergejoin = off; SET LOCAL jit = off;"
           + " SET LOCAL plan_cache_mode = force_generic_plan";
 
+  static final String LOCK_TIMEOUT = "SET LOCAL lock_timeout = '10s'";
+
   /**
    * If a process is frozen or offline, the database ends the process's transaction after a few
    * seconds. Other transactions wait longer than that for a lock, so they don't fail.
    */
   private static final String LIMITS =
       "SET LOCAL idle_in_transaction_session_timeout = '3s'; SET LOCAL tcp_user_timeout = '8s';"
-          + " SET LOCAL lock_timeout = '10s'";
+          + LOCK_TIMEOUT;
 
   private static final String OWN =
       "SET LOCAL synchronous_commit = on; SET LOCAL statement_timeout = '25s'; "

@@ -191,7 +191,10 @@ final class Delivery {
     }
     boolean isFirst = last == 0 && numbered.number() == 1;
     if (isFirst && !arrival.isNext()) {
+      // Another instance may be handling this message for minutes.
+      Database.update(connection, Received.SHORT_LOCK_TIMEOUT);
       Received.start(connection, origin, numbered.position());
+      Database.update(connection, Database.LOCK_TIMEOUT);
     }
     boolean isNext = arrival.isNext() || isFirst;
     if (isNext) {

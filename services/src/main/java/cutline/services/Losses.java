@@ -98,7 +98,14 @@ public final class Losses {
   private Losses(Map<String, ?> kafka, Map<String, DataSource> sources) throws Exception {
     broker = Broker.patient(kafka);
     sources.forEach((service, source) -> databases.put(service, new Database(source)));
-    epoch = ServiceSnapshots.states(databases).getFirst().epoch();
+    List<ServiceRow.State> states = ServiceSnapshots.states(databases);
+    epoch = states.getFirst().epoch();
+    String control = broker.controlId(epoch);
+    for (ServiceRow.State state : states) {
+      if (state.isActive() && !control.equals(state.control())) {
+        throw new IllegalStateException(state.name() + ": " + StandIn.OTHER_KAFKA);
+      }
+    }
   }
 
   /**

@@ -59,7 +59,7 @@ final class Membership {
       TEST_COPY
           + ". If it should replace the other database, stop everything that uses the other database,"
           + " make sure that this one has all its data, and run"
-          + " \"UPDATE cutline.service SET joined = 'chosen', stopped = NULL\" in this one";
+          + " \"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL\" in this one";
 
   /**
    * The entry that a database adds to the control topic when it joins. The database's id changes
@@ -151,6 +151,11 @@ final class Membership {
     }
     long read = control.end();
     List<Entry> entries = entries(0, read);
+    if (isChosen && isChoiceUsed(entries)) {
+      throw stopped(
+          "this database was copied after it was chosen, and the other one has started first"
+              + WAY_OUT);
+    }
     Join owner = owner(entries);
     if (owner != null && owner.server().equals(identity.server()) && !isChosen) {
       store(owner, topic); // An earlier run crashed before storing this entry.
@@ -185,6 +190,18 @@ final class Membership {
     store(owner, topic);
   }
 
+  /** Choosing a database gives it a new id. Only one database may use that choice. */
+  private boolean isChoiceUsed(List<Entry> entries) {
+    return entries.stream()
+        .filter(entry -> entry.kind().equals(ControlTopic.JOIN))
+        .map(Join::of)
+        .anyMatch(join ->
+            join.claim().equals(CHOSEN)
+                && join.before().equals(identity.id())
+                && !join.server().equals(identity.server())
+                && !join.id().equals(identity.joining()));
+  }
+
   /**
    * This database has read its own entry. If the topic has only older ones, Kafka has lost the
    * entry in a crash.
@@ -194,7 +211,7 @@ final class Membership {
   }
 
   private Service.Stopped stopped(String reason) {
-    return new Service.Stopped(identity.server(), reason);
+    return new Service.Stopped(identity, reason);
   }
 
   private void write(Transactions.Work<Integer> change) throws Exception {
@@ -213,9 +230,10 @@ final class Membership {
 
   /** Throws an {@link IllegalStateException} if the service uses another database. */
   void requireOwner() throws Exception {
-    Join owner = owner(entries(0, control.end()));
+    List<Entry> entries = entries(0, control.end());
+    Join owner = owner(entries);
     if (owner == null
-        || CHOSEN.equals(identity.joined())
+        || (CHOSEN.equals(identity.joined()) && !isChoiceUsed(entries))
         || owner.server().equals(identity.server())) {
       return;
     }

@@ -18,6 +18,7 @@ final class Participant implements AutoCloseable {
   private final Broker broker;
   private final RelayRight right;
   private final ControlTopic control;
+  private final ControlWatch watch;
   private final Cutter cutter;
   private final Membership membership;
   private final State state;
@@ -34,6 +35,7 @@ final class Participant implements AutoCloseable {
       throw ServiceRow.serverChanged();
     }
     control = new ControlTopic(broker, state.epoch());
+    watch = new ControlWatch(broker, state.epoch());
     cutter = new Cutter(service, right, control);
     membership = new Membership(service, right, control, identity);
   }
@@ -85,7 +87,9 @@ final class Participant implements AutoCloseable {
       return false;
     }
     control.requireBroker(); // A relay that can't read claims couldn't object to a copy.
-    long announced = right.database().transaction(right::keep).announced();
+    State current = right.database().transaction(right::keep);
+    watch.require(current.control());
+    long announced = current.announced();
     if (announced > control.lastRead()) {
       // An instance that can't reach Kafka may have announced a forged header's number. Fill the
       // topic up to it, or the other services would ignore this service's messages.
@@ -118,7 +122,9 @@ final class Participant implements AutoCloseable {
   /** Also releases the pinned states. */
   @Override
   public void close() {
-    cutter.close();
-    control.close();
+    try (watch;
+        control) {
+      cutter.close();
+    }
   }
 }

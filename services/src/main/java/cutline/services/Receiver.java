@@ -29,6 +29,11 @@ final class Receiver implements Service.Loop {
   /** How many records are handled one at a time after a batch has failed. */
   private static final int UNBATCHED_AFTER_FAILURE = 200;
 
+  private static final Duration KAFKA_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  private static final String OTHER_KAFKA =
+      "this instance's database belongs to another Kafka cluster: compare the database URL and bootstrap.servers of all instances";
+
   private final Service service;
   private final Database database;
   private final MessageHandler handler;
@@ -38,6 +43,7 @@ final class Receiver implements Service.Loop {
   private final Delivery delivery;
   private long polledAt;
   private boolean hasIgnored;
+  private boolean hasCheckedEpoch;
   private int messagesUntilBatch;
 
   /** When to resume the partitions that were paused by {@link #postpone}. */
@@ -71,6 +77,12 @@ final class Receiver implements Service.Loop {
       Thread.sleep(POLL_TIMEOUT);
       return;
     }
+    if (!service.broker().controlId(service.epoch()).equals(state.control())) {
+      retries.postpone(Retries.ALL_PARTITIONS, new IllegalStateException(OTHER_KAFKA), now());
+      Thread.sleep(KAFKA_CHECK_INTERVAL);
+      return;
+    }
+    warnIfReplaced();
     delivery.expectDatabase(state.id());
     String topic = Broker.topic(service.epoch(), service.name());
     try (KafkaConsumer<String, byte[]> consumer = service.broker().consumer(topic);
@@ -154,6 +166,15 @@ final class Receiver implements Service.Loop {
         }
       }
     }
+  }
+
+  /** Doesn't stop the service, because the restore may only have been a test. */
+  private void warnIfReplaced() throws Exception {
+    if (!hasCheckedEpoch && service.broker().newestEpoch(false) > service.epoch()) {
+      service.warn(
+          "a backup has been restored to other databases, which don't receive this instance's messages. Unless that was a test, check this instance's database URL");
+    }
+    hasCheckedEpoch = true;
   }
 
   private void ignore(long snapshot) {

@@ -57,19 +57,19 @@ public final class Service implements AutoCloseable {
   static final class Stopped extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** The {@link ServiceRow#SERVER} value of the database that must stop. */
-    private final String server;
+    /** The database that must stop. */
+    private final transient ServiceRow.Identity database;
 
-    Stopped(String server, String reason) {
+    Stopped(ServiceRow.Identity database, String reason) {
       super(reason);
-      this.server = server;
+      this.database = database;
     }
 
     int store(Connection connection) throws SQLException {
-      ServiceRow.requireServer(connection, server);
+      ServiceRow.requireServer(connection, database.server());
       // The administrator may have chosen this database since the loop looked at it.
-      String change = "stopped = ? WHERE joined IS DISTINCT FROM 'chosen'";
-      return ServiceRow.set(connection, change, "" + getMessage());
+      String change = "stopped = ? WHERE joined IS DISTINCT FROM 'chosen' OR id = ?::uuid";
+      return ServiceRow.set(connection, change, "" + getMessage(), database.id());
     }
   }
 
@@ -318,7 +318,7 @@ public final class Service implements AutoCloseable {
 
   static Stopped outdated(Connection connection, String evidence) throws SQLException {
     return new Stopped(
-        ServiceRow.identity(connection).server(),
+        ServiceRow.identity(connection),
         evidence
             + ": it has lost its newest data, or it is an old copy. To see what is lost, and to"
             + " continue without it, run \"cutline backup accept-loss\"");

@@ -50,6 +50,7 @@ public final class ServiceSnapshots implements AutoCloseable {
   private final long epoch;
   private final long announced;
   private final ControlTopic control;
+  private final String controlId;
   private final SortedMap<String, StandIn> standIns = new TreeMap<>();
 
   /**
@@ -73,7 +74,7 @@ public final class ServiceSnapshots implements AutoCloseable {
           "the services have been restored to other databases, so back up those. If you have"
               + " returned to these databases, start a service first");
     }
-    broker.createControl(epoch);
+    controlId = broker.createControl(epoch);
     control = new ControlTopic(broker, epoch);
   }
 
@@ -126,7 +127,8 @@ public final class ServiceSnapshots implements AutoCloseable {
   public Taken take(boolean asDumps) throws Exception {
     closeStandIns();
     long startUntil = System.nanoTime() + START_TIMEOUT.toNanos();
-    databases.forEach((name, each) -> standIns.put(name, new StandIn(name, each, broker)));
+    databases.forEach(
+        (name, each) -> standIns.put(name, new StandIn(name, each, broker, controlId)));
     SortedMap<String, ServicePart> parts = new TreeMap<>();
     try {
       for (Map.Entry<String, StandIn> each : standIns.entrySet()) {

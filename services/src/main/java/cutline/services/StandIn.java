@@ -21,14 +21,21 @@ final class StandIn implements AutoCloseable {
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
+  static final String OTHER_KAFKA =
+      "it is running with another Kafka cluster: check the addresses of Kafka and of its database";
+
   private final String service;
   private final Broker broker;
+  private final String control;
   private final RelayRight right;
   private final CompletableFuture<State> ready = new CompletableFuture<>();
   private final CountDownLatch released = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile boolean hasOtherKafka;
 
-  StandIn(String service, Database database, Broker broker) {
+  /** {@code control} is the control topic's id when the backup connected to Kafka. */
+  StandIn(String service, Database database, Broker broker, String control) {
+    this.control = control;
     this.service = service;
     right = new RelayRight(database, "backup " + UUID.randomUUID());
     this.broker = broker;
@@ -42,7 +49,14 @@ final class StandIn implements AutoCloseable {
       do {
         State state = ServiceRow.state(right.database());
         if (state.isActive()) {
-          ready.complete(state);
+          // If the control topic has only been deleted, the service will join again in a moment.
+          hasOtherKafka =
+              !ready.isDone()
+                  && !control.equals(state.control())
+                  && !broker.controlId(state.epoch()).equals(state.control());
+          if (!hasOtherKafka) {
+            ready.complete(state);
+          }
         } else if (state.stopped() != null) {
           throw new IllegalStateException("it has stopped, because " + state.stopped());
         } else if ((state = right.take(LOCK_TIMEOUT)) != null) {
@@ -77,7 +91,9 @@ final class StandIn implements AutoCloseable {
       ready.get(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS);
       return null;
     } catch (TimeoutException e) {
-      return "it is not running, and the backup could not act for it in time";
+      return hasOtherKafka
+          ? OTHER_KAFKA
+          : "it is not running, and the backup could not act for it in time";
     } catch (ExecutionException e) {
       return "" + (e.getCause() == null ? e : e.getCause()).getMessage();
     }

@@ -156,7 +156,7 @@ class MembershipTest extends ServiceFixture {
         .contains("another database is already active");
     assertThat(stopped(service)).isNull();
     // Follow the advice in the error message, so that the copy replaces the original.
-    execute(standby, "UPDATE cutline.service SET joined = 'chosen', stopped = NULL");
+    execute(standby, "UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL");
     assertThat(awaitStopped(service)).contains("has taken over");
     send(standby, "primary", "one");
     awaitEffects(standby, "one");
@@ -410,5 +410,63 @@ class MembershipTest extends ServiceFixture {
       ServiceRow.join(connection, identity.id(), identity.server(), "topic", 2);
       assertThat(ServiceRow.identity(connection).urls()).isEmpty();
     }
+  }
+
+  @Test
+  void aCopyOfAChosenDatabaseDoesNotTakeOver() throws Exception {
+    String choose = "UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL";
+    DataSource original = database("upgraded");
+    execute(original, choose);
+    DataSource copy = copy(original, "upgraded-copy");
+    Service service = start("upgraded", original);
+    send(original, "upgraded", "one");
+    awaitEffects(original, "one");
+    assertThat(awaitStopped(start("upgraded", copy))).contains("copied after it was chosen");
+    assertThat(stopped(service)).isNull();
+    execute(copy, choose);
+    assertThat(awaitStopped(service)).contains("has taken over");
+  }
+
+  @Test
+  void anInstanceDoesNotReceiveFromAnotherKafkaThanItsRelays() throws Exception {
+    DataSource original = database("mixed");
+    start("mixed", original);
+    awaitJoined(original);
+    DataSource other = database("mixed-test");
+    idle("mixed", other);
+    execute(
+        other, "UPDATE cutline.service SET control = 'test', cut = 1000000, announced = 1000000");
+    Service mixed = start("mixed", other);
+    await().atMost(TIMEOUT).until(() -> ("" + mixed.status().blocked()).contains("another Kafka"));
+    String[] texts = IntStream.range(0, 50).mapToObj(i -> "m" + i).toArray(String[]::new);
+    send(original, "mixed", texts);
+    awaitEffects(original, texts);
+    awaitEffects(other);
+    assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("mixed", other)))
+        .hasMessageContaining("another Kafka");
+    try (StandIn backup =
+        new StandIn(
+            "mixed",
+            new Database(other),
+            mixed.broker(),
+            mixed.broker().controlId(mixed.epoch()))) {
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> StandIn.OTHER_KAFKA.equals(backup.await(System.nanoTime())));
+    }
+  }
+
+  @Test
+  void aRunningServiceJoinsAgainIfTheControlTopicHasAnotherId() throws Exception {
+    DataSource database = database("recreated");
+    Service service = start("recreated", database);
+    send(database, "recreated", "one");
+    awaitEffects(database, "one");
+    execute(database, "UPDATE cutline.service SET control = 'deleted'");
+    service.replaceReceiver();
+    send(database, "recreated", "two");
+    awaitEffects(database, "one", "two");
+    assertThat(read(database, "SELECT control FROM cutline.service")).doesNotContain("deleted");
+    assertThat(service.broker().controlId(Long.MAX_VALUE)).isEmpty();
   }
 }

@@ -148,6 +148,10 @@ abstract class ServiceFixture {
             ServiceFixture::store);
     setClock(database, "timestamptz '2030-01-01'");
     execute(database, MAKE_RELAY);
+    execute(
+        database,
+        "UPDATE cutline.service SET control = '%s'"
+            .formatted(service.broker().createControl(service.epoch())));
     return service;
   }
 

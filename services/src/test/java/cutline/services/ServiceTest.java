@@ -345,4 +345,22 @@ class ServiceTest extends ServiceFixture {
       assertThat(own.connection().getMetaData().getSchemas().getStatement()).isNull();
     }
   }
+
+  @Test
+  void aChannelsFirstMessageWaitsOnlyBrieflyForAnotherInstance() throws Exception {
+    DataSource database = database("first-lock");
+    execute(
+        database,
+        "ALTER TABLE cutline.received ADD CHECK (current_setting('lock_timeout') = '100ms')");
+    MessageHandler handler =
+        (connection, sender, message) ->
+            Database.update(
+                connection, "INSERT INTO effect SELECT current_setting('lock_timeout')");
+    take(
+        database,
+        delivery(idle("first-lock", database), database, handler),
+        numbered(1, 100, 0, "first"),
+        null);
+    awaitEffects(database, "10s");
+  }
 }
