@@ -54,6 +54,7 @@ final class Broker {
   private static final int FETCHED_BYTES = 1 << 20;
 
   private final Map<String, Object> settings;
+  private volatile String lastClusterId = "";
 
   Broker(Map<String, ?> settings) {
     this.settings = Map.copyOf(settings);
@@ -92,12 +93,26 @@ final class Broker {
     return all;
   }
 
+  /** Kafka's client refuses a value below the request timeout. */
+  private int shortTimeoutMillis() {
+    return REQUEST_MILLIS
+        + Integer.parseInt("" + settings.getOrDefault("request.timeout.ms", REQUEST_MILLIS));
+  }
+
+  private Map<String, ?> shortTimeout() {
+    return Map.of("default.api.timeout.ms", shortTimeoutMillis());
+  }
+
   Admin admin() {
     return Admin.create(with(Map.of(), Map.of()));
   }
 
   private <T> T ask(Function<Admin, Future<T>> question) throws Exception {
-    Admin admin = admin();
+    return ask(Map.of(), question);
+  }
+
+  private <T> T ask(Map<String, ?> defaults, Function<Admin, Future<T>> question) throws Exception {
+    Admin admin = Admin.create(with(defaults, Map.of()));
     try {
       return question.apply(admin).get();
     } finally {
@@ -117,12 +132,10 @@ final class Broker {
   }
 
   private KafkaProducer<String, byte[]> producer(Map<String, ?> required) {
-    Object request = settings.getOrDefault("request.timeout.ms", REQUEST_MILLIS);
     Map<String, Object> defaults = new HashMap<>(Map.of("linger.ms", 0));
     defaults.put("buffer.memory", 3L * Relay.MAX_UNACKNOWLEDGED);
     defaults.put("max.block.ms", RelayRight.TERM.toMillis());
-    // Kafka's client refuses a value below the request timeout.
-    defaults.put("delivery.timeout.ms", REQUEST_MILLIS + Integer.parseInt("" + request));
+    defaults.put("delivery.timeout.ms", shortTimeoutMillis());
     return new KafkaProducer<>(
         with(defaults, required), new StringSerializer(), new ByteArraySerializer());
   }
@@ -168,9 +181,20 @@ final class Broker {
             .topicId();
   }
 
-  /** Returns the control topic's id; an empty text if the topic is missing. */
+  /** Returns the control topic's id; an empty string if the topic is missing. */
   String controlId(long epoch) throws Exception {
-    return ask(admin -> controlId(admin, epoch));
+    return ask(shortTimeout(), admin -> controlId(admin, epoch));
+  }
+
+  String clusterId() throws Exception {
+    String id = "" + ask(shortTimeout(), admin -> admin.describeCluster().clusterId());
+    lastClusterId = id;
+    return id;
+  }
+
+  /** Asks Kafka only if its last answer was different. */
+  boolean isCluster(String id) throws Exception {
+    return id.equals(lastClusterId) || id.equals(clusterId());
   }
 
   static CompletableFuture<String> controlId(Admin admin, long epoch) {

@@ -53,8 +53,9 @@ final class Delivery {
   private final Confirmations confirmations;
 
   /**
-   * The database's id when the receiver began to read. The id changes when the service joins again,
-   * for example after a failover. Then the database may have lost messages that were already read.
+   * The database's id when the receiver started reading. The id changes when the service joins
+   * again, for example after a failover. Then the database may have lost messages that were already
+   * read.
    */
   private @Nullable String id;
 

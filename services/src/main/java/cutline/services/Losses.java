@@ -100,6 +100,9 @@ public final class Losses {
     sources.forEach((service, source) -> databases.put(service, new Database(source)));
     List<ServiceRow.State> states = ServiceSnapshots.states(databases);
     epoch = states.getFirst().epoch();
+    for (Database each : databases.values()) {
+      OwnCluster.require(each, broker);
+    }
     String control = broker.controlId(epoch);
     for (ServiceRow.State state : states) {
       if (state.isActive() && !control.equals(state.control())) {

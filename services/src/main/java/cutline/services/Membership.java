@@ -55,11 +55,15 @@ final class Membership {
       ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, and"
           + " run \"UPDATE cutline.service SET joined = NULL, stopped = NULL\" in it";
 
+  private static final String CHOOSE =
+      "\"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL\"";
+
   private static final String WAY_OUT =
       TEST_COPY
           + ". If it should replace the other database, stop everything that uses the other database,"
-          + " make sure that this one has all its data, and run"
-          + " \"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL\" in this one";
+          + " make sure that this one has all its data, and run "
+          + CHOOSE
+          + " in this one";
 
   /**
    * The entry that a database adds to the control topic when it joins. The database's id changes
@@ -153,7 +157,7 @@ final class Membership {
     List<Entry> entries = entries(0, read);
     if (isChosen && isChoiceUsed(entries)) {
       throw stopped(
-          "this database was copied after it was chosen, and the other one has started first"
+          "this database was copied after it was chosen, and the original or another copy started first"
               + WAY_OUT);
     }
     Join owner = owner(entries);
@@ -240,7 +244,10 @@ final class Membership {
     if (!isOlder(owner) && !owner.id().equals(identity.id())) {
       throw new IllegalStateException(
           "another database has taken over service %s: connect to %s instead"
-              .formatted(service, owner.address()));
+                  .formatted(service, owner.address())
+              + ". If this is that database, reset to an earlier state, run "
+              + CHOOSE
+              + " in it, start the service, and try again");
     }
     try {
       if (!isInPlace()) {

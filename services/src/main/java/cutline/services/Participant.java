@@ -35,7 +35,12 @@ final class Participant implements AutoCloseable {
       throw ServiceRow.serverChanged();
     }
     control = new ControlTopic(broker, state.epoch());
-    watch = new ControlWatch(broker, state.epoch());
+    try {
+      watch = new ControlWatch(broker, state.epoch());
+    } catch (RuntimeException e) {
+      control.close();
+      throw e;
+    }
     cutter = new Cutter(service, right, control);
     membership = new Membership(service, right, control, identity);
   }
@@ -48,6 +53,7 @@ final class Participant implements AutoCloseable {
     // A slow start may take longer than the right lasts.
     Thread renewing = Thread.ofPlatform().daemon().start(this::renew);
     try {
+      OwnCluster.record(right.database(), broker);
       String topic = broker.createControl(state.epoch());
       if (!state.hasJoined() || !topic.equals(state.control())) {
         membership.join(topic);

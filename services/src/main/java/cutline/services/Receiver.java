@@ -29,11 +29,6 @@ final class Receiver implements Service.Loop {
   /** How many records are handled one at a time after a batch has failed. */
   private static final int UNBATCHED_AFTER_FAILURE = 200;
 
-  private static final Duration KAFKA_CHECK_INTERVAL = Duration.ofSeconds(1);
-
-  private static final String OTHER_KAFKA =
-      "this instance's database belongs to another Kafka cluster: compare the database URL and bootstrap.servers of all instances";
-
   private final Service service;
   private final Database database;
   private final MessageHandler handler;
@@ -72,17 +67,21 @@ final class Receiver implements Service.Loop {
   private void receive() throws Exception {
     ServiceRow.State state = ServiceRow.state(database);
     service.check(state);
-    if (!state.isActive() || !isOpen()) {
+    boolean mayReceive = state.isActive() && isOpen();
+    // Clusters that were made from the same image may have the same id, but their topics never do.
+    if (!OwnCluster.matches(database, service.broker())
+        || (mayReceive && !service.broker().controlId(service.epoch()).equals(state.control()))) {
+      retries.postpone(
+          Retries.ALL_PARTITIONS, new IllegalStateException(OwnCluster.MISMATCH), now());
+      Thread.sleep(OwnCluster.RETRY_DELAY);
+      return;
+    }
+    if (!mayReceive) {
       retries.forgetOld(now());
       Thread.sleep(POLL_TIMEOUT);
       return;
     }
-    if (!service.broker().controlId(service.epoch()).equals(state.control())) {
-      retries.postpone(Retries.ALL_PARTITIONS, new IllegalStateException(OTHER_KAFKA), now());
-      Thread.sleep(KAFKA_CHECK_INTERVAL);
-      return;
-    }
-    warnIfReplaced();
+    warnIfRestoredElsewhere();
     delivery.expectDatabase(state.id());
     String topic = Broker.topic(service.epoch(), service.name());
     try (KafkaConsumer<String, byte[]> consumer = service.broker().consumer(topic);
@@ -169,7 +168,7 @@ final class Receiver implements Service.Loop {
   }
 
   /** Doesn't stop the service, because the restore may only have been a test. */
-  private void warnIfReplaced() throws Exception {
+  private void warnIfRestoredElsewhere() throws Exception {
     if (!hasCheckedEpoch && service.broker().newestEpoch(false) > service.epoch()) {
       service.warn(
           "a backup has been restored to other databases, which don't receive this instance's messages. Unless that was a test, check this instance's database URL");

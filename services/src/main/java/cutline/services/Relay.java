@@ -147,6 +147,10 @@ final class Relay implements Service.Loop {
   }
 
   private ServiceRow.@Nullable State takeOver() throws Exception {
+    if (!OwnCluster.matches(database, service.broker())) {
+      Thread.sleep(OwnCluster.RETRY_DELAY); // The receiver reports the reason.
+      return null;
+    }
     service.broker().createControl(service.epoch()); // Throws if Kafka can't be reached.
     return right.take(TAKEOVER_TIMEOUT);
   }

@@ -45,11 +45,12 @@ final class StandIn implements AutoCloseable {
   /** Keeps watching a running service, because its instances may crash before they make the cut. */
   private void run() {
     try {
+      OwnCluster.require(right.database(), broker);
       Membership.recordUrl(right.database());
       do {
         State state = ServiceRow.state(right.database());
         if (state.isActive()) {
-          // If the control topic has only been deleted, the service will join again in a moment.
+          // If this is the same cluster and the topic was recreated, the service will join again.
           hasOtherKafka =
               !ready.isDone()
                   && !control.equals(state.control())

@@ -428,7 +428,7 @@ class MembershipTest extends ServiceFixture {
   }
 
   @Test
-  void anInstanceDoesNotReceiveFromAnotherKafkaThanItsRelays() throws Exception {
+  void anInstanceWithTheWrongKafkaReceivesNothing() throws Exception {
     DataSource original = database("mixed");
     start("mixed", original);
     awaitJoined(original);
@@ -468,5 +468,31 @@ class MembershipTest extends ServiceFixture {
     awaitEffects(database, "one", "two");
     assertThat(read(database, "SELECT control FROM cutline.service")).doesNotContain("deleted");
     assertThat(service.broker().controlId(Long.MAX_VALUE)).isEmpty();
+  }
+
+  @Test
+  void aServiceMovesToAnotherClusterOnlyIfItIsToldTo() throws Exception {
+    DataSource database = database("moving");
+    try (Service before = start("moving", database)) {
+      send(database, before.name(), "one");
+      awaitEffects(database, "one");
+    }
+    execute(
+        database,
+        "UPDATE cutline.service SET cluster = cluster || '2', relay = 'before', relay_until = '-infinity'");
+    Service service = start("moving", database);
+    send(database, "moving", "two");
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> ("" + service.status().blocked()).contains("another Kafka"));
+    try (ServiceSnapshots snapshots =
+        new ServiceSnapshots(Servers.KAFKA.settings(), Map.of("moving", database))) {
+      assertThat(snapshots.take(false).reasons()).containsExactly("moving: " + OwnCluster.MISMATCH);
+    }
+    assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("moving", database)))
+        .hasMessage(OwnCluster.MISMATCH);
+    assertThat(read(database, "SELECT relay FROM cutline.service")).containsExactly("before");
+    execute(database, "UPDATE cutline.service SET cluster = NULL");
+    awaitEffects(database, "one", "two");
   }
 }

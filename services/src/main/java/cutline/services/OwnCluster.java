@@ -1,0 +1,41 @@
+package cutline.services;
+
+import java.time.Duration;
+
+/**
+ * Ties a database to the Kafka cluster in which it has joined. Otherwise, a test system's cluster
+ * would look like the real one after losing its topics, and a single instance with the wrong
+ * address could move the service there.
+ */
+final class OwnCluster {
+
+  static final Duration RETRY_DELAY = Duration.ofSeconds(3);
+
+  static final String MISMATCH =
+      "the database belongs to another Kafka cluster: check the addresses of Kafka and of the database. Only if you have replaced the cluster, run \"UPDATE cutline.service SET cluster = NULL\"";
+
+  private OwnCluster() {}
+
+  /** A database that is new, restored or marked as a test copy matches any cluster. */
+  static boolean matches(Database database, Broker broker) throws Exception {
+    String sql = "SELECT coalesce(max(cluster), '') FROM cutline.service WHERE joined IS NOT NULL";
+    String own =
+        database.read(connection -> Database.one(connection, row -> row.getString(1), sql));
+    return own.isEmpty() || broker.isCluster(own);
+  }
+
+  static void require(Database database, Broker broker) throws Exception {
+    if (!matches(database, broker)) {
+      throw new IllegalStateException(MISMATCH);
+    }
+  }
+
+  /** Call this before joining. Throws if the database belongs to another cluster. */
+  static void record(Database database, Broker broker) throws Exception {
+    String id = broker.clusterId();
+    String change = "cluster = ? WHERE joined IS NULL OR cluster IS NULL OR cluster = ?";
+    if (database.transaction(connection -> ServiceRow.set(connection, change, id, id)) == 0) {
+      throw new IllegalStateException(MISMATCH);
+    }
+  }
+}
