@@ -192,6 +192,10 @@ final class Broker {
     return id;
   }
 
+  String lastClusterId() {
+    return lastClusterId;
+  }
+
   /** Asks Kafka only if its last answer was different. */
   boolean isCluster(String id) throws Exception {
     return id.equals(lastClusterId) || id.equals(clusterId());

@@ -53,7 +53,7 @@ final class Membership {
 
   private static final String TEST_COPY =
       ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, and"
-          + " run \"UPDATE cutline.service SET joined = NULL, stopped = NULL\" in it";
+          + " run \"UPDATE cutline.service SET joined = NULL, cluster = NULL, stopped = NULL\" in it";
 
   private static final String CHOOSE =
       "\"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL\"";

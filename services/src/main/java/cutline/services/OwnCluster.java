@@ -12,13 +12,14 @@ final class OwnCluster {
   static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
   static final String MISMATCH =
-      "the database belongs to another Kafka cluster: check the addresses of Kafka and of the database. Only if you have replaced the cluster, run \"UPDATE cutline.service SET cluster = NULL\"";
+      "the database belongs to another Kafka cluster: check the addresses of Kafka and of the database."
+          + " If this is a test copy, or if you have replaced the cluster, see \"Copies\" in docs/services.md";
 
   private OwnCluster() {}
 
-  /** A database that is new, restored or marked as a test copy matches any cluster. */
+  /** A database that is new or marked as a test copy matches any cluster. */
   static boolean matches(Database database, Broker broker) throws Exception {
-    String sql = "SELECT coalesce(max(cluster), '') FROM cutline.service WHERE joined IS NOT NULL";
+    String sql = "SELECT coalesce(cluster, '') FROM cutline.service";
     String own =
         database.read(connection -> Database.one(connection, row -> row.getString(1), sql));
     return own.isEmpty() || broker.isCluster(own);
@@ -33,7 +34,7 @@ final class OwnCluster {
   /** Call this before joining. Throws if the database belongs to another cluster. */
   static void record(Database database, Broker broker) throws Exception {
     String id = broker.clusterId();
-    String change = "cluster = ? WHERE joined IS NULL OR cluster IS NULL OR cluster = ?";
+    String change = "cluster = ? WHERE cluster IS NULL OR cluster = ?";
     if (database.transaction(connection -> ServiceRow.set(connection, change, id, id)) == 0) {
       throw new IllegalStateException(MISMATCH);
     }

@@ -81,6 +81,7 @@ final class Receiver implements Service.Loop {
       Thread.sleep(POLL_TIMEOUT);
       return;
     }
+    String cluster = service.broker().lastClusterId();
     warnIfRestoredElsewhere();
     delivery.expectDatabase(state.id());
     String topic = Broker.topic(service.epoch(), service.name());
@@ -88,7 +89,8 @@ final class Receiver implements Service.Loop {
         KafkaProducer<String, byte[]> producer = service.broker().impatientProducer()) {
       TopicPositions positions = new TopicPositions(database, state.id(), consumer, confirmations);
       consumer.subscribe(List.of(topic), positions);
-      while (isOpen()) {
+      // The relay notices if another cluster has appeared at the same address.
+      while (isOpen() && cluster.equals(service.broker().lastClusterId())) {
         if (consumer.partitionsFor(topic).size() < Broker.PARTITIONS) {
           service.broker().create(service.epoch(), service.name());
           return; // The next run also subscribes to the new partitions.

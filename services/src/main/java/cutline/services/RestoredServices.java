@@ -83,6 +83,7 @@ public final class RestoredServices {
     boolean isUsed = broker.services(started).stream().anyMatch(databases::containsKey);
     long epoch = started > 0 && !isUsed ? started : former + 1;
     broker.createControl(epoch);
+    String cluster = broker.clusterId();
     for (Database database : all) {
       database.transaction(connection -> {
         // Another restore of the same backup may have moved this database to an older epoch.
@@ -90,7 +91,7 @@ public final class RestoredServices {
             || ServiceRow.state(connection).epoch() < epoch) {
           ServiceRow.restart(connection, epoch, backup);
         }
-        return epoch;
+        return ServiceRow.set(connection, "cluster = ?", cluster);
       });
     }
     return epoch;

@@ -14,7 +14,7 @@ CREATE TABLE cutline.service (
                                                -- 'chosen' if this database may replace another one
   urls        text[]      NOT NULL DEFAULT '{}', -- how this database has been reached, newest first;
                                                -- a copy that is reached in another way can't join
-  cluster     text,                            -- the id of the Kafka cluster in which it last joined
+  cluster     text,                            -- the id of the Kafka cluster to which this database belongs
   control     text,                            -- the id of the Kafka topic in which it last joined
   announced   bigint      NOT NULL DEFAULT 0,  -- the newest snapshot announced here
   cut         bigint      NOT NULL DEFAULT 0,  -- the newest snapshot whose cut was made

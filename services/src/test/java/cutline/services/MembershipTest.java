@@ -203,7 +203,7 @@ class MembershipTest extends ServiceFixture {
     service.close();
     DataSource copy = copy(original, "staging");
     // Users run this in test copies. If they forget to change Kafka's address, it must be harmless.
-    execute(copy, "UPDATE cutline.service SET joined = NULL, stopped = NULL");
+    execute(copy, "UPDATE cutline.service SET joined = NULL, cluster = NULL, stopped = NULL");
     assertThat(awaitStopped(start("live", copy))).contains("already uses another database");
   }
 

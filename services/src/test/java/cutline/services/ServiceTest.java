@@ -264,9 +264,13 @@ class ServiceTest extends ServiceFixture {
   @Test
   void aRepeatedRestoreStartsANewEpochIfAServiceHasRun() throws Exception {
     Map<String, ?> kafka = Servers.KAFKA.settings();
-    Map<String, DataSource> databases = Map.of("hasty", database("hasty"));
+    DataSource database = database("hasty");
+    execute(database, "UPDATE cutline.service SET cluster = 'lost'");
+    Map<String, DataSource> databases = Map.of("hasty", database);
     long epoch = RestoredServices.restart(kafka, databases, "1.17");
     assertThat(RestoredServices.restart(kafka, databases, "1.17")).isEqualTo(epoch);
+    assertThat(read(database, "SELECT cluster FROM cutline.service"))
+        .containsExactly(new Broker(kafka).clusterId());
     new Broker(kafka).create(epoch, "hasty");
     assertThat(RestoredServices.restart(kafka, databases, "1.17")).isGreaterThan(epoch);
   }
@@ -285,7 +289,7 @@ class ServiceTest extends ServiceFixture {
     astray.close();
     execute(
         database,
-        "UPDATE cutline.service SET epoch = %d, joined = NULL, announced = 0, cut = 0"
+        "UPDATE cutline.service SET epoch = %d, joined = NULL, cluster = NULL, announced = 0, cut = 0"
             .formatted(epoch));
     execute(database, "DELETE FROM cutline.topic");
     start("astray", database);
