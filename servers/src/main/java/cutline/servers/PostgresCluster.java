@@ -46,7 +46,7 @@ public final class PostgresCluster implements Closeable {
   public static final String PASSWORD_FILE = "org.postgresql.pgpassfile";
 
   private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
-  private static final int MIN_VERSION = 13;
+  private static final int MIN_VERSION = 14;
   private static final String START =
       "\"$2/postgres\" -D data & server=$!;"
           + " while kill -0 $server && ! grep -qs ^ready data/postmaster.pid; do sleep 0.1; done;"

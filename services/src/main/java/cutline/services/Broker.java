@@ -47,6 +47,7 @@ final class Broker {
   private static final int SESSION_MILLIS = 6_000;
 
   private static final int HEARTBEAT_MILLIS = 500;
+  private static final int LINGER_MILLIS = 1;
   private static final int IMPATIENT_MILLIS = 50;
   private static final int REQUEST_MILLIS = 5_000;
 
@@ -121,18 +122,23 @@ final class Broker {
   }
 
   KafkaProducer<String, byte[]> producer() {
-    return producer(Map.of("acks", "all"));
+    return producer(0, Map.of("acks", "all"));
+  }
+
+  /** Returns a producer that waits a moment, so that a batch of records takes only one request. */
+  KafkaProducer<String, byte[]> batchProducer() {
+    return producer(LINGER_MILLIS, Map.of("acks", "all"));
   }
 
   /**
    * Returns a producer that fails quickly if a topic is unknown, instead of blocking its caller.
    */
   KafkaProducer<String, byte[]> impatientProducer() {
-    return producer(Map.of("acks", "all", "max.block.ms", IMPATIENT_MILLIS));
+    return producer(LINGER_MILLIS, Map.of("acks", "all", "max.block.ms", IMPATIENT_MILLIS));
   }
 
-  private KafkaProducer<String, byte[]> producer(Map<String, ?> required) {
-    Map<String, Object> defaults = new HashMap<>(Map.of("linger.ms", 0));
+  private KafkaProducer<String, byte[]> producer(int lingerMillis, Map<String, ?> required) {
+    Map<String, Object> defaults = new HashMap<>(Map.of("linger.ms", lingerMillis));
     defaults.put("buffer.memory", 3L * Relay.MAX_UNACKNOWLEDGED);
     defaults.put("max.block.ms", RelayRight.TERM.toMillis());
     defaults.put("delivery.timeout.ms", shortTimeoutMillis());

@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -128,6 +130,25 @@ final class Confirmations {
     } else if (failures.merge(sender, 1L, Long::sum) == FAILURES_TO_REPORT) {
       service.warn("Kafka did not accept a confirmation for %s: %s".formatted(sender, failure));
     }
+  }
+
+  /**
+   * Returns the confirmations that can share a transaction with {@code first}, the head of {@code
+   * records}. Those that mention a newer snapshot must wait for its cut, or the snapshot would lack
+   * the messages they confirm. Those in other partitions wait, too, so that one locked channel
+   * can't hold up all partitions.
+   */
+  static Map<ConsumerRecord<String, byte[]>, Confirmation> following(
+      Confirmation first, Queue<ConsumerRecord<String, byte[]>> records) {
+    Map<ConsumerRecord<String, byte[]>, Confirmation> found = new LinkedHashMap<>();
+    for (var record : records.stream().skip(1).filter(each -> each.value() == null).toList()) {
+      if (record.partition() == records.element().partition()
+          && Envelope.of(record) instanceof Confirmation each
+          && each.snapshot() <= first.snapshot()) {
+        found.put(record, each);
+      }
+    }
+    return found;
   }
 
   /** Deletes the confirmed messages from the outbox. */

@@ -29,8 +29,8 @@ final class Database {
   }
 
   /** Plans each query once, with indexes, even if PostgreSQL thinks that a table is empty. */
-  private static final String BY_INDEX =
-      "; SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off;"
+  static final String BY_INDEX =
+      "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off;"
           + " SET LOCAL enable_hashjoin = off; SET LOCAL enable_mergejoin = off; SET LOCAL jit = off;"
           + " SET LOCAL plan_cache_mode = force_generic_plan";
 
@@ -141,7 +141,7 @@ final class Database {
 
   <T extends @Nullable Object> T transaction(Work<T> work) throws Exception {
     return run(connection -> {
-      update(connection, OWN + BY_INDEX);
+      update(connection, OWN + "; " + BY_INDEX);
       return work.in(connection);
     });
   }
@@ -201,7 +201,7 @@ final class Database {
   <T> List<T> begin(Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
       throws SQLException {
     // KeepAlive must give up first, so that it can tell other instances before the locks are gone.
-    long millis = handlerTimeout.plus(handlerTimeout.dividedBy(20)).toMillis();
+    long millis = handlerTimeout.toMillis() * 21 / 20;
     String all = HANDLING + millis + "; " + sql;
     if (framework != null) {
       return query(connection, row, all, arguments);

@@ -130,7 +130,7 @@ final class HandlerConnection implements AutoCloseable {
     boolean hasSql =
         method.startsWith("execute") || method.startsWith("prepare") || method.equals("addBatch");
     String sql = hasSql && arguments != null ? "" + arguments[0] : "";
-    if (ends(method, arguments) || ENDS.matcher(sql).matches()) {
+    if (ends(method, arguments) || (hasSql && ENDS.matcher(sql).matches())) {
       reason = MUST_NOT_END;
     } else if (isBatch && !isPlain(method, sql)) {
       reason =
@@ -139,13 +139,13 @@ final class HandlerConnection implements AutoCloseable {
     }
     if (reason != null && !method.equals("close")) {
       throw new IllegalStateException(reason);
-    } else if (CLOSES_ALL.matcher(sql).matches()) {
+    } else if (hasSql && CLOSES_ALL.matcher(sql).matches()) {
       throw new IllegalStateException(
           "a message handler must close its cursors by name: CLOSE ALL would close Cutline's, too");
     } else if ((isConnection
             && method.startsWith("set")
             && !method.matches("setAutoCommit|setSavepoint"))
-        || SETS_SESSION.matcher(sql).matches()) {
+        || (hasSql && SETS_SESSION.matcher(sql).matches())) {
       throw new IllegalStateException(
           "a message handler must use SET LOCAL, not SET:"
               + " other messages use the same connection");

@@ -103,9 +103,9 @@ public final class Losses {
     for (Database each : databases.values()) {
       OwnCluster.require(each, broker);
     }
-    String control = broker.controlId(epoch);
+
     for (ServiceRow.State state : states) {
-      if (state.isActive() && !control.equals(state.control())) {
+      if (state.isActive() && !OwnCluster.hasControlTopic(state, broker)) {
         throw new IllegalStateException(state.name() + ": " + StandIn.OTHER_KAFKA);
       }
     }

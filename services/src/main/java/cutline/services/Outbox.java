@@ -4,6 +4,7 @@ import cutline.services.Received.Position;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,11 @@ final class Outbox {
 
   static final int MAX_ROWS = 1_000;
   static final int MAX_BYTES = 1 << 20; // A batch must arrive before the right to relay expires.
+
+  /** {@link Horizon} relies on the transaction getting its id before the row does. */
+  private static final String INSERT =
+      "INSERT INTO cutline.outbox (receiver, type, key, payload, headers)"
+          + " SELECT ?, ?, ?, ?::bytea, ?::text[] WHERE pg_current_xact_id() IS NOT NULL";
 
   private static final String SENT_AT = "(extract(epoch FROM at) * 1000000)::bigint";
 
@@ -72,11 +78,27 @@ final class Outbox {
 
   private Outbox() {}
 
+  /** Skips the checks in {@code cutline.send} if it can: they cost half as much as the insert. */
   static void add(Connection connection, String to, Message message) throws SQLException {
-    String sql = "SELECT cutline.send(?, ?, ?, ?::bytea, ?::text[])";
     String[] headers = StoredMessage.headers(message);
-    Database.one(
-        connection, row -> row, sql, to, message.type(), message.key(), message.payload(), headers);
+    @Nullable Object[] values = {to, message.type(), message.key(), message.payload(), headers};
+    if (isClearlyValid(to, message, headers)) {
+      Database.update(connection, INSERT, values);
+    } else {
+      Database.one(
+          connection, row -> row, "SELECT cutline.send(?, ?, ?, ?::bytea, ?::text[])", values);
+    }
+  }
+
+  /** Even a {@code null} must fail in SQL, so that the caller can't commit without the message. */
+  private static boolean isClearlyValid(String to, Message message, String[] headers) {
+    // A char takes up to 3 bytes. The separators cover the 5 extra bytes for each name and value.
+    long text = 3L * (message.type() + message.key() + Arrays.toString(headers)).length();
+    return to != null
+        && Service.NAME.matcher(to).matches()
+        && message.payload() != null
+        && message.payload().length + text <= Service.MAX_BYTES
+        && !Arrays.asList(headers).contains(null);
   }
 
   private static List<Row> rows(
@@ -216,11 +238,5 @@ final class Outbox {
         Database.column(deleted, Summary::id),
         channel.peer(),
         channel.partition());
-  }
-
-  /** Counts the messages without numbers, up to {@code max}. */
-  static long countUnnumbered(Connection connection, long max) throws SQLException {
-    String sql = "SELECT count(*) FROM (SELECT FROM cutline.outbox WHERE number IS NULL LIMIT ?) o";
-    return Database.number(connection, sql, max);
   }
 }

@@ -3,9 +3,9 @@ package cutline.services;
 import java.time.Duration;
 
 /**
- * Ties a database to the Kafka cluster in which it has joined. Otherwise, a test system's cluster
- * would look like the real one after losing its topics, and a single instance with the wrong
- * address could move the service there.
+ * Ties a database to the Kafka cluster in which it first tried to join. Otherwise, a test system's
+ * cluster would look like the real one after losing its topics, and a single instance with the
+ * wrong address could move the service there.
  */
 final class OwnCluster {
 
@@ -23,6 +23,14 @@ final class OwnCluster {
     String own =
         database.read(connection -> Database.one(connection, row -> row.getString(1), sql));
     return own.isEmpty() || broker.isCluster(own);
+  }
+
+  /**
+   * Returns whether the service last joined in this cluster's control topic. Clusters that were
+   * made from the same image may have the same id, but their topics never do.
+   */
+  static boolean hasControlTopic(ServiceRow.State state, Broker broker) throws Exception {
+    return broker.controlId(state.epoch()).equals(state.control());
   }
 
   static void require(Database database, Broker broker) throws Exception {

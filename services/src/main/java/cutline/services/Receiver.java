@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -68,9 +69,10 @@ final class Receiver implements Service.Loop {
     ServiceRow.State state = ServiceRow.state(database);
     service.check(state);
     boolean mayReceive = state.isActive() && isOpen();
-    // Clusters that were made from the same image may have the same id, but their topics never do.
-    if (!OwnCluster.matches(database, service.broker())
-        || (mayReceive && !service.broker().controlId(service.epoch()).equals(state.control()))) {
+
+    boolean isOwn = OwnCluster.matches(database, service.broker());
+    String cluster = service.broker().lastClusterId();
+    if (!isOwn || (mayReceive && !OwnCluster.hasControlTopic(state, service.broker()))) {
       retries.postpone(
           Retries.ALL_PARTITIONS, new IllegalStateException(OwnCluster.MISMATCH), now());
       Thread.sleep(OwnCluster.RETRY_DELAY);
@@ -81,7 +83,7 @@ final class Receiver implements Service.Loop {
       Thread.sleep(POLL_TIMEOUT);
       return;
     }
-    String cluster = service.broker().lastClusterId();
+
     warnIfRestoredElsewhere();
     delivery.expectDatabase(state.id());
     String topic = Broker.topic(service.epoch(), service.name());
@@ -130,7 +132,10 @@ final class Receiver implements Service.Loop {
       long sentAt = envelope instanceof Numbered numbered ? numbered.sentAt() : 0;
       try {
         if (envelope instanceof Confirmation confirmation) {
-          confirm(confirmation, records);
+          var others = Confirmations.following(confirmation, records);
+          delivery.confirm(
+              Stream.concat(Stream.of(confirmation), others.values().stream()).toList());
+          records.removeAll(others.keySet());
         }
         if (!(envelope instanceof Numbered numbered)) {
           retries.handled(records.remove().partition(), 0);
@@ -255,22 +260,6 @@ final class Receiver implements Service.Loop {
       messagesUntilBatch = UNBATCHED_AFTER_FAILURE;
     }
     return true;
-  }
-
-  /**
-   * Applies the confirmation at the head of {@code records} and those that follow it, and removes
-   * all but one from there.
-   */
-  private void confirm(Confirmation first, Queue<ConsumerRecord<String, byte[]>> records)
-      throws Exception {
-    List<Confirmation> all =
-        records.stream()
-            .map(Envelope::of)
-            .takeWhile(each -> each instanceof Confirmation && each.snapshot() <= first.snapshot())
-            .map(Confirmation.class::cast)
-            .toList();
-    delivery.confirm(all);
-    all.stream().skip(1).forEach(each -> retries.handled(records.remove().partition(), 0));
   }
 
   @Nullable String blocked() {

@@ -156,7 +156,7 @@ final class Relay implements Service.Loop {
   }
 
   private void relay(ServiceRow.State state) throws Exception {
-    try (KafkaProducer<String, byte[]> producer = service.broker().producer();
+    try (KafkaProducer<String, byte[]> producer = service.broker().batchProducer();
         Participant participant = new Participant(service.name(), service.broker(), right, state)) {
       announced = participant.start();
       Membership.recordUrl(database); // Another instance may have joined since the first look.

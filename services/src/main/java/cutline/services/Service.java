@@ -245,7 +245,7 @@ public final class Service implements AutoCloseable {
   }
 
   public Status status() throws Exception {
-    return database.transaction(connection -> Status.of(connection, receiver.blocked()));
+    return Status.of(database, receiver.blocked());
   }
 
   /**

@@ -69,7 +69,8 @@ public record ServicePart(
           received.put("" + origin, position.number());
           checksums.put("" + origin, position.checksum());
         });
-    long unsent = Outbox.countUnnumbered(connection, Long.MAX_VALUE);
+    long unsent =
+        Database.number(connection, "SELECT count(*) FROM cutline.outbox WHERE number IS NULL");
     long waiting = Inbox.read(connection).waiting();
     return new ServicePart(
         service, exported, lsn, timeline, sent, deleted, received, checksums, unsent, waiting,

@@ -63,7 +63,7 @@ final class ServiceRow {
       long accepted) {
 
     private static final String COLUMNS =
-        "id, epoch, announced, cut, %s, relay_ready AND %s, control, name, stopped, accepted"
+        "id::text, epoch, announced, cut, %s, relay_ready AND %s, control, name, stopped, accepted"
             .formatted(HAS_JOINED, IS_VALID);
 
     private static final String QUERY = "SELECT " + COLUMNS + " FROM cutline.service";

@@ -54,7 +54,7 @@ final class StandIn implements AutoCloseable {
           hasOtherKafka =
               !ready.isDone()
                   && !control.equals(state.control())
-                  && !broker.controlId(state.epoch()).equals(state.control());
+                  && !OwnCluster.hasControlTopic(state, broker);
           if (!hasOtherKafka) {
             ready.complete(state);
           }

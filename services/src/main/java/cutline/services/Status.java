@@ -1,7 +1,5 @@
 package cutline.services;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,21 +34,23 @@ public record Status(
       "no instance is sending this service's messages: it may be starting, unable to reach Kafka, or waiting for a lock or a database connection";
 
   private static final String QUERY =
-      ServiceRow.State.and(
-          """
-          (SELECT coalesce(sum(number - deleted), 0) FROM cutline.sent) AS sent,
-          (SELECT extract(epoch FROM clock_timestamp() - at) * 1000 FROM cutline.outbox ORDER BY id LIMIT 1) AS age,
-          (SELECT count(*) FROM cutline.set_aside) AS set_aside, backed_up\
-          """);
+      Database.BY_INDEX
+          + "; "
+          + ServiceRow.State.and(
+              """
+              (SELECT coalesce(sum(number - deleted), 0) FROM cutline.sent)
+                + (SELECT count(*) FROM (SELECT FROM cutline.outbox WHERE number IS NULL LIMIT ?) o) AS unconfirmed,
+              (SELECT extract(epoch FROM clock_timestamp() - at) * 1000 FROM cutline.outbox ORDER BY id LIMIT 1) AS age,
+              (SELECT count(*) FROM cutline.set_aside) AS set_aside, backed_up\
+              """);
 
-  static Status of(Connection connection, @Nullable String blocked) throws SQLException {
-    long unnumbered = Outbox.countUnnumbered(connection, MAX_UNNUMBERED);
+  static Status of(Database database, @Nullable String blocked) throws Exception {
     Database.Row<Status> status =
         row -> {
           ServiceRow.State state = ServiceRow.State.of(row);
           Timestamp backedUp = row.getTimestamp("backed_up");
           return new Status(
-              unnumbered + row.getLong("sent"),
+              row.getLong("unconfirmed"),
               Duration.ofMillis(row.getLong("age")),
               row.getLong("set_aside"),
               backedUp == null ? null : backedUp.toInstant(),
@@ -59,6 +59,6 @@ public record Status(
                   ? NO_RELAY
                   : blocked);
         };
-    return Database.one(connection, status, QUERY);
+    return database.atOnce(status, QUERY, MAX_UNNUMBERED).getFirst();
   }
 }

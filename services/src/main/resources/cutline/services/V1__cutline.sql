@@ -47,8 +47,7 @@ CREATE TABLE cutline.outbox (
   payload   bytea       NOT NULL,
   partition integer,
   number    bigint,
-  previous  bigint,                            -- the checksum of the earlier messages in the channel
-  CHECK ((partition IS NULL) = (number IS NULL))
+  previous  bigint                             -- the checksum of the earlier messages in the channel
 );
 CREATE INDEX outbox_new ON cutline.outbox (id) WHERE number IS NULL;
 CREATE UNIQUE INDEX outbox_channel ON cutline.outbox (receiver, partition, number)

@@ -3,14 +3,18 @@ package cutline.services;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import cutline.services.Envelope.Confirmation;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -82,5 +86,23 @@ class ConfirmationsTest extends ServiceFixture {
       log.setFilter(null);
     }
     assertThat(lines).singleElement().asString().contains("for sender", "not authorized");
+  }
+
+  @Test
+  void confirmationsOvertakeMessagesButNotCuts() {
+    Confirmation first = new Confirmation("other", 0, 1, 0, 7);
+    Confirmation newer = new Confirmation("other", 0, 2, 0, 8);
+    Confirmation same = new Confirmation("other", 1, 1, 0, 7);
+    var message = new ConsumerRecord<>("topic", 0, 0, "key", new byte[0]);
+    var records =
+        new ArrayDeque<>(
+            List.of(record(0, first), message, record(0, newer), record(1, same), record(0, same)));
+    assertThat(Confirmations.following(first, records)).isEqualTo(Map.of(records.getLast(), same));
+  }
+
+  private static ConsumerRecord<String, byte[]> record(int partition, Confirmation confirmation) {
+    var record = new ConsumerRecord<String, byte[]>("topic", partition, 0, null, null);
+    record.headers().add(Envelope.HEADER, confirmation.bytes());
+    return record;
   }
 }

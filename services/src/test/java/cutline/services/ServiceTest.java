@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -251,6 +253,35 @@ class ServiceTest extends ServiceFixture {
       Message large = message("€".repeat(Service.MAX_BYTES / 3), "1");
       assertThatThrownBy(() -> Service.send(connection, "other", large))
           .hasMessageContaining("too large");
+      connection.rollback();
+      Map<String, String> headers = Map.of("€", "€"); // They count as 15 bytes.
+      Service.send(
+          connection, "other", new Message("", "", headers, new byte[Service.MAX_BYTES - 15]));
+      Message oneMore = new Message("", "", headers, new byte[Service.MAX_BYTES - 14]);
+      assertThatThrownBy(() -> Service.send(connection, "other", oneMore))
+          .hasMessageContaining("too large");
+    }
+  }
+
+  @Test
+  @SuppressWarnings("NullAway")
+  void aTransactionCannotContinueAfterSendingNull() throws Exception {
+    try (Connection connection = database("careless").getConnection()) {
+      connection.setAutoCommit(false);
+      for (ThrowingCallable send :
+          List.<ThrowingCallable>of(
+              () -> Service.send(connection, null, message("", "")),
+              () -> Service.send(connection, "other", new Message("", "", null)),
+              () ->
+                  Service.send(
+                      connection,
+                      "other",
+                      new Message("", "", Collections.singletonMap("trace", null), new byte[0])))) {
+        assertThatThrownBy(send);
+        assertThatThrownBy(() -> Database.number(connection, "SELECT 1"))
+            .hasMessageContaining("aborted");
+        connection.rollback();
+      }
     }
   }
 

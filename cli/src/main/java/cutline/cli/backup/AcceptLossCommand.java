@@ -78,7 +78,7 @@ final class AcceptLossCommand implements Callable<Integer> {
   }
 
   private static void show(Loss loss, PrintWriter out) {
-    String messages = loss.count() == 1 ? "1 message" : "%,d messages".formatted(loss.count());
+    String messages = BackupText.messages(loss.count());
     String what =
         switch (loss.kind()) {
           case FORGOTTEN -> "%2$s has handled %3$s that %1$s no longer knows of";

@@ -13,18 +13,18 @@ public final class BackupText {
   static String line(Manifest backup) {
     return String.format(
         Locale.ROOT,
-        "Backup %s   %s   %d services   %,d messages in flight   %.1f s",
+        "Backup %s   %s   %d services   %s in flight   %.1f s",
         backup.id(),
         backup.startedAt(),
         backup.services().size(),
-        backup.inFlight(),
+        messages(backup.inFlight()),
         backup.durationMicros() / 1e6);
   }
 
   public static String verdict(Manifest backup, boolean isConsistent) {
     return isConsistent
-        ? "Backup %s  ✓ consistent, %,d messages in flight"
-            .formatted(backup.id(), backup.inFlight())
+        ? "Backup %s  ✓ consistent, %s in flight"
+            .formatted(backup.id(), messages(backup.inFlight()))
         : "Backup %s  ✗ don't restore it".formatted(backup.id());
   }
 
@@ -36,5 +36,9 @@ public final class BackupText {
       return age.toHours() + " h";
     }
     return age.toMinutes() > 0 ? age.toMinutes() + " min" : age.toSeconds() + " s";
+  }
+
+  static String messages(long count) {
+    return count == 1 ? "1 message" : String.format(Locale.ROOT, "%,d messages", count);
   }
 }
