@@ -197,6 +197,15 @@ final class Database {
     });
   }
 
+  /**
+   * Returns whether a transaction has ended. Ends it if it is waiting for the rest of a statement.
+   */
+  boolean isLost(long transaction) throws Exception {
+    String locks = "SELECT count(*) FROM pg_locks WHERE transactionid = ?::text::xid8::xid";
+    return transaction(other ->
+        number(other, locks, transaction) == 0 || FrozenSessions.endOwn(other, transaction));
+  }
+
   /** Begins a {@link #handling} transaction with a {@link #query}, in a single round trip. */
   <T> List<T> begin(Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
       throws SQLException {

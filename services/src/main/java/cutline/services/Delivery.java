@@ -335,8 +335,6 @@ final class Delivery {
       slow = current;
       service.warn(SLOW);
     }
-    String locks = "SELECT count(*) FROM pg_locks WHERE transactionid = ?::text::xid8::xid";
-    return current != null
-        && database.transaction(own -> Database.number(own, locks, current.transaction()) == 0);
+    return current != null && database.isLost(current.transaction());
   }
 }

@@ -79,7 +79,9 @@ final class SetAsideRetry {
     }
 
     private int run() throws Exception {
-      int taken = database.handling(this::take, this::abandon, () -> false);
+      int taken =
+          database.handling(
+              this::take, this::abandon, () -> transaction != 0 && database.isLost(transaction));
       if (taken > 0) {
         database.requireCommitted(transaction);
       }

@@ -304,6 +304,35 @@ class TimeLimitsTest extends ServiceFixture {
   }
 
   @Test
+  void aLoneInstanceEndsItsTransactionIfHalfOfAStatementIsLost() throws Exception {
+    DataSource database = database("half-lost");
+    AtomicBoolean isLost = new AtomicBoolean();
+    try (PipedOutputStream rest = new PipedOutputStream()) {
+      InputStream half = new PipedInputStream(rest, 500_000);
+      rest.write(new byte[500_000]);
+      start(
+          "half-lost",
+          database,
+          (connection, sender, message) -> {
+            if (!isLost.getAndSet(true)) {
+              run(connection, "SELECT pg_advisory_xact_lock(1)");
+              PreparedStatement upload = connection.prepareStatement("SELECT length(?)");
+              upload.setBinaryStream(1, half, 1_000_000);
+              upload.execute();
+            }
+            store(connection, sender, message);
+          });
+      send(database, "half-lost", "one");
+      for (String isFree : List.of("f", "t")) {
+        await()
+            .atMost(TIMEOUT.plusSeconds(20))
+            .until(() -> read(database, "SELECT pg_try_advisory_xact_lock(1)").contains(isFree));
+      }
+    }
+    awaitEffects(database, "one");
+  }
+
+  @Test
   void aSlowStatementIsReportedButKeepsRunning() throws Exception {
     DataSource database = database("slow-handler");
     AtomicInteger attempts = new AtomicInteger();
