@@ -26,10 +26,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 final class Broker {
 
@@ -56,6 +52,9 @@ final class Broker {
 
   private final Map<String, Object> settings;
   private volatile String lastClusterId = "";
+
+  /** The only cluster that new clients may use; empty if they may use any. */
+  private volatile String ownClusterId = "";
 
   Broker(Map<String, ?> settings) {
     this.settings = Map.copyOf(settings);
@@ -142,8 +141,7 @@ final class Broker {
     defaults.put("buffer.memory", 3L * Relay.MAX_UNACKNOWLEDGED);
     defaults.put("max.block.ms", RelayRight.TERM.toMillis());
     defaults.put("delivery.timeout.ms", shortTimeoutMillis());
-    return new KafkaProducer<>(
-        with(defaults, required), new StringSerializer(), new ByteArraySerializer());
+    return guard().producer(with(defaults, required));
   }
 
   KafkaConsumer<String, byte[]> consumer(String group) {
@@ -173,8 +171,11 @@ final class Broker {
     required.put("enable.auto.commit", false);
     required.put("auto.offset.reset", "earliest");
     required.put("allow.auto.create.topics", false);
-    return new KafkaConsumer<>(
-        with(defaults, required), new StringDeserializer(), new ByteArrayDeserializer());
+    return guard().consumer(with(defaults, required));
+  }
+
+  private ClusterGuard guard() {
+    return new ClusterGuard(ownClusterId, () -> lastClusterId = "");
   }
 
   /**
@@ -198,13 +199,13 @@ final class Broker {
     return id;
   }
 
-  String lastClusterId() {
-    return lastClusterId;
-  }
-
-  /** Asks Kafka only if its last answer was different. */
-  boolean isCluster(String id) throws Exception {
-    return id.equals(lastClusterId) || id.equals(clusterId());
+  /**
+   * Ties new clients to a cluster, or to none if {@code id} is empty. Returns whether Kafka's
+   * address leads there.
+   */
+  boolean expectCluster(String id) throws Exception {
+    ownClusterId = id;
+    return id.isEmpty() || id.equals(lastClusterId) || id.equals(clusterId());
   }
 
   static CompletableFuture<String> controlId(Admin admin, long epoch) {

@@ -52,8 +52,8 @@ final class Membership {
       "this database may be a copy: its server has changed or restarted, and the service has never used the URL ";
 
   private static final String TEST_COPY =
-      ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, and"
-          + " run \"UPDATE cutline.service SET joined = NULL, cluster = NULL, stopped = NULL\" in it";
+      ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, delete any Cutline topics in that cluster, and"
+          + " run \"UPDATE cutline.service SET joined = NULL, cluster = NULL, stopped = NULL\" once in the copy";
 
   private static final String CHOOSE =
       "\"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL\"";

@@ -22,7 +22,7 @@ final class OwnCluster {
     String sql = "SELECT coalesce(cluster, '') FROM cutline.service";
     String own =
         database.read(connection -> Database.one(connection, row -> row.getString(1), sql));
-    return own.isEmpty() || broker.isCluster(own);
+    return broker.expectCluster(own);
   }
 
   /**

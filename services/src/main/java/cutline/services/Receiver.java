@@ -70,9 +70,8 @@ final class Receiver implements Service.Loop {
     service.check(state);
     boolean mayReceive = state.isActive() && isOpen();
 
-    boolean isOwn = OwnCluster.matches(database, service.broker());
-    String cluster = service.broker().lastClusterId();
-    if (!isOwn || (mayReceive && !OwnCluster.hasControlTopic(state, service.broker()))) {
+    if (!OwnCluster.matches(database, service.broker())
+        || (mayReceive && !OwnCluster.hasControlTopic(state, service.broker()))) {
       retries.postpone(
           Retries.ALL_PARTITIONS, new IllegalStateException(OwnCluster.MISMATCH), now());
       Thread.sleep(OwnCluster.RETRY_DELAY);
@@ -91,8 +90,7 @@ final class Receiver implements Service.Loop {
         KafkaProducer<String, byte[]> producer = service.broker().impatientProducer()) {
       TopicPositions positions = new TopicPositions(database, state.id(), consumer, confirmations);
       consumer.subscribe(List.of(topic), positions);
-      // The relay notices if another cluster has appeared at the same address.
-      while (isOpen() && cluster.equals(service.broker().lastClusterId())) {
+      while (isOpen()) {
         if (consumer.partitionsFor(topic).size() < Broker.PARTITIONS) {
           service.broker().create(service.epoch(), service.name());
           return; // The next run also subscribes to the new partitions.

@@ -492,7 +492,9 @@ class MembershipTest extends ServiceFixture {
     assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("moving", database)))
         .hasMessage(OwnCluster.MISMATCH);
     assertThat(read(database, "SELECT relay FROM cutline.service")).containsExactly("before");
-    execute(database, "UPDATE cutline.service SET cluster = NULL");
+    execute(
+        database,
+        "UPDATE cutline.service SET cluster = '%s'".formatted(service.broker().clusterId()));
     awaitEffects(database, "one", "two");
   }
 }
