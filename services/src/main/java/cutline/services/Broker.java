@@ -120,6 +120,14 @@ final class Broker {
     }
   }
 
+  private void change(Function<Admin, Future<Void>> request) throws Exception {
+    String own = ownClusterId;
+    if (!own.isEmpty() && !own.equals(clusterId())) {
+      throw ClusterGuard.rerouted();
+    }
+    ask(request);
+  }
+
   KafkaProducer<String, byte[]> producer() {
     return producer(0, Map.of("acks", "all"));
   }
@@ -241,7 +249,7 @@ final class Broker {
       try {
         TopicDescription found = describe(List.of(topic)).findAny().orElseThrow();
         if (found.partitions().size() < partitions) {
-          ask(admin ->
+          change(admin ->
               admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions))).all());
         }
         return found;
@@ -251,7 +259,7 @@ final class Broker {
         }
       }
       try {
-        ask(admin -> admin.createTopics(List.of(wanted)).all());
+        change(admin -> admin.createTopics(List.of(wanted)).all());
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof TopicExistsException)) {
           throw e;

@@ -1,14 +1,22 @@
 package cutline.services;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.ClusterResourceListener;
-import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InconsistentClusterIdException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -18,9 +26,18 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * Stops a Kafka client if its address starts leading to another cluster, for example after a change
  * in DNS. The client itself would just continue there. It does tell its serializers, so the guard
  * acts as one.
+ *
+ * <p>A producer may send a few records before it notices. So each record names the cluster it is
+ * meant for, and consumers in other clusters skip it.
  */
 final class ClusterGuard
     implements ClusterResourceListener, Serializer<byte[]>, Deserializer<byte[]> {
+
+  /**
+   * Starts the name of a header that ends with a cluster id. It has no value, so handlers never see
+   * it.
+   */
+  private static final String MARK = "cutline-cluster ";
 
   private final CompletableFuture<String> other = new CompletableFuture<>();
   private final Runnable onChange;
@@ -36,9 +53,23 @@ final class ClusterGuard
     return new KafkaConsumer<>(settings, new StringDeserializer(), this) {
       @Override
       public ConsumerRecords<String, byte[]> poll(Duration timeout) {
-        ConsumerRecords<String, byte[]> records = super.poll(timeout);
-        check();
-        return records;
+        return withoutStrays(checked(super.poll(timeout)));
+      }
+
+      @Override
+      public Map<TopicPartition, Long> endOffsets(
+          Collection<TopicPartition> all, Duration timeout) {
+        return checked(super.endOffsets(all, timeout));
+      }
+
+      @Override
+      public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> all) {
+        return checked(super.endOffsets(all));
+      }
+
+      @Override
+      public List<PartitionInfo> partitionsFor(String topic) {
+        return checked(super.partitionsFor(topic));
       }
     };
   }
@@ -49,10 +80,34 @@ final class ClusterGuard
     return producer;
   }
 
-  private void check() {
+  private <T> T checked(T result) {
     if (other.isDone()) {
-      throw new KafkaException("Kafka's address now leads to another cluster: " + other.join());
+      throw rerouted();
     }
+    return result;
+  }
+
+  static InconsistentClusterIdException rerouted() {
+    return new InconsistentClusterIdException("Kafka's address now leads to another cluster");
+  }
+
+  private ConsumerRecords<String, byte[]> withoutStrays(ConsumerRecords<String, byte[]> records) {
+    Map<TopicPartition, List<ConsumerRecord<String, byte[]>>> own = new HashMap<>();
+    for (TopicPartition each : records.partitions()) {
+      own.put(each, records.records(each).stream().filter(this::isOwn).toList());
+    }
+    return new ConsumerRecords<>(own, records.nextOffsets());
+  }
+
+  private boolean isOwn(ConsumerRecord<String, byte[]> record) {
+    for (Header header : record.headers()) {
+      if (header.value() == null
+          && header.key().startsWith(MARK)
+          && !header.key().equals(MARK + expected)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override
@@ -68,8 +123,13 @@ final class ClusterGuard
 
   @Override
   public byte[] serialize(String topic, byte[] value) {
-    check();
     return value;
+  }
+
+  @Override
+  public byte[] serialize(String topic, Headers headers, byte[] value) {
+    headers.add(MARK + expected, null);
+    return checked(value);
   }
 
   @Override

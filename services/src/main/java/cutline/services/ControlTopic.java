@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -132,12 +133,13 @@ final class ControlTopic implements AutoCloseable {
    */
   @SuppressWarnings("FutureReturnValueIgnored")
   void fillUpTo(long number) throws Exception {
-    ProducerRecord<String, byte[]> empty = new ProducerRecord<>(partition.topic(), 0, null, null);
+    Supplier<ProducerRecord<String, byte[]>> empty =
+        () -> new ProducerRecord<>(partition.topic(), 0, null, null);
     for (long missing = number - end(); missing > 0; missing = number - end()) {
       for (long i = 1; i < Math.min(MAX_FILLED, missing / 8 + 1); i++) {
-        producer.send(empty);
+        producer.send(empty.get());
       }
-      producer.send(empty).get(); // Throws if Kafka refuses the entries.
+      producer.send(empty.get()).get(); // Throws if Kafka refuses the entries.
     }
   }
 

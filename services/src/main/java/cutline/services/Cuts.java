@@ -11,6 +11,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InconsistentClusterIdException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
@@ -138,6 +139,9 @@ final class Cuts implements AutoCloseable {
     } catch (WakeupException e) {
       close();
       return ask(cut);
+    } catch (InconsistentClusterIdException e) {
+      close();
+      return null;
     } catch (KafkaException e) {
       return null;
     } finally {

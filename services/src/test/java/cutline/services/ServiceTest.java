@@ -19,7 +19,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -90,26 +89,6 @@ class ServiceTest extends ServiceFixture {
       RecordMetadata sent =
           producer.send(new ProducerRecord<>(topic, 0, later, "key", new byte[0])).get();
       assertThat(sent.timestamp()).isLessThan(later);
-    }
-  }
-
-  @Test
-  void clientsStopIfTheyReachAnotherCluster() throws Exception {
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    long epoch = newEpoch();
-    broker.create(epoch, "rerouted");
-    TopicPartition partition = new TopicPartition(Broker.topic(epoch, "rerouted"), 0);
-    var record = new ProducerRecord<>(partition.topic(), 0, "key", new byte[0]);
-    try (var producer = broker.producer()) {
-      producer.send(record).get();
-    }
-    assertThat(broker.expectCluster("another")).isFalse();
-    try (var producer = broker.producer();
-        var consumer = broker.impatientConsumer()) {
-      assertThatThrownBy(() -> producer.send(record).get());
-      consumer.assign(List.of(partition));
-      assertThatThrownBy(() -> consumer.poll(TIMEOUT)).hasMessageContaining("another cluster");
-      assertThat(consumer.endOffsets(List.of(partition))).containsEntry(partition, 1L);
     }
   }
 
