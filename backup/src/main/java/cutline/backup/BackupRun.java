@@ -182,7 +182,7 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
   private void end(ServiceSnapshots snapshots, long number, boolean isComplete) throws Exception {
     try {
       snapshots.end(number, isComplete);
-    } catch (ExecutionException e) {
+    } catch (ExecutionException | RuntimeException e) {
       progress.say("the services were not told that this backup has ended: " + e.getMessage());
     }
   }

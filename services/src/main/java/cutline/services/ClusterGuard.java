@@ -1,15 +1,20 @@
 package cutline.services;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.PartitionInfo;
@@ -39,9 +44,12 @@ final class ClusterGuard
    */
   private static final String MARK = "cutline-cluster ";
 
+  private static final System.Logger LOG = System.getLogger(Service.class.getName());
+
   private final CompletableFuture<String> other = new CompletableFuture<>();
   private final Runnable onChange;
   private volatile String expected;
+  private boolean hasSkipped;
 
   /** If {@code expected} is empty, the client stays with the first cluster that it reaches. */
   ClusterGuard(String expected, Runnable onChange) {
@@ -75,7 +83,14 @@ final class ClusterGuard
   }
 
   KafkaProducer<String, byte[]> producer(Map<String, Object> settings) {
-    var producer = new KafkaProducer<>(settings, new StringSerializer(), this);
+    var producer =
+        new KafkaProducer<String, byte[]>(settings, new StringSerializer(), this) {
+          @Override
+          public Future<RecordMetadata> send(
+              ProducerRecord<String, byte[]> record, Callback callback) {
+            return super.send(checked(record), callback);
+          }
+        };
     var unused = other.thenRun(() -> producer.close(Duration.ZERO)); // Drops the waiting records.
     return producer;
   }
@@ -104,6 +119,13 @@ final class ClusterGuard
       if (header.value() == null
           && header.key().startsWith(MARK)
           && !header.key().equals(MARK + expected)) {
+        if (!hasSkipped) {
+          LOG.log(
+              Level.WARNING,
+              "skipping records in %s that were meant for another Kafka cluster"
+                  .formatted(record.topic()));
+          hasSkipped = true;
+        }
         return false;
       }
     }

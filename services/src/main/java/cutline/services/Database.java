@@ -200,10 +200,14 @@ final class Database {
   /**
    * Returns whether a transaction has ended. Ends it if it is waiting for the rest of a statement.
    */
-  boolean isLost(long transaction) throws Exception {
+  boolean isLost(long transaction, Consumer<String> log) throws Exception {
+    if (transaction(other -> FrozenSessions.endOwn(other, transaction))) {
+      log.accept(
+          "ended a handler's transaction, because a statement took more than 10 seconds to transmit");
+      return true;
+    }
     String locks = "SELECT count(*) FROM pg_locks WHERE transactionid = ?::text::xid8::xid";
-    return transaction(other ->
-        number(other, locks, transaction) == 0 || FrozenSessions.endOwn(other, transaction));
+    return transaction(other -> number(other, locks, transaction) == 0);
   }
 
   /** Begins a {@link #handling} transaction with a {@link #query}, in a single round trip. */

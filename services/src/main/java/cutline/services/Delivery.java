@@ -335,6 +335,6 @@ final class Delivery {
       slow = current;
       service.warn(SLOW);
     }
-    return current != null && database.isLost(current.transaction());
+    return current != null && database.isLost(current.transaction(), service::warn);
   }
 }

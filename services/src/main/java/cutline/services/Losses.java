@@ -100,9 +100,7 @@ public final class Losses {
     sources.forEach((service, source) -> databases.put(service, new Database(source)));
     List<ServiceRow.State> states = ServiceSnapshots.states(databases);
     epoch = states.getFirst().epoch();
-    for (Database each : databases.values()) {
-      OwnCluster.require(each, broker);
-    }
+    OwnCluster.require(databases, broker);
 
     for (ServiceRow.State state : states) {
       if (state.isActive() && !OwnCluster.hasControlTopic(state, broker)) {

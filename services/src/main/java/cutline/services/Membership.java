@@ -53,7 +53,7 @@ final class Membership {
 
   private static final String TEST_COPY =
       ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, delete any Cutline topics in that cluster, and"
-          + " run \"UPDATE cutline.service SET joined = NULL, cluster = NULL, stopped = NULL\" once in the copy";
+          + " run \"UPDATE cutline.service SET joined = NULL, cluster = 'ID', stopped = NULL\" once in the copy, with that cluster's id";
 
   private static final String CHOOSE =
       "\"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL\"";

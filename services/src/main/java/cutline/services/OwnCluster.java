@@ -1,6 +1,7 @@
 package cutline.services;
 
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * Ties a database to the Kafka cluster in which it first tried to join. Otherwise, a test system's
@@ -17,7 +18,7 @@ final class OwnCluster {
 
   private OwnCluster() {}
 
-  /** A database that is new or marked as a test copy matches any cluster. */
+  /** A new database matches any cluster. */
   static boolean matches(Database database, Broker broker) throws Exception {
     String sql = "SELECT coalesce(cluster, '') FROM cutline.service";
     String own =
@@ -33,9 +34,11 @@ final class OwnCluster {
     return broker.controlId(state.epoch()).equals(state.control());
   }
 
-  static void require(Database database, Broker broker) throws Exception {
-    if (!matches(database, broker)) {
-      throw new IllegalStateException(MISMATCH);
+  static void require(Map<String, Database> databases, Broker broker) throws Exception {
+    for (Map.Entry<String, Database> each : databases.entrySet()) {
+      if (!matches(each.getValue(), broker)) {
+        throw new IllegalStateException(each.getKey() + ": " + MISMATCH);
+      }
     }
   }
 

@@ -54,13 +54,14 @@ public final class ServiceSnapshots implements AutoCloseable {
   private final SortedMap<String, StandIn> standIns = new TreeMap<>();
 
   /**
-   * Connects to Kafka and to the services' databases.
+   * Connects to Kafka and to the services' databases. If Kafka's address later leads to another
+   * cluster, even briefly, create a new instance.
    *
    * @param databases each service's database. The user needs the privileges to read all tables and
    *     to update {@code cutline.service}
-   * @throws IllegalStateException if a database belongs to another service or has never been used,
-   *     if only some of the databases were restored from a backup, or if the services have been
-   *     restored to other databases
+   * @throws IllegalStateException if a database belongs to another service or Kafka cluster, or has
+   *     never been used, if only some of the databases were restored from a backup, or if the
+   *     services have been restored to other databases
    */
   public ServiceSnapshots(Map<String, ?> kafka, Map<String, DataSource> databases)
       throws Exception {
@@ -69,6 +70,7 @@ public final class ServiceSnapshots implements AutoCloseable {
     epoch = states.getFirst().epoch();
     announced = announced(states);
     broker = Broker.patient(kafka);
+    OwnCluster.require(this.databases, broker);
     if (states.stream().noneMatch(ServiceRow.State::isActive) && broker.newestEpoch(true) > epoch) {
       throw new IllegalStateException(
           "the services have been restored to other databases, so back up those. If you have"

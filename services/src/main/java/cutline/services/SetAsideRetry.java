@@ -81,7 +81,9 @@ final class SetAsideRetry {
     private int run() throws Exception {
       int taken =
           database.handling(
-              this::take, this::abandon, () -> transaction != 0 && database.isLost(transaction));
+              this::take,
+              this::abandon,
+              () -> transaction != 0 && database.isLost(transaction, log));
       if (taken > 0) {
         database.requireCommitted(transaction);
       }

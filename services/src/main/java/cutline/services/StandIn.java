@@ -45,7 +45,7 @@ final class StandIn implements AutoCloseable {
   /** Keeps watching a running service, because its instances may crash before they make the cut. */
   private void run() {
     try {
-      OwnCluster.require(right.database(), broker);
+
       Membership.recordUrl(right.database());
       do {
         State state = ServiceRow.state(right.database());

@@ -34,6 +34,8 @@ class ClusterGuardTest extends ServiceFixture {
     try (var producer = broker.producer();
         var consumer = broker.impatientConsumer()) {
       assertThatThrownBy(() -> producer.send(record(partition, "two")).get());
+      assertThatThrownBy(() -> producer.send(record(partition, "three")).get())
+          .hasMessageContaining("another cluster");
       consumer.assign(List.of(partition));
       assertThatThrownBy(() -> consumer.poll(TIMEOUT)).hasMessageContaining("another cluster");
       assertThatThrownBy(() -> consumer.endOffsets(List.of(partition), TIMEOUT))

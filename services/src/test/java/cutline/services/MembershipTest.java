@@ -203,7 +203,7 @@ class MembershipTest extends ServiceFixture {
     service.close();
     DataSource copy = copy(original, "staging");
     // Users run this in test copies. If they forget to change Kafka's address, it must be harmless.
-    execute(copy, "UPDATE cutline.service SET joined = NULL, cluster = NULL, stopped = NULL");
+    execute(copy, "UPDATE cutline.service SET joined = NULL, stopped = NULL");
     assertThat(awaitStopped(start("live", copy))).contains("already uses another database");
   }
 
@@ -485,12 +485,11 @@ class MembershipTest extends ServiceFixture {
     await()
         .atMost(TIMEOUT)
         .until(() -> ("" + service.status().blocked()).contains("another Kafka"));
-    try (ServiceSnapshots snapshots =
-        new ServiceSnapshots(Servers.KAFKA.settings(), Map.of("moving", database))) {
-      assertThat(snapshots.take(false).reasons()).containsExactly("moving: " + OwnCluster.MISMATCH);
-    }
+    assertThatThrownBy(
+            () -> new ServiceSnapshots(Servers.KAFKA.settings(), Map.of("moving", database)))
+        .hasMessage("moving: " + OwnCluster.MISMATCH);
     assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("moving", database)))
-        .hasMessage(OwnCluster.MISMATCH);
+        .hasMessage("moving: " + OwnCluster.MISMATCH);
     assertThat(read(database, "SELECT relay FROM cutline.service")).containsExactly("before");
     execute(
         database,

@@ -163,6 +163,9 @@ public final class SidecarCommand implements Callable<Integer> {
     pool.setUsername(user);
     pool.setPassword(System.getenv("PGPASSWORD"));
     pool.addDataSourceProperty("ApplicationName", "cutline sidecar");
+    // In seconds. The pool opens no other connection while a login hangs.
+    pool.addDataSourceProperty("loginTimeout", "10");
+    pool.addDataSourceProperty("socketTimeout", "60");
     pool.setMaximumPoolSize(MAX_CONNECTIONS);
     pool.setMinimumIdle(0);
     pool.setConnectionTimeout(CONNECTION_TIMEOUT_MILLIS);
