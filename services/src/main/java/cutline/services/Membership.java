@@ -236,12 +236,13 @@ final class Membership {
   void requireOwner() throws Exception {
     List<Entry> entries = entries(0, control.end());
     Join owner = owner(entries);
-    if (owner == null
+    String joined = owner == null ? identity.joined() : owner.server(); // Kafka may have lost it.
+    if (joined == null
         || (CHOSEN.equals(identity.joined()) && !isChoiceUsed(entries))
-        || owner.server().equals(identity.server())) {
+        || joined.equals(identity.server())) {
       return;
     }
-    if (!isOlder(owner) && !owner.id().equals(identity.id())) {
+    if (owner != null && !isOlder(owner) && !owner.id().equals(identity.id())) {
       throw new IllegalStateException(
           "another database has taken over service %s: connect to %s instead"
                   .formatted(service, owner.address())

@@ -231,4 +231,15 @@ class LossesTest extends ServiceFixture {
           .containsEntry(new ChannelName(from, 2), eighth);
     }
   }
+
+  @Test
+  void aCopyIsRefusedEvenIfKafkaHasLostTheOriginalsEntry() throws Exception {
+    DataSource copy = database("unlisted");
+    long epoch = newEpoch();
+    BROKER.create(epoch, "unlisted");
+    execute(
+        copy, "UPDATE cutline.service SET name = 'unlisted', joined = '1.2.3/4', epoch = " + epoch);
+    assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("unlisted", copy)))
+        .hasMessageContaining("is a copy");
+  }
 }
