@@ -48,12 +48,12 @@ final class FrozenSessions {
    */
   static boolean endOwn(Connection connection, long transaction) throws SQLException {
     String sql =
-"""
-SET LOCAL ROLE NONE;
-SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
-WHERE datname = current_database() AND backend_xid = ?::text::xid8::xid AND wait_event = 'ClientRead'
-  AND state_change < now() - interval '10 s' AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)
-""";
+        """
+        SET LOCAL ROLE NONE;
+        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
+        WHERE datname = current_database() AND backend_xid = ?::text::xid8::xid AND wait_event = 'ClientRead'
+          AND state_change < now() - interval '10 s' AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)
+        """;
     return Database.number(connection, sql, transaction) > 0;
   }
 }

@@ -45,7 +45,6 @@ final class StandIn implements AutoCloseable {
   /** Keeps watching a running service, because its instances may crash before they make the cut. */
   private void run() {
     try {
-
       Membership.recordUrl(right.database());
       do {
         State state = ServiceRow.state(right.database());
