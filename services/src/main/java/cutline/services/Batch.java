@@ -61,9 +61,7 @@ final class Batch {
     }
   }
 
-  record Entry(ChannelName origin, Numbered numbered, ConsumerRecord<String, byte[]> record) {}
-
-  private final List<Entry> entries = new ArrayList<>();
+  private final List<Incoming> entries = new ArrayList<>();
   private final Map<ChannelName, Position> before = new TreeMap<>();
   private final Map<ChannelName, Position> after = new TreeMap<>();
 
@@ -87,11 +85,11 @@ final class Batch {
       }
       before.putIfAbsent(origin, previous);
       after.put(origin, numbered.position());
-      entries.add(new Entry(origin, numbered, record));
+      entries.add(new Incoming(record, numbered));
     }
   }
 
-  List<Entry> entries() {
+  List<Incoming> entries() {
     return entries;
   }
 
@@ -101,11 +99,11 @@ final class Batch {
    */
   Received.Arrival arrive(Database database, Connection connection) throws SQLException {
     List<@Nullable String> keys = new ArrayList<>();
-    for (Entry entry : entries) {
+    for (Incoming entry : entries) {
       String key = entry.record().key();
       keys.add(key == null ? null : database.storable(connection, key));
     }
-    List<ChannelName> origins = entries.stream().map(Entry::origin).toList();
+    List<ChannelName> origins = entries.stream().map(Incoming::origin).toList();
     List<Object> arguments = new ArrayList<>(move(before, after));
     arguments.add(ChannelName.peers(origins));
     arguments.add(ChannelName.partitions(origins));

@@ -54,12 +54,10 @@ final class Database {
    * cursor, and {@link #handled} notices that the cursor is gone.
    */
   private static final String HANDLING =
-      LIMITS
-          + "; DECLARE cutline_handling CURSOR WITH HOLD FOR SELECT cutline.unfinished(); SET LOCAL statement_timeout = ";
+      "DECLARE cutline_handling CURSOR WITH HOLD FOR SELECT cutline.unfinished(); ";
 
   /** Runs deferred triggers before the commit, because no timeout applies to a commit. */
-  private static final String HANDLED =
-      "CLOSE cutline_handling; SET CONSTRAINTS ALL IMMEDIATE; SET LOCAL synchronous_commit = ";
+  private static final String HANDLED = "CLOSE cutline_handling; SET CONSTRAINTS ALL IMMEDIATE; ";
 
   static final String NO_SUCH_CURSOR = "34000";
 
@@ -81,6 +79,12 @@ final class Database {
 
   private final Duration handlerTimeout;
 
+  /** The settings of a handler's transaction, as statements. */
+  private final String settings;
+
+  /** The same settings as the columns of a query, which is faster than a statement for each. */
+  private final String settingColumns;
+
   /** Which characters outside ASCII the database can store. Its encoding may lack some. */
   private final Map<Integer, Boolean> storable = new ConcurrentHashMap<>();
 
@@ -94,6 +98,13 @@ final class Database {
     this.source = source;
     this.framework = framework;
     this.handlerTimeout = handlerTimeout;
+    // KeepAlive must give up first, so that it can tell other instances before the locks are gone.
+    long millis = handlerTimeout.toMillis() * 21 / 20;
+    settings =
+        "%s; SET LOCAL statement_timeout = '%s'; SET LOCAL synchronous_commit = 'off';"
+            .formatted(LIMITS, millis);
+    settingColumns =
+        settings.replaceAll("SET LOCAL (\\w+) = ('\\w+');", "set_config('$1', $2, true),");
   }
 
   Duration handlerTimeout() {
@@ -213,9 +224,7 @@ final class Database {
   /** Begins a {@link #handling} transaction with a {@link #query}, in a single round trip. */
   <T> List<T> begin(Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
       throws SQLException {
-    // KeepAlive must give up first, so that it can tell other instances before the locks are gone.
-    long millis = handlerTimeout.toMillis() * 21 / 20;
-    String all = HANDLING + millis + "; " + sql;
+    String all = settings + HANDLING + sql;
     if (framework != null) {
       return query(connection, row, all, arguments);
     }
@@ -251,13 +260,34 @@ final class Database {
    */
   void handled(Connection connection, boolean isDurable) throws SQLException {
     try {
-      String own = (isDurable ? "on" : "off") + "; COMMIT";
-      update(connection, HANDLED + (framework == null ? own : "on"));
+      String durable = isDurable || framework != null ? "SET LOCAL synchronous_commit = on; " : "";
+      update(connection, HANDLED + durable + (framework == null ? "COMMIT" : ""));
     } catch (SQLException e) {
-      if (NO_SUCH_CURSOR.equals(e.getSQLState())) {
-        throw new IllegalStateException("a message handler ended its own transaction", e);
-      }
+      requireCursor(e);
       throw e;
+    }
+  }
+
+  /**
+   * Does the work of {@link #handled} and {@link #begin} in a single round trip, without waiting
+   * for the disk. Returns the result of selecting {@code columns}, which must limit their own waits
+   * for locks.
+   */
+  <T> T commitAndBegin(
+      Connection connection, Row<T> row, String columns, @Nullable Object... arguments)
+      throws SQLException {
+    String sql = HANDLED + "COMMIT AND CHAIN; " + HANDLING + "SELECT " + settingColumns + columns;
+    try {
+      return one(connection, row, sql, arguments);
+    } catch (SQLException e) {
+      requireCursor(e);
+      throw e;
+    }
+  }
+
+  private static void requireCursor(SQLException failure) {
+    if (NO_SUCH_CURSOR.equals(failure.getSQLState())) {
+      throw new IllegalStateException("a message handler ended its own transaction", failure);
     }
   }
 

@@ -3,17 +3,14 @@ package cutline.services;
 import cutline.services.Envelope.Confirmation;
 import cutline.services.Envelope.Numbered;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,21 +107,24 @@ final class Delivery {
     }
   }
 
-  /** Returns whether the message was the next one in its channel. */
-  boolean handle(ConsumerRecord<String, byte[]> record, Numbered numbered, boolean isDurable)
-      throws Exception {
+  /**
+   * Handles {@code first}, the head of {@code records}, and maybe the messages that follow it.
+   * Removes the records that are done. So after an exception, the head is the record that has
+   * failed.
+   */
+  void handle(Incoming first, Queue<ConsumerRecord<String, byte[]>> records) throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
-    String verdict = retries.verdict(record.partition(), numbered.sentAt());
+    Chain chain = new Chain(database, retries, first, records);
     try {
       database.handling(
-          connection -> isHandled.getAndSet(take(connection, record, numbered, verdict, isDurable)),
+          connection -> isHandled.getAndSet(take(connection, chain)),
           this::abandonHandler,
           this::hasLostTransaction);
       Running handled = running;
       if (handled != null) {
         database.requireCommitted(handled.transaction());
       }
-      return isHandled.get();
+      chain.removeCurrent(isHandled.get());
     } catch (Refused e) {
       throw e;
     } catch (Throwable e) {
@@ -161,26 +161,45 @@ final class Delivery {
             .formatted(numbered.sender(), reason);
     Throwable trace = why instanceof SQLException ? null : why; // Its message says enough.
     service.log(Level.WARNING, sentence, trace);
-    database.handling(connection -> take(connection, record, numbered, reason, true));
+    database.handling(connection -> take(connection, new Incoming(record, numbered), reason));
+  }
+
+  /** Returns whether the chain's last message was the next one in its channel. */
+  private boolean take(Connection connection, Chain chain) throws Exception {
+    Received.Arrival arrival = Received.arrive(database, connection, chain.current());
+    while (true) {
+      Incoming current = chain.current();
+      String verdict = retries.verdict(current.record().partition(), current.numbered().sentAt());
+      boolean isNext = take(connection, current, arrival, verdict);
+      try {
+        arrival = chain.commit(connection, arrival, running != null && service.isOpen());
+      } catch (SQLException | IllegalStateException e) {
+        throw new Refused(isNext, e);
+      }
+      if (arrival == null) {
+        return isNext;
+      }
+      afterHandler();
+    }
+  }
+
+  /** Runs a whole transaction for one message. */
+  boolean take(Connection connection, Incoming incoming, @Nullable String reason) throws Exception {
+    boolean isNext =
+        take(connection, incoming, Received.arrive(database, connection, incoming), reason);
+    database.handled(connection, true);
+    return isNext;
   }
 
   /**
-   * Handles a message, or sets it aside if {@code reason} is given. By default, each message has
-   * its own transaction. Otherwise, temporary tables, settings or savepoints that one handler
-   * leaves could change the effect of the next message. Returns whether the message was the next
-   * one.
+   * Handles a message, or sets it aside if {@code reason} is given. Returns whether the message was
+   * the next one in its channel.
    */
-  boolean take(
-      Connection connection,
-      ConsumerRecord<String, byte[]> record,
-      Numbered numbered,
-      @Nullable String reason,
-      boolean isDurable)
+  private boolean take(
+      Connection connection, Incoming incoming, Received.Arrival arrival, @Nullable String reason)
       throws Exception {
-    ChannelName origin = new ChannelName(numbered.sender(), record.partition());
-    // This also stores the new position, before the handler can change the connection's settings.
-    Received.Arrival arrival =
-        Received.arrive(database, connection, origin, numbered, record.key());
+    ChannelName origin = incoming.origin();
+    Numbered numbered = incoming.numbered();
     requireActive(arrival.state(), numbered);
     confirmations.received(origin);
     long last = arrival.isNext() ? numbered.number() - 1 : Received.last(connection, origin);
@@ -202,20 +221,15 @@ final class Delivery {
       String why = reason == null ? arrival.reason() : reason;
       try {
         if (why == null) {
-          call(connection, new Batch.Entry(origin, numbered, record), arrival, false);
+          call(connection, incoming, arrival, false);
         } else {
-          SetAside.put(
-              database, connection, origin, numbered.number(), message(record, numbered), why);
+          SetAside.put(database, connection, origin, numbered.number(), incoming.message(), why);
         }
       } catch (Throwable e) {
         throw new Refused(true, e);
       }
     }
-    try {
-      database.handled(connection, isDurable);
-    } catch (SQLException | IllegalStateException e) {
-      throw new Refused(isNext, e);
-    }
+
     return isNext;
   }
 
@@ -243,11 +257,10 @@ final class Delivery {
   }
 
   private void call(
-      Connection connection, Batch.Entry entry, Received.Arrival arrival, boolean isBatch)
+      Connection connection, Incoming entry, Received.Arrival arrival, boolean isBatch)
       throws Exception {
     running = new Running(entry.origin(), entry.numbered(), arrival.transaction());
-    Message message = message(entry.record(), entry.numbered());
-    database.call(handler, connection, entry.origin().peer(), message, isBatch);
+    database.call(handler, connection, entry.origin().peer(), entry.message(), isBatch);
     if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
       throw new InterruptedException("the handler was interrupted");
     }
@@ -258,19 +271,6 @@ final class Delivery {
     if (!isReplaced) {
       Thread.interrupted(); // A handler may set this flag, which would interrupt the next one.
     }
-  }
-
-  private static Message message(ConsumerRecord<String, byte[]> record, Numbered numbered) {
-    Map<String, String> headers = new LinkedHashMap<>();
-    Header envelope = record.headers().lastHeader(Envelope.HEADER);
-    for (Header header : record.headers()) {
-      byte[] value = header.value();
-      if (value != null && !header.equals(envelope)) {
-        headers.put(header.key(), new String(value, StandardCharsets.UTF_8));
-      }
-    }
-    // A handler may change the payload, but the next attempt needs the original.
-    return new Message(numbered.type(), record.key(), headers, record.value().clone());
   }
 
   private void requireActive(ServiceRow.State state, Envelope envelope) throws Exception {

@@ -52,7 +52,7 @@ final class Membership {
       "this database may be a copy: its server has changed or restarted, and the service has never used the URL ";
 
   private static final String TEST_COPY =
-      ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, delete any Cutline topics in that cluster, and"
+      ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, delete any Cutline topics in the test cluster, and"
           + " run \"UPDATE cutline.service SET joined = NULL, cluster = 'ID', stopped = NULL\" once in the copy, with that cluster's id";
 
   private static final String CHOOSE =

@@ -49,47 +49,64 @@ final class Received {
       ServiceRow.State state, boolean isNext, @Nullable String reason, long transaction) {
 
     static Arrival of(ResultSet row) throws SQLException {
+      return of(row, ServiceRow.State.of(row));
+    }
+
+    private static Arrival of(ResultSet row, ServiceRow.State state) throws SQLException {
       return new Arrival(
-          ServiceRow.State.of(row),
-          row.getBoolean("is_next"),
-          row.getString("reason"),
-          row.getLong("xid"));
+          state, row.getBoolean("is_next"), row.getString("reason"), row.getLong("xid"));
     }
   }
 
   static final String SHORT_LOCK_TIMEOUT = "SET LOCAL lock_timeout = '100ms'";
 
-  private static final String ARRIVE =
-      ServiceRow.State.and(
-          "cutline.move(?, ?, ?, ?, ?, ?) AS is_next, cutline.reason(?, ?, ?, ?) AS reason,"
-              + " pg_current_xact_id() AS xid");
+  private static final String COLUMNS =
+      "cutline.move(?, ?, ?, ?, ?, ?) AS is_next, cutline.reason(?, ?, ?, ?) AS reason,"
+          + " pg_current_xact_id() AS xid";
+
+  private static final String ARRIVE = ServiceRow.State.and(COLUMNS);
 
   private Received() {}
 
-  /** Begins the transaction that handles a message. */
-  static Arrival arrive(
-      Database database,
-      Connection connection,
-      ChannelName origin,
-      Numbered numbered,
-      @Nullable String key)
-      throws Exception {
+  /**
+   * Begins the transaction that handles a message. Stores the new position now, before the handler
+   * can change the connection's settings.
+   */
+  static Arrival arrive(Database database, Connection connection, Incoming incoming)
+      throws SQLException {
     return database
-        .begin(
-            connection,
-            Arrival::of,
-            ARRIVE,
-            origin.peer(),
-            origin.partition(),
-            numbered.number() - 1,
-            numbered.previous(),
-            numbered.number(),
-            numbered.position().checksum(),
-            origin.peer(),
-            origin.partition(),
-            numbered.number(),
-            key == null ? null : database.storable(connection, key))
+        .begin(connection, Arrival::of, ARRIVE, arguments(database, connection, incoming))
         .getFirst();
+  }
+
+  /** Like {@link #arrive}, but first commits the previous message, and keeps its {@code state}. */
+  static Arrival commitAndArrive(
+      Database database, Connection connection, Incoming incoming, ServiceRow.State state)
+      throws SQLException {
+    return database.commitAndBegin(
+        connection,
+        row -> Arrival.of(row, state),
+        COLUMNS,
+        arguments(database, connection, incoming));
+  }
+
+  private static @Nullable Object[] arguments(
+      Database database, Connection connection, Incoming incoming) throws SQLException {
+    ChannelName origin = incoming.origin();
+    Numbered numbered = incoming.numbered();
+    String key = incoming.record().key();
+    return new @Nullable Object[] {
+      origin.peer(),
+      origin.partition(),
+      numbered.number() - 1,
+      numbered.previous(),
+      numbered.number(),
+      numbered.position().checksum(),
+      origin.peer(),
+      origin.partition(),
+      numbered.number(),
+      key == null ? null : database.storable(connection, key)
+    };
   }
 
   /** Returns the number of the last message handled in a channel, or 0 if there is none. */

@@ -127,7 +127,6 @@ final class Receiver implements Service.Loop {
       }
       Duration began = now();
       Duration pause = Duration.ZERO;
-      long sentAt = envelope instanceof Numbered numbered ? numbered.sentAt() : 0;
       try {
         if (envelope instanceof Confirmation confirmation) {
           var others = Confirmations.following(confirmation, records);
@@ -138,8 +137,9 @@ final class Receiver implements Service.Loop {
         if (!(envelope instanceof Numbered numbered)) {
           retries.handled(records.remove().partition(), 0);
         } else if (!tryBatch(records, numbered.snapshot())) {
-          boolean isHandled = delivery.handle(record, numbered, records.size() == 1);
-          retries.handled(records.remove().partition(), isHandled ? sentAt : 0);
+          int waiting = records.size();
+          delivery.handle(new Incoming(record, numbered), records);
+          messagesUntilBatch = Math.max(0, messagesUntilBatch - (waiting - records.size()));
         }
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
@@ -147,7 +147,9 @@ final class Receiver implements Service.Loop {
           return; // The interrupt is to blame, not the message.
         }
         service.endFrozen(e);
+        record = records.element(); // Earlier messages in a chain may have committed.
         if (e.isToBlame) {
+          long sentAt = Envelope.of(record) instanceof Numbered numbered ? numbered.sentAt() : 0;
           Duration attempt = now().minus(began);
           pause = retries.fail(record.partition(), sentAt, e.getCause(), attempt, now());
         } else {
@@ -237,12 +239,11 @@ final class Receiver implements Service.Loop {
 
   /** Returns whether a batch was tried. If it has committed, its records are removed. */
   private boolean tryBatch(Queue<ConsumerRecord<String, byte[]>> records, long snapshot) {
-    messagesUntilBatch = Math.max(0, messagesUntilBatch - 1);
     if (messagesUntilBatch > 0 || !(handler instanceof Batch.Handler) || database.hasFramework()) {
       return false;
     }
     Batch batch = new Batch(records, snapshot);
-    List<Batch.Entry> entries = batch.entries();
+    List<Incoming> entries = batch.entries();
     if (entries.size() < 2
         || entries.stream()
             .anyMatch(
@@ -250,7 +251,7 @@ final class Receiver implements Service.Loop {
       return false;
     }
     if (delivery.handle(batch, records.size() == entries.size())) {
-      for (Batch.Entry entry : batch.entries()) {
+      for (Incoming entry : batch.entries()) {
         confirmations.received(entry.origin());
         retries.handled(records.remove().partition(), entry.numbered().sentAt());
       }

@@ -57,7 +57,7 @@ class ServiceTest extends ServiceFixture {
     Envelope.Numbered numbered = (Envelope.Numbered) Objects.requireNonNull(Envelope.of(record));
     new Database(database)
         .handling(connection -> {
-          delivery.take(connection, record, numbered, reason, true);
+          delivery.take(connection, new Incoming(record, numbered), reason);
           return numbered;
         });
   }

@@ -1,0 +1,107 @@
+package cutline.services;
+
+import cutline.services.Envelope.Numbered;
+import cutline.services.Received.Arrival;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Queue;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waiting messages that are handled one after another on one connection. Unlike in a {@link Batch},
+ * each message has its own transaction, so the temporary tables, local settings and savepoints of
+ * one handler can't change the effect of the next message.
+ *
+ * <p>One round trip commits a message and begins the next one's transaction, with {@code COMMIT AND
+ * CHAIN}. Even a pooler can't switch servers in between, so only the first transaction reads the
+ * service's state. A message that is unusual in any way ends the chain, and starts the next one.
+ */
+final class Chain {
+
+  /** After this time, a chain takes no more messages, and returns its connection to the pool. */
+  static final Duration MAX_TIME = Duration.ofMillis(50);
+
+  private final Database database;
+  private final Retries retries;
+  private final Queue<ConsumerRecord<String, byte[]>> records;
+  private final long began = System.nanoTime();
+  private Incoming current;
+
+  /** {@code first} is the head of {@code records}. */
+  Chain(
+      Database database,
+      Retries retries,
+      Incoming first,
+      Queue<ConsumerRecord<String, byte[]>> records) {
+    this.database = database;
+    this.retries = retries;
+    this.records = records;
+    current = first;
+  }
+
+  Incoming current() {
+    return current;
+  }
+
+  /**
+   * Commits the current message. Returns the arrival of the next message, which becomes the current
+   * one, or {@code null} if the chain ends.
+   */
+  @Nullable Arrival commit(Connection connection, Arrival arrival, boolean mayContinue)
+      throws SQLException {
+    Incoming next = mayContinue ? next(arrival.state()) : null;
+    if (next == null) {
+      database.handled(connection, records.size() == 1);
+      return null;
+    }
+    Arrival after;
+    try {
+      after = Received.commitAndArrive(database, connection, next, arrival.state());
+    } catch (SQLException e) {
+      if (hasCommitted(connection, arrival.transaction())) {
+        return null; // The error belongs to the next message, whose channel may be locked.
+      }
+      throw e;
+    }
+    // After a slow commit, the state is too old, and the next handler wouldn't get its full time.
+    if (!after.isNext() || after.reason() != null || isOlderThan(MAX_TIME.multipliedBy(2))) {
+      connection.rollback();
+      return null;
+    }
+    removeCurrent(true);
+    current = next;
+    return after;
+  }
+
+  void removeCurrent(boolean isHandled) {
+    retries.handled(records.remove().partition(), isHandled ? current.numbered().sentAt() : 0);
+  }
+
+  private @Nullable Incoming next(ServiceRow.State state) {
+    var record = records.stream().skip(1).findFirst().orElse(null);
+    return record != null
+            && !database.hasFramework()
+            && !isOlderThan(MAX_TIME)
+            && Envelope.of(record) instanceof Numbered numbered
+            && numbered.snapshot() <= state.cut()
+            && !retries.isSuspect(record.partition(), numbered.sentAt())
+        ? new Incoming(record, numbered)
+        : null;
+  }
+
+  private boolean isOlderThan(Duration age) {
+    return System.nanoTime() - began > age.toNanos();
+  }
+
+  /** Returns false if that is unknown. Then the message is tried again, and its number decides. */
+  private static boolean hasCommitted(Connection connection, long transaction) {
+    String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
+    try {
+      return Database.number(connection, sql, transaction) > 0;
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package cutline.services;
+
+import cutline.services.Envelope.Numbered;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
+
+/** A Kafka record that contains a message, with its parsed envelope. */
+record Incoming(ConsumerRecord<String, byte[]> record, Numbered numbered) {
+
+  ChannelName origin() {
+    return new ChannelName(numbered.sender(), record.partition());
+  }
+
+  Message message() {
+    Map<String, String> headers = new LinkedHashMap<>();
+    Header envelope = record.headers().lastHeader(Envelope.HEADER);
+    for (Header header : record.headers()) {
+      byte[] value = header.value();
+      if (value != null && !header.equals(envelope)) {
+        headers.put(header.key(), new String(value, StandardCharsets.UTF_8));
+      }
+    }
+    // A handler may change the payload, but the next attempt needs the original.
+    return new Message(numbered.type(), record.key(), headers, record.value().clone());
+  }
+}
