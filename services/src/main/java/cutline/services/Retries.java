@@ -220,7 +220,7 @@ final class Retries {
     String implied = "";
     for (int i = 0; i < MAX_CAUSES && cause != null; i++) { // Causes may form a cycle.
       if (cause instanceof SQLException e && e.getSQLState() != null) {
-        return e.getSQLState();
+        return isStalePlan(e) ? "40001" : e.getSQLState();
       }
       for (Class<?> type = cause.getClass(); type != null; type = type.getSuperclass()) {
         implied = IMPLIED_STATES.getOrDefault(type.getName(), implied);
@@ -228,5 +228,12 @@ final class Retries {
       cause = cause.getCause();
     }
     return implied;
+  }
+
+  /**
+   * After a table has been altered, a prepared query may fail once on each connection in the pool.
+   */
+  private static boolean isStalePlan(SQLException failure) {
+    return "0A000".equals(failure.getSQLState()) && text(failure).contains("cached plan");
   }
 }

@@ -53,6 +53,13 @@ class RetriesTest {
   }
 
   @Test
+  void aQueryThatWasPreparedBeforeAMigrationIsRetriedUntilThePoolHasRecovered() {
+    assertThat(attempts(1, new SQLException("not supported", "0A000"))).isEqualTo(5);
+    assertThat(attempts(2, new SQLException("cached plan must not change result type", "0A000")))
+        .isGreaterThan(50);
+  }
+
+  @Test
   void aHandlerThatHasEndedItsTransactionIsNotRetried() {
     assertThat(attempts(1, new SQLException("no cursor", Database.NO_SUCH_CURSOR))).isEqualTo(1);
   }
