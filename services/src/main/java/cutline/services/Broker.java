@@ -32,6 +32,9 @@ final class Broker {
   /** Never change this number, because senders use it to choose a message's partition. */
   static final int PARTITIONS = 8;
 
+  /** For consumers that join no group. Kafka still checks the name against its ACLs. */
+  static final String NO_GROUP = "cutline.none";
+
   private static final int MAX_ATTEMPTS = 100;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -161,7 +164,7 @@ final class Broker {
    * consumer's next request.
    */
   KafkaConsumer<String, byte[]> impatientConsumer() {
-    return consumer(Map.of("group.id", "none", "fetch.max.wait.ms", 0, "max.poll.records", 500));
+    return consumer(Map.of("group.id", NO_GROUP, "fetch.max.wait.ms", 0, "max.poll.records", 500));
   }
 
   private KafkaConsumer<String, byte[]> consumer(Map<String, ?> own) {

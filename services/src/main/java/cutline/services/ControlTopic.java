@@ -68,7 +68,7 @@ final class ControlTopic implements AutoCloseable {
     this.epoch = epoch;
     producer = broker.producer();
     partition = new TopicPartition(Broker.controlTopic(epoch), 0);
-    consumer = broker.consumer("none");
+    consumer = broker.consumer(Broker.NO_GROUP);
     consumer.assign(List.of(partition));
   }
 

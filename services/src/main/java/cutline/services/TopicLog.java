@@ -47,7 +47,7 @@ final class TopicLog implements AutoCloseable {
 
   TopicLog(Broker broker, long epoch) throws NoSuchAlgorithmException {
     this.epoch = epoch;
-    consumer = broker.consumer("none");
+    consumer = broker.consumer(Broker.NO_GROUP);
     topics = consumer.listTopics();
   }
 
