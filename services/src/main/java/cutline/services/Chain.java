@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Chain {
 
   /** After this time, a chain takes no more messages, and returns its connection to the pool. */
-  static final Duration MAX_TIME = Duration.ofMillis(50);
+  static final Duration MAX_TIME = Duration.ofMillis(100);
 
   private final Database database;
   private final Retries retries;

@@ -82,8 +82,8 @@ final class Database {
   /** The settings of a handler's transaction, as statements. */
   private final String settings;
 
-  /** The same settings as the columns of a query, which is faster than a statement for each. */
-  private final String settingColumns;
+  /** Commits a handler's transaction and begins the next one. More columns must follow. */
+  private final String chain;
 
   /** Which characters outside ASCII the database can store. Its encoding may lack some. */
   private final Map<Integer, Boolean> storable = new ConcurrentHashMap<>();
@@ -103,8 +103,13 @@ final class Database {
     settings =
         "%s; SET LOCAL statement_timeout = '%s'; SET LOCAL synchronous_commit = 'off';"
             .formatted(LIMITS, millis);
-    settingColumns =
-        settings.replaceAll("SET LOCAL (\\w+) = ('\\w+');", "set_config('$1', $2, true),");
+    // A single query for all settings is faster than a statement for each.
+    chain =
+        HANDLED
+            + "COMMIT AND CHAIN; "
+            + HANDLING
+            + "SELECT "
+            + settings.replaceAll("SET LOCAL (\\w+) = ('\\w+');", "set_config('$1', $2, true),");
   }
 
   Duration handlerTimeout() {
@@ -276,9 +281,8 @@ final class Database {
   <T> T commitAndBegin(
       Connection connection, Row<T> row, String columns, @Nullable Object... arguments)
       throws SQLException {
-    String sql = HANDLED + "COMMIT AND CHAIN; " + HANDLING + "SELECT " + settingColumns + columns;
     try {
-      return one(connection, row, sql, arguments);
+      return one(connection, row, chain + columns, arguments);
     } catch (SQLException e) {
       requireCursor(e);
       throw e;

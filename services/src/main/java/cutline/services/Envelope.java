@@ -67,7 +67,8 @@ sealed interface Envelope {
       return null;
     }
     try {
-      long[] n = Arrays.stream(words).skip(2).limit(5).mapToLong(Long::parseLong).toArray();
+      long[] n = new long[Math.min(5, words.length - 2)];
+      Arrays.setAll(n, i -> Long.parseLong(words[i + 2]));
       if (words[0].equals("message") && words.length == 8 && record.value() != null) {
         return new Numbered(words[1], n[0], n[1], n[2], n[3], n[4], words[7]);
       }

@@ -190,7 +190,7 @@ final class Relay implements Service.Loop {
    * size, so the relay collects larger batches if the database is slow.
    */
   private static long pauseNanos(List<Row> batch, long batchNanos, long idleNanos) {
-    long nanos = batch.isEmpty() ? idleNanos / 8 : Math.min(batch.size(), 5) * batchNanos;
+    long nanos = batch.isEmpty() ? idleNanos / 8 : Math.min(batch.size(), 10) * batchNanos;
     long bytes = batch.stream().mapToLong(Row::bytes).sum();
     boolean isFull = batch.size() == Outbox.MAX_ROWS || bytes >= Outbox.MAX_BYTES;
     return isFull ? 0 : Math.clamp(nanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos());

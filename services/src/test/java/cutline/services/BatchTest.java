@@ -3,40 +3,18 @@ package cutline.services;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import cutline.services.Envelope.Numbered;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import javax.sql.DataSource;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 class BatchTest extends ServiceFixture {
 
   private static final String POSITIONS =
       "SELECT number FROM cutline.received WHERE number > 0 ORDER BY partition";
-
-  private static ConsumerRecord<String, byte[]> record(int partition, long number, long snapshot) {
-    String text = partition + "/" + number;
-    ConsumerRecord<String, byte[]> record =
-        new ConsumerRecord<>("", partition, 0, text, text.getBytes(StandardCharsets.UTF_8));
-    long previous = checksum(LongStream.range(1, number).toArray());
-    Envelope envelope = new Numbered("a", number, number, previous, 0, snapshot, "text");
-    record.headers().add(Envelope.HEADER, envelope.bytes());
-    return record;
-  }
-
-  /** Creates a service that has handled the first message in partitions 0 and 1. */
-  private static Service afterFirstMessages(String name, DataSource database) throws Exception {
-    execute(
-        database,
-        "INSERT INTO cutline.received SELECT 'a', generate_series(0, 1), 1, " + checksum(1));
-    return idle(name, database);
-  }
 
   private static boolean handle(Service service, DataSource source, MessageHandler handler) {
     return delivery(service, source, handler)

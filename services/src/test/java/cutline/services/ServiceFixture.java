@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.servers.KafkaBroker;
 import cutline.servers.PostgresCluster;
+import cutline.services.Envelope.Numbered;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.LongStream;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -202,5 +206,27 @@ abstract class ServiceFixture {
         handler,
         new Retries(service::warn),
         new Confirmations(service, database));
+  }
+
+  static ConsumerRecord<String, byte[]> record(int partition, long number, long snapshot) {
+    String text = partition + "/" + number;
+    ConsumerRecord<String, byte[]> record =
+        new ConsumerRecord<>("", partition, 0, text, text.getBytes(StandardCharsets.UTF_8));
+    long previous = checksum(LongStream.range(1, number).toArray());
+    Envelope envelope = new Numbered("a", number, number, previous, 0, snapshot, "text");
+    record.headers().add(Envelope.HEADER, envelope.bytes());
+    return record;
+  }
+
+  /** Creates a service that has handled the first message in partitions 0 and 1. */
+  static Service afterFirstMessages(String name, DataSource database) throws Exception {
+    execute(
+        database,
+        "INSERT INTO cutline.received SELECT 'a', generate_series(0, 1), 1, " + checksum(1));
+    return idle(name, database);
+  }
+
+  static Incoming incoming(ConsumerRecord<String, byte[]> record) {
+    return new Incoming(record, (Numbered) Objects.requireNonNull(Envelope.of(record)));
   }
 }

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -54,12 +53,8 @@ class ServiceTest extends ServiceFixture {
       ConsumerRecord<String, byte[]> record,
       @Nullable String reason)
       throws Exception {
-    Envelope.Numbered numbered = (Envelope.Numbered) Objects.requireNonNull(Envelope.of(record));
     new Database(database)
-        .handling(connection -> {
-          delivery.take(connection, new Incoming(record, numbered), reason);
-          return numbered;
-        });
+        .handling(connection -> delivery.take(connection, incoming(record), reason));
   }
 
   @Test

@@ -146,9 +146,7 @@ class TimeLimitsTest extends ServiceFixture {
         OpenTransaction frozen = OpenTransaction.begin(source);
         Connection other = source.getConnection()) {
       run(admin.connection(), "DELETE FROM cutline.set_aside; DELETE FROM cutline.hanging");
-      Envelope.Numbered message = new Envelope.Numbered("sender", 1, 100, 0, 0, 0, "text");
-      Received.arrive(
-          new Database(source), frozen.connection(), new ChannelName("sender", 0), message, null);
+      Received.arrive(new Database(source), frozen.connection(), incoming(record(0, 1, 0)));
       run(frozen.connection(), "SET LOCAL idle_in_transaction_session_timeout = 0");
       await().atMost(TIMEOUT).until(() -> FrozenSessions.end(other) > 0);
       admin.connection().commit();
