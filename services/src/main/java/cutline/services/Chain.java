@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -16,29 +17,38 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One round trip commits a message and begins the next one's transaction, with {@code COMMIT AND
  * CHAIN}. Even a pooler can't switch servers in between, so only the first transaction reads the
- * service's state. A message that is unusual in any way ends the chain, and starts the next one.
+ * service's state. An outdated cut only ends the chain early. If the service stops, a few more
+ * handlers may run, but each holds its channel's lock, for which {@link Losses} waits.
+ *
+ * <p>A chain ends before a message that is repeated or too early, has failed before, must be set
+ * aside, or has to wait for a cut or a lock.
  */
 final class Chain {
 
-  /** After this time, a chain takes no more messages, and returns its connection to the pool. */
   static final Duration MAX_TIME = Duration.ofMillis(100);
 
   private final Database database;
   private final Retries retries;
   private final Queue<ConsumerRecord<String, byte[]>> records;
+  private final Duration maxTime;
   private final long began = System.nanoTime();
   private Incoming current;
 
-  /** {@code first} is the head of {@code records}. */
+  /**
+   * Starts a chain at the head of {@code records}, which must be a message. Records are removed
+   * when they are done, so after an exception, the head is the one that has failed. After {@code
+   * maxTime}, the chain takes no more messages.
+   */
   Chain(
       Database database,
       Retries retries,
-      Incoming first,
-      Queue<ConsumerRecord<String, byte[]>> records) {
+      Queue<ConsumerRecord<String, byte[]>> records,
+      Duration maxTime) {
     this.database = database;
     this.retries = retries;
     this.records = records;
-    current = first;
+    this.maxTime = maxTime;
+    current = Incoming.of(records.element());
   }
 
   Incoming current() {
@@ -49,9 +59,9 @@ final class Chain {
    * Commits the current message. Returns the arrival of the next message, which becomes the current
    * one, or {@code null} if the chain ends.
    */
-  @Nullable Arrival commit(Connection connection, Arrival arrival, boolean mayContinue)
+  @Nullable Arrival commit(Connection connection, Arrival arrival, BooleanSupplier mayContinue)
       throws SQLException {
-    Incoming next = mayContinue ? next(arrival.state()) : null;
+    Incoming next = mayContinue.getAsBoolean() ? next(arrival.state()) : null;
     if (next == null) {
       database.handled(connection, records.size() == 1);
       return null;
@@ -66,7 +76,8 @@ final class Chain {
       throw e;
     }
     // After a slow commit, the state is too old, and the next handler wouldn't get its full time.
-    if (!after.isNext() || after.reason() != null || isOlderThan(MAX_TIME.multipliedBy(2))) {
+    boolean isLate = isOlderThan(maxTime.multipliedBy(2));
+    if (isLate || !after.isNext() || after.reason() != null || !mayContinue.getAsBoolean()) {
       connection.rollback();
       return null;
     }
@@ -83,9 +94,10 @@ final class Chain {
     var record = records.stream().skip(1).findFirst().orElse(null);
     return record != null
             && !database.hasFramework()
-            && !isOlderThan(MAX_TIME)
+            && !isOlderThan(maxTime)
             && Envelope.of(record) instanceof Numbered numbered
             && numbered.snapshot() <= state.cut()
+            && !database.hasNewCharacters(record.key())
             && !retries.isSuspect(record.partition(), numbered.sentAt())
         ? new Incoming(record, numbered)
         : null;
@@ -95,7 +107,10 @@ final class Chain {
     return System.nanoTime() - began > age.toNanos();
   }
 
-  /** Returns false if that is unknown. Then the message is tried again, and its number decides. */
+  /**
+   * Returns false if that is unknown. Then the message is tried again, and skipped if it has
+   * committed after all.
+   */
   private static boolean hasCommitted(Connection connection, long transaction) {
     String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
     try {

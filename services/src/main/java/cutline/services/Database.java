@@ -82,8 +82,10 @@ final class Database {
   /** The settings of a handler's transaction, as statements. */
   private final String settings;
 
-  /** Commits a handler's transaction and begins the next one. More columns must follow. */
-  private final String chain;
+  /**
+   * The same settings as the first columns of a query, which is faster than a statement for each.
+   */
+  private final String settingColumns;
 
   /** Which characters outside ASCII the database can store. Its encoding may lack some. */
   private final Map<Integer, Boolean> storable = new ConcurrentHashMap<>();
@@ -103,13 +105,8 @@ final class Database {
     settings =
         "%s; SET LOCAL statement_timeout = '%s'; SET LOCAL synchronous_commit = 'off';"
             .formatted(LIMITS, millis);
-    // A single query for all settings is faster than a statement for each.
-    chain =
-        HANDLED
-            + "COMMIT AND CHAIN; "
-            + HANDLING
-            + "SELECT "
-            + settings.replaceAll("SET LOCAL (\\w+) = ('\\w+');", "set_config('$1', $2, true),");
+    settingColumns =
+        settings.replaceAll("SET LOCAL (\\w+) = '?(.*?)'?;", "set_config('$1', '$2', true),");
   }
 
   Duration handlerTimeout() {
@@ -281,8 +278,9 @@ final class Database {
   <T> T commitAndBegin(
       Connection connection, Row<T> row, String columns, @Nullable Object... arguments)
       throws SQLException {
+    String sql = HANDLED + "COMMIT AND CHAIN; SELECT " + settingColumns + columns + "; " + HANDLING;
     try {
-      return one(connection, row, chain + columns, arguments);
+      return one(connection, row, sql, arguments);
     } catch (SQLException e) {
       requireCursor(e);
       throw e;
@@ -351,11 +349,20 @@ final class Database {
     }
   }
 
+  /** Returns whether {@link #storable} would have to ask the database. */
+  boolean hasNewCharacters(@Nullable String text) {
+    return text != null && text.codePoints().anyMatch(this::isNew);
+  }
+
+  private boolean isNew(int character) {
+    return character > MAX_ASCII && !storable.containsKey(character);
+  }
+
   /** Replaces the characters that this database can't store. */
   String storable(Connection connection, String text) throws SQLException {
     StringBuilder stored = new StringBuilder();
     for (int character : text.codePoints().toArray()) {
-      if (character > MAX_ASCII && !storable.containsKey(character)) {
+      if (isNew(character)) {
         storable.put(character, accepts(connection, Character.toString(character)));
       }
       stored.appendCodePoint(storable.getOrDefault(character, character != 0) ? character : '?');
@@ -389,7 +396,11 @@ final class Database {
     PreparedStatement statement = connection.prepareStatement(sql);
     statement.setFetchSize(0); // Fetch all rows at once, because sql may end with a COMMIT.
     for (int i = 0; i < arguments.length; i++) {
-      statement.setObject(i + 1, arguments[i]);
+      if (arguments[i] == null) {
+        statement.setString(i + 1, null); // Without a type, the driver may need another round trip.
+      } else {
+        statement.setObject(i + 1, arguments[i]);
+      }
     }
     return statement;
   }

@@ -7,8 +7,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -107,17 +105,11 @@ final class Delivery {
     }
   }
 
-  /**
-   * Handles {@code first}, the head of {@code records}, and maybe the messages that follow it.
-   * Removes the records that are done. So after an exception, the head is the record that has
-   * failed.
-   */
-  void handle(Incoming first, Queue<ConsumerRecord<String, byte[]>> records) throws Exception {
+  void handle(Chain chain) throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
-    Chain chain = new Chain(database, retries, first, records);
     try {
       database.handling(
-          connection -> isHandled.getAndSet(take(connection, chain)),
+          connection -> isHandled.getAndSet(takeChain(connection, chain)),
           this::abandonHandler,
           this::hasLostTransaction);
       Running handled = running;
@@ -143,7 +135,7 @@ final class Delivery {
   boolean handle(Batch batch, boolean isDurable) {
     try {
       return database.handling(
-          connection -> take(connection, batch, isDurable),
+          connection -> takeBatch(connection, batch, isDurable),
           new KeepAlive(Batch.HANDLER_TIMEOUT, this::abandonBatch, () -> false));
     } catch (Throwable e) {
       service.log(Level.DEBUG, "handling messages one at a time: " + Retries.text(e), null);
@@ -154,25 +146,29 @@ final class Delivery {
   }
 
   void setAside(ConsumerRecord<String, byte[]> record, @Nullable Throwable why) throws Exception {
-    Numbered numbered = (Numbered) Objects.requireNonNull(Envelope.of(record));
+    Incoming incoming = Incoming.of(record);
+    Numbered numbered = incoming.numbered();
     String reason = retries.verdict(record.partition(), numbered.sentAt());
     String sentence =
         "a message from %s will be set aside (see cutline.set_aside): %s"
             .formatted(numbered.sender(), reason);
     Throwable trace = why instanceof SQLException ? null : why; // Its message says enough.
     service.log(Level.WARNING, sentence, trace);
-    database.handling(connection -> take(connection, new Incoming(record, numbered), reason));
+    database.handling(connection -> take(connection, incoming, reason));
   }
 
   /** Returns whether the chain's last message was the next one in its channel. */
-  private boolean take(Connection connection, Chain chain) throws Exception {
+  private boolean takeChain(Connection connection, Chain chain) throws Exception {
     Received.Arrival arrival = Received.arrive(database, connection, chain.current());
     while (true) {
       Incoming current = chain.current();
       String verdict = retries.verdict(current.record().partition(), current.numbered().sentAt());
-      boolean isNext = take(connection, current, arrival, verdict);
+      boolean isNext = handleOrSetAside(connection, current, arrival, verdict);
+      boolean hasCalledHandler = running != null;
       try {
-        arrival = chain.commit(connection, arrival, running != null && service.isOpen());
+        arrival =
+            chain.commit(
+                connection, arrival, () -> hasCalledHandler && service.isOpen() && !isReplaced);
       } catch (SQLException | IllegalStateException e) {
         throw new Refused(isNext, e);
       }
@@ -186,7 +182,8 @@ final class Delivery {
   /** Runs a whole transaction for one message. */
   boolean take(Connection connection, Incoming incoming, @Nullable String reason) throws Exception {
     boolean isNext =
-        take(connection, incoming, Received.arrive(database, connection, incoming), reason);
+        handleOrSetAside(
+            connection, incoming, Received.arrive(database, connection, incoming), reason);
     database.handled(connection, true);
     return isNext;
   }
@@ -195,7 +192,7 @@ final class Delivery {
    * Handles a message, or sets it aside if {@code reason} is given. Returns whether the message was
    * the next one in its channel.
    */
-  private boolean take(
+  private boolean handleOrSetAside(
       Connection connection, Incoming incoming, Received.Arrival arrival, @Nullable String reason)
       throws Exception {
     ChannelName origin = incoming.origin();
@@ -229,11 +226,11 @@ final class Delivery {
         throw new Refused(true, e);
       }
     }
-
     return isNext;
   }
 
-  private boolean take(Connection connection, Batch batch, boolean isDurable) throws Exception {
+  private boolean takeBatch(Connection connection, Batch batch, boolean isDurable)
+      throws Exception {
     Received.Arrival arrival = batch.arrive(database, connection);
     requireActive(arrival.state(), batch.entries().getFirst().numbered());
     if (!arrival.isNext() || arrival.reason() != null) {

@@ -4,11 +4,16 @@ import cutline.services.Envelope.Numbered;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 
 /** A Kafka record that contains a message, with its parsed envelope. */
 record Incoming(ConsumerRecord<String, byte[]> record, Numbered numbered) {
+
+  static Incoming of(ConsumerRecord<String, byte[]> record) {
+    return new Incoming(record, (Numbered) Objects.requireNonNull(Envelope.of(record)));
+  }
 
   ChannelName origin() {
     return new ChannelName(numbered.sender(), record.partition());

@@ -138,7 +138,7 @@ final class Receiver implements Service.Loop {
           retries.handled(records.remove().partition(), 0);
         } else if (!tryBatch(records, numbered.snapshot())) {
           int waiting = records.size();
-          delivery.handle(new Incoming(record, numbered), records);
+          delivery.handle(new Chain(database, retries, records, Chain.MAX_TIME));
           messagesUntilBatch = Math.max(0, messagesUntilBatch - (waiting - records.size()));
         }
         confirmations.sendIfDue(producer);
@@ -149,7 +149,7 @@ final class Receiver implements Service.Loop {
         service.endFrozen(e);
         record = records.element(); // Earlier messages in a chain may have committed.
         if (e.isToBlame) {
-          long sentAt = Envelope.of(record) instanceof Numbered numbered ? numbered.sentAt() : 0;
+          long sentAt = Incoming.of(record).numbered().sentAt();
           Duration attempt = now().minus(began);
           pause = retries.fail(record.partition(), sentAt, e.getCause(), attempt, now());
         } else {

@@ -220,7 +220,7 @@ final class Retries {
     String implied = "";
     for (int i = 0; i < MAX_CAUSES && cause != null; i++) { // Causes may form a cycle.
       if (cause instanceof SQLException e && e.getSQLState() != null) {
-        return isStalePlan(e) ? "40001" : e.getSQLState();
+        return isStalePlan(e) ? "40001" : e.getSQLState(); // Retry it like a conflict.
       }
       for (Class<?> type = cause.getClass(); type != null; type = type.getSuperclass()) {
         implied = IMPLIED_STATES.getOrDefault(type.getName(), implied);

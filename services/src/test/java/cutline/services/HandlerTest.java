@@ -470,7 +470,7 @@ class HandlerTest extends ServiceFixture {
     try (OpenTransaction transaction = OpenTransaction.begin(source)) {
       Connection connection = transaction.connection();
       Database database = new Database(source);
-      Received.arrive(database, connection, incoming(record(0, 2, 0)));
+      Received.arrive(database, connection, Incoming.of(record(0, 2, 0)));
       assertThat(Database.number(connection, scans)).isEqualTo(2);
       assertThat(Database.query(connection, row -> row.getString(1), "SHOW enable_seqscan"))
           .containsExactly("on");

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -224,9 +223,5 @@ abstract class ServiceFixture {
         database,
         "INSERT INTO cutline.received SELECT 'a', generate_series(0, 1), 1, " + checksum(1));
     return idle(name, database);
-  }
-
-  static Incoming incoming(ConsumerRecord<String, byte[]> record) {
-    return new Incoming(record, (Numbered) Objects.requireNonNull(Envelope.of(record)));
   }
 }

@@ -54,7 +54,7 @@ class ServiceTest extends ServiceFixture {
       @Nullable String reason)
       throws Exception {
     new Database(database)
-        .handling(connection -> delivery.take(connection, incoming(record), reason));
+        .handling(connection -> delivery.take(connection, Incoming.of(record), reason));
   }
 
   @Test

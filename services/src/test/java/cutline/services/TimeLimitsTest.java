@@ -146,7 +146,7 @@ class TimeLimitsTest extends ServiceFixture {
         OpenTransaction frozen = OpenTransaction.begin(source);
         Connection other = source.getConnection()) {
       run(admin.connection(), "DELETE FROM cutline.set_aside; DELETE FROM cutline.hanging");
-      Received.arrive(new Database(source), frozen.connection(), incoming(record(0, 1, 0)));
+      Received.arrive(new Database(source), frozen.connection(), Incoming.of(record(0, 1, 0)));
       run(frozen.connection(), "SET LOCAL idle_in_transaction_session_timeout = 0");
       await().atMost(TIMEOUT).until(() -> FrozenSessions.end(other) > 0);
       admin.connection().commit();

@@ -1,0 +1,116 @@
+package cutline.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import cutline.services.Delivery.Refused;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import javax.sql.DataSource;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Test;
+
+class ChainTest extends ServiceFixture {
+
+  private static final String POSITIONS = "SELECT number FROM cutline.received ORDER BY partition";
+
+  private final Queue<ConsumerRecord<String, byte[]>> records = new ArrayDeque<>();
+
+  /** Starts again after the first messages, with 0/2, {@code second} and 0/3 waiting. */
+  private Chain chain(DataSource database, ConsumerRecord<String, byte[]> second, Duration maxTime)
+      throws Exception {
+    execute(
+        database,
+        "DELETE FROM effect; UPDATE cutline.received SET number = 1, checksum = " + checksum(1));
+    records.clear();
+    records.addAll(List.of(record(0, 2, 0), second, record(0, 3, 0)));
+    return new Chain(new Database(database), new Retries(reason -> {}), records, maxTime);
+  }
+
+  private Chain chain(DataSource database) throws Exception {
+    return chain(database, record(1, 2, 0), TIMEOUT);
+  }
+
+  private void assertOnlyTheFirstIsDone(DataSource database) throws Exception {
+    assertThat(records).hasSize(2);
+    assertThat(read(database, POSITIONS)).containsExactly("2", "1");
+    assertThat(read(database, "SELECT what FROM effect")).containsExactly("0/2");
+  }
+
+  @Test
+  void eachMessageHasItsOwnTransactionWithTheSameSettings() throws Exception {
+    DataSource database = database("chain");
+    List<List<String>> settings = new ArrayList<>();
+    MessageHandler handler =
+        (connection, sender, message) -> {
+          settings.add(
+              Database.query(
+                  connection,
+                  row -> row.getString(1),
+                  "SELECT name || setting FROM pg_settings WHERE source = 'session' AND name !~ '^transaction'"));
+          run(connection, "SET LOCAL work_mem = 999; CREATE TEMP TABLE t () ON COMMIT DROP");
+          store(connection, sender, message);
+        };
+    delivery(afterFirstMessages("chain", database), database, handler).handle(chain(database));
+    assertThat(records).isEmpty();
+    assertThat(read(database, "SELECT DISTINCT xmin::text FROM effect")).hasSize(3);
+    assertThat(settings).containsOnly(settings.getFirst());
+    assertThat(settings.getLast()).contains("lock_timeout10000");
+  }
+
+  @Test
+  void aChainEndsBeforeAMessageThatCannotBeHandledNow() throws Exception {
+    DataSource database = database("chain-ends");
+    Delivery delivery =
+        delivery(afterFirstMessages("chain-ends", database), database, ServiceFixture::store);
+    for (var second : List.of(record(0, 2, 0), record(1, 3, 0), record(1, 2, 1))) {
+      delivery.handle(chain(database, second, TIMEOUT));
+      assertOnlyTheFirstIsDone(database);
+    }
+    delivery.handle(chain(database, record(1, 2, 0), Duration.ZERO));
+    assertOnlyTheFirstIsDone(database);
+
+    Chain locked = chain(database);
+    try (OpenTransaction other = OpenTransaction.begin(database)) {
+      Received.lock(other.connection(), new ChannelName("a", 1));
+      delivery.handle(locked);
+    }
+    assertOnlyTheFirstIsDone(database);
+
+    execute(database, "INSERT INTO cutline.hanging VALUES ('a', 1, 2)");
+    delivery.handle(chain(database));
+    assertOnlyTheFirstIsDone(database);
+  }
+
+  @Test
+  void aMessageThatFailsInTheMiddleOfAChainIsBlamed() throws Exception {
+    DataSource database = database("chain-fails");
+    Service service = afterFirstMessages("chain-fails", database);
+    execute(database, "CREATE TABLE late (n integer UNIQUE INITIALLY DEFERRED)");
+    Map<String, String> states =
+        Map.of(
+            "SELECT 1 / 0", "22012",
+            "INSERT INTO late VALUES (1), (1)", "23505",
+            "SELECT 1; COMMIT", "2D000",
+            "SELECT 1; ROLLBACK", Database.NO_SUCH_CURSOR);
+    for (var way : states.entrySet()) {
+      MessageHandler handler =
+          (connection, sender, message) -> {
+            store(connection, sender, message);
+            run(connection, text(message).equals("1/2") ? way.getKey() : "SELECT 1");
+          };
+      assertThatThrownBy(() -> delivery(service, database, handler).handle(chain(database)))
+          .isInstanceOfSatisfying(
+              Refused.class,
+              refused -> {
+                assertThat(refused.isToBlame).isTrue();
+                assertThat(Retries.state(refused)).isEqualTo(way.getValue());
+              });
+      assertOnlyTheFirstIsDone(database);
+    }
+  }
+}
