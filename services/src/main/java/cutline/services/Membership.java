@@ -236,7 +236,8 @@ final class Membership {
   void requireOwner() throws Exception {
     List<Entry> entries = entries(0, control.end());
     Join owner = owner(entries);
-    String joined = owner == null ? identity.joined() : owner.server(); // Kafka may have lost it.
+    // Kafka may have lost the owner's entry.
+    String joined = owner == null ? identity.joined() : owner.server();
     if (joined == null
         || (CHOSEN.equals(identity.joined()) && !isChoiceUsed(entries))
         || joined.equals(identity.server())) {

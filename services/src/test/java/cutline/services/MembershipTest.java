@@ -202,7 +202,7 @@ class MembershipTest extends ServiceFixture {
     awaitJoined(original);
     service.close();
     DataSource copy = copy(original, "staging");
-    // Users run this in test copies. If they forget to change Kafka's address, it must be harmless.
+    // A copy that is told to join again must not replace the original.
     execute(copy, "UPDATE cutline.service SET joined = NULL, stopped = NULL");
     assertThat(awaitStopped(start("live", copy))).contains("already uses another database");
   }
