@@ -68,7 +68,12 @@ final class ControlTopic implements AutoCloseable {
     this.epoch = epoch;
     producer = broker.producer();
     partition = new TopicPartition(Broker.controlTopic(epoch), 0);
-    consumer = broker.consumer(Broker.NO_GROUP);
+    try {
+      consumer = broker.consumer(Broker.NO_GROUP);
+    } catch (RuntimeException e) {
+      producer.close();
+      throw e;
+    }
     consumer.assign(List.of(partition));
   }
 
