@@ -24,6 +24,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -104,6 +105,11 @@ final class Broker {
 
   private Map<String, ?> shortTimeout() {
     return Map.of("default.api.timeout.ms", shortTimeoutMillis());
+  }
+
+  static boolean isPositive(Map<?, ? extends Metric> metrics, String name) {
+    return metrics.values().stream()
+        .anyMatch(each -> each.metricName().name().equals(name) && (double) each.metricValue() > 0);
   }
 
   Admin admin() {

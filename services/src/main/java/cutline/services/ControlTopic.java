@@ -150,9 +150,7 @@ final class ControlTopic implements AutoCloseable {
 
   /** Throws if the topic's broker can't be reached. {@link #read} would just return nothing. */
   void requireBroker() {
-    if (consumer.metrics().values().stream()
-        .filter(each -> each.metricName().name().equals("fetch-rate"))
-        .noneMatch(rate -> (double) rate.metricValue() > 0)) {
+    if (!Broker.isPositive(consumer.metrics(), "fetch-rate")) {
       end(); // Ask only if no fetch has completed, because a running fetch delays the answer.
     }
   }
