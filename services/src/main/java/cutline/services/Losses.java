@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import javax.sql.DataSource;
@@ -29,7 +30,10 @@ public final class Losses {
 
   /** What a loss means for a message. */
   public enum Kind {
-    /** The receiver has handled the message, but the sender no longer knows that it sent it. */
+    /**
+     * The receiver has handled the message or soon will, but the sender no longer knows that it
+     * sent it.
+     */
     FORGOTTEN,
     /** The receiver no longer knows that it handled the message, which can't be sent again. */
     GONE,
@@ -113,12 +117,25 @@ public final class Losses {
    * Compares what all services have sent and received. The services may be running.
    *
    * @param databases each service's database. The user needs the privileges of a service
-   * @throws IllegalStateException if a database belongs to another service, has never been used, is
-   *     a copy or has been replaced, or if a service must be started first, because it has not
-   *     received all messages yet
+   * @throws IllegalStateException if a service is missing, if a database belongs to another
+   *     service, has never been used, is a copy or has been replaced, or if a service must be
+   *     started first, because it has not received all messages yet
    */
   public static Losses find(Map<String, ?> kafka, Map<String, DataSource> databases)
       throws Exception {
+    Losses found = between(kafka, databases);
+    Set<String> missing = found.broker.services(found.epoch);
+    missing.removeAll(databases.keySet());
+    if (!missing.isEmpty()) {
+      throw new IllegalStateException(
+          "to find all losses, the configuration must also include these services: "
+              + String.join(", ", missing));
+    }
+    return found;
+  }
+
+  /** Like {@link #find}, but ignores all other services. */
+  static Losses between(Map<String, ?> kafka, Map<String, DataSource> databases) throws Exception {
     Losses found = new Losses(kafka, databases);
     found.requireOwners();
     found.compare();

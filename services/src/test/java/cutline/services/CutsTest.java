@@ -42,7 +42,7 @@ class CutsTest extends ServiceFixture {
     execute(sender, "UPDATE cutline.sent SET checksum = checksum + 1, deleted = 0");
     try (ServiceSnapshots snapshots = new ServiceSnapshots(Servers.KAFKA.settings(), databases)) {
       assertThat(snapshots.take(true).reasons()).singleElement().asString().contains("accept-loss");
-      Losses.find(Servers.KAFKA.settings(), databases).accept();
+      Losses.between(Servers.KAFKA.settings(), databases).accept();
       assertThat(snapshots.take(true).reasons()).isEmpty();
       execute(sender, ACCEPT_AT_EACH_CUT);
       assertThat(snapshots.take(true).reasons()).singleElement().asString().contains("accept-loss");

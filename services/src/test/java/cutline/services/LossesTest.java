@@ -77,7 +77,7 @@ class LossesTest extends ServiceFixture {
   }
 
   private Losses find() throws Exception {
-    return Losses.find(Servers.KAFKA.settings(), Map.of(from, sender, to, receiver));
+    return Losses.between(Servers.KAFKA.settings(), Map.of(from, sender, to, receiver));
   }
 
   private static String text(Loss loss) {
@@ -241,5 +241,11 @@ class LossesTest extends ServiceFixture {
         copy, "UPDATE cutline.service SET name = 'unlisted', joined = '1.2.3/4', epoch = " + epoch);
     assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of("unlisted", copy)))
         .hasMessageContaining("is a copy");
+  }
+
+  @Test
+  void noServiceMayBeLeftOut() {
+    assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of(from, sender)))
+        .hasMessageContainingAll("must also include", to);
   }
 }
