@@ -2,6 +2,7 @@ package cutline.services;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.function.Consumer;
 
 /**
  * Ends the sessions of instances that froze in the middle of sending a statement. None of
@@ -31,6 +32,20 @@ final class FrozenSessions {
       """;
 
   private FrozenSessions() {}
+
+  /**
+   * If {@code failure} is a timeout, a frozen instance may be holding a lock. Never throws, so that
+   * the caller can deal with {@code failure}.
+   */
+  static void endAfter(Throwable failure, Database database, Consumer<String> log) {
+    try {
+      if (Retries.mayHaveWaitedForLock(failure) && database.transaction(FrozenSessions::end) > 0) {
+        log.accept("ended the transaction of a frozen instance");
+      }
+    } catch (Exception e) {
+      log.accept("could not look for frozen instances: " + Retries.text(e));
+    }
+  }
 
   /** Ends the sessions for which the library may be waiting, and returns how many there were. */
   static long end(Connection connection) throws SQLException {

@@ -146,7 +146,7 @@ final class Receiver implements Service.Loop {
         if (delivery.isReplaced()) {
           return; // The interrupt is to blame, not the message.
         }
-        service.endFrozen(e);
+        FrozenSessions.endAfter(e, database, service::warn);
         record = records.element(); // Earlier messages in a chain may have committed.
         if (e.isToBlame) {
           long sentAt = Incoming.of(record).numbered().sentAt();

@@ -201,7 +201,7 @@ public final class Service implements AutoCloseable {
       database.transaction(e::store);
       throw e;
     } catch (SQLException e) {
-      endFrozen(e);
+      FrozenSessions.endAfter(e, database, this::warn);
       throw e;
     }
   }
@@ -294,13 +294,6 @@ public final class Service implements AutoCloseable {
 
   void warn(String sentence) {
     log(Level.WARNING, sentence, null);
-  }
-
-  /** If {@code failure} is a timeout, a frozen instance may be holding a lock. */
-  void endFrozen(Exception failure) throws Exception {
-    if (Retries.mayHaveWaitedForLock(failure) && database.transaction(FrozenSessions::end) > 0) {
-      warn("ended the transaction of a frozen instance");
-    }
   }
 
   /** Checks that a connection still leads to the database with which this instance started. */

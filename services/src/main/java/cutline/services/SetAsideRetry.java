@@ -54,10 +54,7 @@ final class SetAsideRetry {
         } catch (Throwable e) {
           database.requireReady(); // Otherwise, the message isn't to blame.
           refused.add(each.order());
-          if (Retries.mayHaveWaitedForLock(e)) {
-            database.transaction(
-                FrozenSessions::end); // Otherwise, every later call would fail, too.
-          }
+          FrozenSessions.endAfter(e, database, log); // Otherwise, later calls would fail, too.
           attempt.report(
               result.state() == Future.State.FAILED && !attempt.isAbandoned
                   ? Retries.text(result.exceptionNow())

@@ -14,6 +14,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -446,5 +447,22 @@ class TimeLimitsTest extends ServiceFixture {
               () -> run(connection, "SELECT pg_sleep(%d)".formatted(TIMEOUT.toSeconds())))
           .isInstanceOf(SQLException.class);
     }
+  }
+
+  @Test
+  void aTimeoutIsReportedAlthoughFrozenSessionsCannotBeListed() throws Exception {
+    DataSource source = database("hardened");
+    execute(source, "CREATE TABLE pg_stat_activity ()"); // Hides the real view.
+    execute(
+        source, "INSERT INTO cutline.set_aside VALUES (DEFAULT, now(), 'a', '', '', '{}', '', '')");
+    MessageHandler slow =
+        (connection, sender, message) -> {
+          throw new SQLException("too slow", "57014");
+        };
+    List<String> log = new ArrayList<>();
+    assertThat(new SetAsideRetry(new Database(source), slow, log::add).run()).isZero();
+    assertThat(log).anyMatch(line -> line.contains("could not look for frozen instances"));
+    assertThat(read(source, "SELECT reason FROM cutline.set_aside").getFirst())
+        .contains("too slow");
   }
 }
