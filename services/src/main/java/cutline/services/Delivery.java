@@ -110,8 +110,8 @@ final class Delivery {
     try {
       database.handling(
           connection -> isHandled.getAndSet(takeChain(connection, chain)),
-          this::abandonHandler,
-          this::hasLostTransaction);
+          new KeepAlive(database.handlerTimeout(), this::abandonHandler, this::hasLostTransaction)
+              .ifStuck(this::abandonConnection));
       Running handled = running;
       if (handled != null) {
         database.requireCommitted(handled.transaction());
@@ -322,6 +322,14 @@ final class Delivery {
     if (hanging != null && !isReplaced) {
       service.warn("interrupting a message handler that is too slow for a batch");
       retries.suspect(hanging.origin().partition(), hanging.message().sentAt(), Receiver.now());
+      service.replaceReceiver();
+    }
+  }
+
+  private void abandonConnection() {
+    if (!isReplaced) {
+      service.warn(
+          "restarting the receiver, because its database connection is dead and can't be closed");
       service.replaceReceiver();
     }
   }

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ final class KeepAlive implements AutoCloseable {
 
   private static final long TICK_MILLIS = 500;
   private static final long TICKS_PER_CHECK = 40;
+  private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Set<KeepAlive> RUNNING = ConcurrentHashMap.newKeySet();
 
@@ -34,12 +36,27 @@ final class KeepAlive implements AutoCloseable {
   private volatile @Nullable Connection connection;
   private @Nullable Future<?> ping;
   private long ticks;
+  private Runnable onStuck = () -> {};
 
   /** {@code isLost} tells, over another connection, whether the transaction has already ended. */
   KeepAlive(Duration timeout, Runnable onTimeout, Callable<Boolean> isLost) {
     this.timeout = timeout;
     this.onTimeout = onTimeout;
     this.isLost = isLost;
+  }
+
+  /**
+   * Runs {@code action} instead of waiting for the timeout, if a dead connection can't be closed.
+   * With TLS, closing waits for a blocked write.
+   */
+  KeepAlive ifStuck(Runnable action) {
+    onStuck =
+        () -> {
+          if (RUNNING.remove(this)) {
+            action.run();
+          }
+        };
+    return this;
   }
 
   /**
@@ -88,12 +105,19 @@ final class KeepAlive implements AutoCloseable {
    * Closes a connection that has silently died, as after a failover. A connection that answers
    * pings stays open, because a framework may have committed and still be using it.
    */
-  private void check(boolean isSilent) {
+  void check(boolean isSilent) {
     try {
       Connection used = isLost.call() && isSilent ? connection : null;
       if (used != null) {
-        used.abort(Runnable::run);
+        Database.THREADS
+            .submit(() -> {
+              used.abort(Runnable::run);
+              return used;
+            })
+            .get(ABORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }
+    } catch (TimeoutException e) {
+      onStuck.run();
     } catch (Exception e) {
       // The database can't be reached now, so leave it to the next check.
     }
