@@ -61,9 +61,14 @@ final class Membership {
   private static final String WAY_OUT =
       TEST_COPY
           + ". If it should replace the other database, stop everything that uses the other database,"
-          + " make sure that this one has all its data, and run "
+          + " make sure that this one has all its data, including the schema cutline, and run "
           + CHOOSE
           + " in this one";
+
+  private static final String EMPTY_SCHEMA =
+      "this database's schema cutline is new, so the service would handle its old messages again."
+          + " Replace the schema with the one from the service's previous database. Only if this database contains"
+          + " no effects of those messages, run \"UPDATE cutline.service SET control = 'none', stopped = NULL\" instead";
 
   /**
    * The entry that a database adds to the control topic when it joins. The database's id changes
@@ -159,6 +164,9 @@ final class Membership {
       throw stopped(
           "this database was copied after it was chosen, and the original or another copy started first"
               + WAY_OUT);
+    }
+    if (isChosen && isKnown && identity.control() == null) {
+      throw stopped(EMPTY_SCHEMA);
     }
     Join owner = owner(entries);
     if (owner != null && owner.server().equals(identity.server()) && !isChosen) {

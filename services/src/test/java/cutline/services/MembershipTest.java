@@ -416,6 +416,7 @@ class MembershipTest extends ServiceFixture {
   void aCopyOfAChosenDatabaseDoesNotTakeOver() throws Exception {
     String choose = "UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL";
     DataSource original = database("upgraded");
+    execute(original, "UPDATE cutline.service SET control = 'earlier'"); // It has been used before.
     execute(original, choose);
     DataSource copy = copy(original, "upgraded-copy");
     Service service = start("upgraded", original);
@@ -495,5 +496,18 @@ class MembershipTest extends ServiceFixture {
         database,
         "UPDATE cutline.service SET cluster = '%s'".formatted(service.broker().clusterId()));
     awaitEffects(database, "one", "two");
+  }
+
+  @Test
+  void aDatabaseThatWasMovedWithoutCutlinesTablesIsRefusedAlthoughItWasChosen() throws Exception {
+    DataSource database = database("half-moved");
+    Service idle = idle("half-moved", database("half-moved-old"));
+    idle.broker().create(idle.epoch(), "half-moved");
+    execute(database, "UPDATE cutline.service SET joined = 'chosen', id = DEFAULT");
+    String reason = awaitStopped(start("half-moved", database));
+    assertThat(reason).contains("would handle its old messages again");
+    execute(database, reason.split("\"", -1)[1]);
+    send(database, "half-moved", "one");
+    awaitEffects(database, "one");
   }
 }
