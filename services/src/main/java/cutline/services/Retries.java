@@ -29,7 +29,7 @@ final class Retries {
   private static final String CANCELED = "57014";
 
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
-  private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03";
+  private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03|25P04";
 
   /** SQLSTATEs of conflicts with other transactions. */
   static final String CONFLICT = "40...|" + LOCK_TIMEOUT;

@@ -165,4 +165,9 @@ class RetriesTest {
     Exception noConnection = new SQLTransientConnectionException("the pool is empty");
     assertThat(attempts(1, new IllegalStateException(noConnection))).isGreaterThan(60);
   }
+
+  @Test
+  void aTransactionTimeoutIsTemporaryLikeOtherTimeouts() {
+    assertThat(attempts(1, new SQLException("transaction timeout", "25P04"))).isGreaterThan(50);
+  }
 }
