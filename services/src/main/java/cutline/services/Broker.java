@@ -185,7 +185,7 @@ final class Broker {
     // A busy consumer delays all others when one joins.
     defaults.put("max.poll.interval.ms", (int) MAX_POLL_INTERVAL.toMillis());
     Map<String, Object> required = new HashMap<>(own);
-    required.put("group.protocol", "classic"); // The newer one refuses the short timeouts above.
+    required.put("group.protocol", "classic"); // The other protocol rejects these defaults.
     required.put("enable.auto.commit", false);
     required.put("auto.offset.reset", "earliest");
     required.put("allow.auto.create.topics", false);

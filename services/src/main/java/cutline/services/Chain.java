@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One round trip commits a message and begins the next one's transaction, with {@code COMMIT AND
  * CHAIN}. Even a pooler can't switch servers in between, so only the first transaction reads the
- * service's state. An outdated cut only ends the chain early. If the service stops, a few more
- * handlers may run, but each holds its channel's lock, for which {@link Losses} waits.
+ * service's state. If the service makes a cut in the meantime, messages that need that cut start a
+ * new chain. If it stops, a few more handlers may run. That is safe, because {@link Losses} locks a
+ * channel before it skips any messages.
  *
  * <p>A chain ends before a message that is repeated or too early, has failed before, must be set
  * aside, or has to wait for a cut or a lock.

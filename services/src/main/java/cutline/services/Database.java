@@ -82,9 +82,7 @@ final class Database {
   /** The settings of a handler's transaction, as statements. */
   private final String settings;
 
-  /**
-   * The same settings as the first columns of a query, which is faster than a statement for each.
-   */
+  /** The settings as {@code set_config} calls. One query is faster than several statements. */
   private final String settingColumns;
 
   /** Which characters outside ASCII the database can store. Its encoding may lack some. */

@@ -87,6 +87,19 @@ class ChainTest extends ServiceFixture {
   }
 
   @Test
+  void aChainEndsWhenTheServiceIsClosed() throws Exception {
+    DataSource database = database("chain-closed");
+    Service service = afterFirstMessages("chain-closed", database);
+    MessageHandler closing =
+        (connection, sender, message) -> {
+          store(connection, sender, message);
+          service.close();
+        };
+    delivery(service, database, closing).handle(chain(database));
+    assertOnlyTheFirstIsDone(database);
+  }
+
+  @Test
   void aMessageThatFailsInTheMiddleOfAChainIsBlamed() throws Exception {
     DataSource database = database("chain-fails");
     Service service = afterFirstMessages("chain-fails", database);
