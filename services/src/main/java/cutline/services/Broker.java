@@ -24,7 +24,9 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -105,6 +107,18 @@ final class Broker {
 
   private Map<String, ?> shortTimeout() {
     return Map.of("default.api.timeout.ms", shortTimeoutMillis());
+  }
+
+  /**
+   * Lets another instance take over if this one's password or certificate has expired. Its open
+   * connections keep working, and the producer reports only timeouts.
+   */
+  static void requireLogin(Producer<String, byte[]> producer) {
+    if (isPositive(producer.metrics(), "failed-authentication-rate")
+        && isPositive(producer.metrics(), "record-error-rate")) {
+      throw new AuthenticationException(
+          "Kafka refused this instance's login: check its password or certificate");
+    }
   }
 
   static boolean isPositive(Map<?, ? extends Metric> metrics, String name) {

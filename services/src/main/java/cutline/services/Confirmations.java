@@ -100,6 +100,9 @@ final class Confirmations {
     if (unconfirmed.isEmpty() || System.nanoTime() - sendAt < 0) {
       return;
     }
+    if (!failures.isEmpty()) {
+      Broker.requireLogin(producer);
+    }
     Map<ChannelName, Position> positions = positions(own -> Received.positions(own, unconfirmed));
     unconfirmed.clear();
     Set<String> unreachable = new HashSet<>();

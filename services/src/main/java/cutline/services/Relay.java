@@ -18,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
@@ -167,7 +166,7 @@ final class Relay implements Service.Loop {
         if (participant.renewIfDue()) {
           receivers.values().removeIf(exists -> !exists);
           topics = null;
-          requireLogin(producer);
+          Broker.requireLogin(producer);
         }
         Duration pause = Duration.ofNanos(Math.max(0, dueAt - System.nanoTime()));
         announced = Math.max(announced, participant.react(pause));
@@ -196,18 +195,6 @@ final class Relay implements Service.Loop {
     long bytes = batch.stream().mapToLong(Row::bytes).sum();
     boolean isFull = batch.size() == Outbox.MAX_ROWS || bytes >= Outbox.MAX_BYTES;
     return isFull ? 0 : Math.clamp(nanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos());
-  }
-
-  /**
-   * Lets another instance relay if this one's password or certificate has expired. Its open
-   * connections keep working, and the producer reports only timeouts.
-   */
-  private static void requireLogin(KafkaProducer<String, byte[]> producer) {
-    if (Broker.isPositive(producer.metrics(), "failed-authentication-rate")
-        && Broker.isPositive(producer.metrics(), "record-error-rate")) {
-      throw new AuthenticationException(
-          "Kafka refused this instance's login: check its password or certificate");
-    }
   }
 
   /** Reloads the channels' positions, because those in memory may be outdated or uncommitted. */
