@@ -30,8 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
     mixinStandardHelpOptions = true)
 final class AcceptLossCommand implements Callable<Integer> {
 
-  private static final int MAX_SHOWN = 10;
-
   @Option(
       names = "--config",
       paramLabel = "FILE",
@@ -58,14 +56,18 @@ final class AcceptLossCommand implements Callable<Integer> {
     }
     boolean isAccepted = yes || losses.list().isEmpty() || (!json && isConfirmed());
     if (isAccepted) {
-      services.accept(losses);
+      try {
+        services.accept(losses);
+      } catch (Exception e) {
+        if (json) { // Some databases may have accepted their losses, so the next list will lack
+          // those.
+          out.println(json(losses, false));
+        }
+        throw e;
+      }
     }
     if (json) {
-      Map<String, Object> result = new LinkedHashMap<>();
-      result.put("schema", "cutline.loss/1");
-      result.put("accepted", isAccepted);
-      result.put("losses", losses.list());
-      out.println(JsonMapper.shared().writeValueAsString(result));
+      out.println(json(losses, isAccepted));
     } else {
       out.println(
           !isAccepted
@@ -77,7 +79,16 @@ final class AcceptLossCommand implements Callable<Integer> {
     return isAccepted ? ExitCode.OK : ExitCode.INCOMPLETE;
   }
 
-  private static void show(Loss loss, PrintWriter out) {
+  private static String json(Losses losses, boolean isAccepted) {
+    Map<String, Object> result = new LinkedHashMap<>();
+    result.put("schema", "cutline.loss/1");
+    result.put("accepted", isAccepted);
+    result.put("losses", losses.list());
+    return JsonMapper.shared().writeValueAsString(result);
+  }
+
+  /** Lists all messages, because they can no longer be found after the loss is accepted. */
+  static void show(Loss loss, PrintWriter out) {
     String messages = BackupText.messages(loss.count());
     String what =
         switch (loss.kind()) {
@@ -87,13 +98,9 @@ final class AcceptLossCommand implements Callable<Integer> {
               "%2$s may handle %3$s twice, because Kafka no longer shows what it has handled";
         };
     out.println(("%1$s → %2$s: " + what).formatted(loss.sender(), loss.receiver(), messages));
-    for (AffectedMessage message :
-        loss.messages().subList(0, Math.min(MAX_SHOWN, loss.messages().size()))) {
+    for (AffectedMessage message : loss.messages()) {
       String key = message.key() == null ? "" : ", key " + message.key();
       out.println(Untrusted.line("  %s  %s%s".formatted(message.sentAt(), message.type(), key)));
-    }
-    if (loss.messages().size() > MAX_SHOWN) {
-      out.println("  … (--json shows all)");
     }
   }
 
