@@ -1,6 +1,7 @@
 package cutline.cli.backup;
 
 import cutline.backup.Services;
+import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.runtime.Untrusted;
 import cutline.services.Losses;
@@ -12,8 +13,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,49 +46,58 @@ final class AcceptLossCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
+  interface Acceptance {
+    void run() throws Exception;
+  }
+
   @Override
   public Integer call() throws Exception {
-    PrintWriter out = spec.commandLine().getOut();
     Services services = Services.read(config);
     Losses losses = services.losses();
-    if (!json) {
-      losses.list().forEach(loss -> show(loss, out));
-    }
-    boolean isAccepted = yes || losses.list().isEmpty() || (!json && isConfirmed());
-    if (isAccepted) {
-      try {
-        services.accept(losses);
-      } catch (Exception e) {
-        if (json) { // Some databases may have accepted their losses, so the next list will lack
-          // those.
-          out.println(json(losses, false));
-        }
-        throw e;
-      }
-    }
+    return showAndAccept(losses.list(), () -> services.accept(losses));
+  }
+
+  /** Prints all losses first, because they can no longer be found once they are accepted. */
+  int showAndAccept(List<Loss> losses, Acceptance acceptance) throws Exception {
+    PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(json(losses, isAccepted));
+      out.printf(
+          "{\"schema\":\"cutline.loss/1\",\"losses\":%s",
+          JsonMapper.shared().writeValueAsString(losses));
     } else {
-      out.println(
-          !isAccepted
-              ? "Nothing was changed."
-              : losses.list().isEmpty()
-                  ? "No messages are lost. All services continue."
-                  : "The loss is accepted. All services continue.");
+      losses.forEach(loss -> show(loss, out));
     }
+    if (out.checkError()) {
+      throw new CommandException(
+          ExitCode.NETWORK,
+          "can't write the list of losses, so nothing was accepted: send the output somewhere else");
+    }
+    boolean isAccepted = yes || losses.isEmpty() || (!json && isConfirmed());
+    try {
+      if (isAccepted) {
+        acceptance.run();
+      }
+    } catch (Exception e) {
+      out.println(
+          json
+              ? ",\"accepted\":null}"
+              : "Keep this list: a part of the loss may have been accepted.");
+      throw e;
+    }
+    out.println(json ? ",\"accepted\":%s}".formatted(isAccepted) : outcome(losses, isAccepted));
     return isAccepted ? ExitCode.OK : ExitCode.INCOMPLETE;
   }
 
-  private static String json(Losses losses, boolean isAccepted) {
-    Map<String, Object> result = new LinkedHashMap<>();
-    result.put("schema", "cutline.loss/1");
-    result.put("accepted", isAccepted);
-    result.put("losses", losses.list());
-    return JsonMapper.shared().writeValueAsString(result);
+  private static String outcome(List<Loss> losses, boolean isAccepted) {
+    if (losses.isEmpty()) {
+      return "No messages are lost. All services continue.";
+    }
+    return isAccepted
+        ? "The loss is accepted. All services continue. Take a backup before you correct your data."
+        : "Nothing was changed.";
   }
 
-  /** Lists all messages, because they can no longer be found after the loss is accepted. */
-  static void show(Loss loss, PrintWriter out) {
+  private static void show(Loss loss, PrintWriter out) {
     String messages = BackupText.messages(loss.count());
     String what =
         switch (loss.kind()) {
