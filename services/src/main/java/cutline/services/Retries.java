@@ -234,6 +234,21 @@ final class Retries {
    * After a table has been altered, a prepared query may fail once on each connection in the pool.
    */
   private static boolean isStalePlan(SQLException failure) {
-    return "0A000".equals(failure.getSQLState()) && text(failure).contains("cached plan");
+    return "0A000".equals(failure.getSQLState())
+        && (text(failure).contains("cached plan")
+            || routine(failure).equals("RevalidateCachedQuery"));
+  }
+
+  /**
+   * Returns the server function that raised an error, if the driver tells. Unlike the message, its
+   * name is never translated.
+   */
+  private static String routine(SQLException failure) {
+    try { // The application brings its own driver.
+      Object details = failure.getClass().getMethod("getServerErrorMessage").invoke(failure);
+      return details == null ? "" : "" + details.getClass().getMethod("getRoutine").invoke(details);
+    } catch (ReflectiveOperationException e) {
+      return "";
+    }
   }
 }

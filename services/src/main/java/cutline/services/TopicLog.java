@@ -48,7 +48,12 @@ final class TopicLog implements AutoCloseable {
   TopicLog(Broker broker, long epoch) throws NoSuchAlgorithmException {
     this.epoch = epoch;
     consumer = broker.consumer(Broker.NO_GROUP);
-    topics = consumer.listTopics();
+    try {
+      topics = consumer.listTopics();
+    } catch (RuntimeException e) {
+      consumer.close();
+      throw e;
+    }
   }
 
   /**

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 class RetriesTest {
 
@@ -57,6 +59,12 @@ class RetriesTest {
     assertThat(attempts(1, new SQLException("not supported", "0A000"))).isEqualTo(5);
     assertThat(attempts(2, new SQLException("cached plan must not change result type", "0A000")))
         .isGreaterThan(50);
+  }
+
+  @Test
+  void aStalePlanIsRecognizedInAnyLanguage() {
+    String fields = "C0A000\0Mgecachter Plan\0RRevalidateCachedQuery\0";
+    assertThat(attempts(1, new PSQLException(new ServerErrorMessage(fields)))).isGreaterThan(50);
   }
 
   @Test
