@@ -7,6 +7,7 @@ import cutline.services.TopicLog.Entry;
 import cutline.services.Transactions.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -77,8 +78,7 @@ public final class Losses {
       if (handled != after && handled < last.number()) {
         throw new IllegalStateException(
             "%s has handled some of the messages listed as lost:".formatted(receiver)
-                + " wait until it has caught up, and run the command again."
-                + " Keep this list, because its other losses may have been accepted already");
+                + " wait until it has caught up, and run the command again");
       }
       return handled;
     }
@@ -89,6 +89,9 @@ public final class Losses {
     }
   }
 
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration CATCH_UP_INTERVAL = Duration.ofSeconds(1);
+
   private final Broker broker;
   private final List<Gap> gaps = new ArrayList<>();
   private final SortedMap<String, Database> databases = new TreeMap<>();
@@ -96,6 +99,9 @@ public final class Losses {
 
   /** What {@link #accept} has to do in each service's database. */
   private final Map<String, List<Work<?>>> repairs = new HashMap<>();
+
+  /** The {@link ServiceRow#SERVER} of each database before the comparison. */
+  private final Map<String, String> servers = new HashMap<>();
 
   private final long epoch;
 
@@ -118,8 +124,8 @@ public final class Losses {
    *
    * @param databases each service's database. The user needs the privileges of a service
    * @throws IllegalStateException if a service is missing, if a database belongs to another
-   *     service, has never been used, is a copy or has been replaced, or if a service must be
-   *     started first, because it has not received all messages yet
+   *     service, has never been used, is a copy or has been replaced, or if a service must first
+   *     start or catch up, because it has not received all messages yet
    */
   public static Losses find(Map<String, ?> kafka, Map<String, DataSource> databases)
       throws Exception {
@@ -155,21 +161,36 @@ public final class Losses {
     }
     Map<String, Map<ChannelName, Position>> handled = new HashMap<>(); // By sender.
     try (TopicLog log = new TopicLog(broker, epoch)) {
-      for (Map.Entry<String, Database> receiver : databases.entrySet()) {
-        Map<Integer, Long> next = receiver.getValue().transaction(TopicPositions::read);
-        Map<ChannelName, Position> received = receiver.getValue().transaction(Received::positions);
-        boolean runs = ServiceRow.state(receiver.getValue()).hasJoined();
-        log.last(receiver.getKey(), received, next, runs)
+      for (String receiver : databases.keySet()) {
+        lastMessages(receiver, log)
             .forEach((origin, last) ->
                 handled
                     .computeIfAbsent(origin.peer(), sender -> new TreeMap<>())
-                    .put(new ChannelName(receiver.getKey(), origin.partition()), last));
+                    .put(new ChannelName(receiver, origin.partition()), last));
       }
       for (String sender : databases.keySet()) {
         Map<ChannelName, Sent.Position> own = sent.getOrDefault(sender, Map.of());
         compare(sender, own, handled.getOrDefault(sender, Map.of()), log);
       }
     }
+  }
+
+  /** Waits until it is certain which of the messages in its topic a service will handle. */
+  private Map<ChannelName, Position> lastMessages(String service, TopicLog log) throws Exception {
+    Database database = database(service);
+    long until = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
+    do {
+      Map<Integer, Long> next = database.transaction(TopicPositions::read);
+      TopicLog.Forecast forecast =
+          log.forecast(service, database.transaction(Received::positions), next);
+      if (!forecast.mayHaveDropped() || !ServiceRow.state(database).isActive()) {
+        return forecast.last();
+      }
+      Thread.sleep(CATCH_UP_INTERVAL);
+    } while (System.nanoTime() - until < 0);
+    throw new IllegalStateException(
+        service
+            + " has a backlog that may contain lost messages: wait until it has caught up, and run the command again");
   }
 
   /**
@@ -179,6 +200,7 @@ public final class Losses {
     try (ControlTopic control = new ControlTopic(broker, epoch)) {
       for (String service : databases.keySet()) {
         ServiceRow.Identity identity = database(service).transaction(ServiceRow::identity);
+        servers.put(service, identity.server());
         RelayRight none = new RelayRight(database(service), "none");
         new Membership(service, none, control, identity).requireOwner();
       }
@@ -273,17 +295,22 @@ public final class Losses {
    * Channels that have continued since {@link #find} are left alone.
    *
    * @throws IllegalStateException if a receiver has since handled some of the messages listed as
-   *     {@link Kind#GONE}. Then call {@link #find} again
+   *     {@link Kind#GONE}, or if a database has been restarted, replaced or restored. Then call
+   *     {@link #find} again
    */
   public void accept() throws Exception {
+    for (String service : databases.keySet()) { // If possible, fail before anything is changed.
+      database(service).transaction(connection -> requireCompared(connection, service));
+    }
     long newest = newestSnapshot();
-    for (Gap gap : gaps) { // If possible, fail before anything is changed.
+    for (Gap gap : gaps) {
       database(gap.receiver()).transaction(gap::lock);
     }
     for (String service : databases.keySet()) {
       database(service)
           .transaction(connection -> {
-            if (!repairsOf(service).isEmpty() || ServiceRow.state(connection).stopped() != null) {
+            ServiceRow.State state = requireCompared(connection, service);
+            if (!repairsOf(service).isEmpty() || state.stopped() != null) {
               // This locks the row, so the relay can't number any messages until the commit.
               ServiceRow.resume(connection, newest);
             }
@@ -293,6 +320,19 @@ public final class Losses {
             return newest;
           });
     }
+  }
+
+  /** In any other database, the repairs could hide losses that were never listed. */
+  private ServiceRow.State requireCompared(Connection connection, String service)
+      throws SQLException {
+    ServiceRow.State state = ServiceRow.state(connection);
+    if (state.epoch() != epoch
+        || !ServiceRow.identity(connection).server().equals(servers.get(service))) {
+      throw new IllegalStateException(
+          "the database of %s was restarted, replaced or restored after the losses were listed: run the command again"
+              .formatted(service));
+    }
+    return state;
   }
 
   /** Returns the newest number that any service has announced or will announce. */

@@ -66,9 +66,10 @@ final class Membership {
           + " in this one";
 
   private static final String EMPTY_SCHEMA =
-      "this database's schema cutline is new, so the service would handle its old messages again."
-          + " Replace the schema with the one from the service's previous database. Only if this database contains"
-          + " no effects of those messages, run \"UPDATE cutline.service SET control = 'none', stopped = NULL\" instead";
+      "the cutline schema in this database is new, so the service would handle its old messages again."
+          + " Stop the application, save any rows in cutline.outbox, replace the schema with the one from the previous database,"
+          + " and send the saved messages with cutline.send. If you are starting over without the service's old data,"
+          + " run \"UPDATE cutline.service SET control = 'none', stopped = NULL\" and \"cutline backup accept-loss\" instead";
 
   /**
    * The entry that a database adds to the control topic when it joins. The database's id changes
@@ -165,7 +166,7 @@ final class Membership {
           "this database was copied after it was chosen, and the original or another copy started first"
               + WAY_OUT);
     }
-    if (isChosen && isKnown && identity.control() == null) {
+    if (isChosenWithEmptySchema()) {
       throw stopped(EMPTY_SCHEMA);
     }
     Join owner = owner(entries);
@@ -200,6 +201,12 @@ final class Membership {
       throw belongsToAnother(topic);
     }
     store(owner, topic);
+  }
+
+  private boolean isChosenWithEmptySchema() {
+    return CHOSEN.equals(identity.joined())
+        && identity.control() == null
+        && control.hasTopicOf(service);
   }
 
   /** Choosing a database gives it a new id. Only one database may use that choice. */
@@ -242,6 +249,9 @@ final class Membership {
 
   /** Throws an {@link IllegalStateException} if the service uses another database. */
   void requireOwner() throws Exception {
+    if (isChosenWithEmptySchema()) {
+      throw new IllegalStateException(service + ": " + EMPTY_SCHEMA);
+    }
     List<Entry> entries = entries(0, control.end());
     Join owner = owner(entries);
     // Kafka may have lost the owner's entry.

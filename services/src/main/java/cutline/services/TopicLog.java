@@ -9,11 +9,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -34,6 +33,16 @@ final class TopicLog implements AutoCloseable {
    * @param previous the checksum of the earlier messages in the channel
    */
   record Entry(long number, long previous, Content content) {}
+
+  /**
+   * What a service will have handled when it has read its topic from the stored offsets to the end.
+   *
+   * @param last the last message in each channel
+   * @param mayHaveDropped whether some of these messages precede a copy of the last handled one. A
+   *     running service may be past its stored offset, and may have dropped them because they
+   *     arrived too early
+   */
+  record Forecast(Map<ChannelName, Position> last, boolean mayHaveDropped) {}
 
   private final MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
   private final long epoch;
@@ -57,17 +66,12 @@ final class TopicLog implements AutoCloseable {
   }
 
   /**
-   * Returns the last message in each channel that the service will have handled when it has read
-   * its whole topic.
-   *
-   * @param handled the last messages that the service has handled so far
-   * @param next the stored offset in each partition. If the service has stopped, it will continue
-   *     there. Otherwise, it may have read further
+   * Reads a service's topic from the offsets {@code next}, as the service would after {@code
+   * handled}.
    */
-  Map<ChannelName, Position> last(
-      String service, Map<ChannelName, Position> handled, Map<Integer, Long> next, boolean runs) {
+  Forecast forecast(String service, Map<ChannelName, Position> handled, Map<Integer, Long> next) {
     Map<ChannelName, Position> last = new HashMap<>(handled);
-    Set<ChannelName> reached = new HashSet<>();
+    AtomicBoolean mayHaveDropped = new AtomicBoolean();
     for (int partition = 0; partition < Broker.PARTITIONS; partition++) {
       read(
           place(new ChannelName(service, partition)),
@@ -76,21 +80,15 @@ final class TopicLog implements AutoCloseable {
             ChannelName origin = new ChannelName(message.sender(), record.partition());
             Position position = message.position();
             Position before = last.getOrDefault(origin, Position.NONE);
-            Position known = handled.getOrDefault(origin, Position.NONE);
-            if (message.number() == known.number() - 1) {
-              // The service may have dropped earlier copies of the message after this one.
-              reached.remove(origin);
-            }
-            // A running service has read all records before the last message that it has handled,
-            // and has dropped those that arrived too early.
-            if ((runs && position.equals(known) && reached.add(origin))
-                || (message.number() == before.number() + 1
-                    && message.previous() == before.checksum())) {
+            if (message.number() == before.number() + 1
+                && message.previous() == before.checksum()) {
               last.put(origin, position);
+            } else if (position.equals(handled.get(origin)) && !position.equals(before)) {
+              mayHaveDropped.set(true);
             }
           });
     }
-    return last;
+    return new Forecast(last, mayHaveDropped.get());
   }
 
   /**

@@ -2,12 +2,15 @@ package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import cutline.services.Losses.Loss;
 import cutline.services.Received.Position;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -210,26 +213,62 @@ class LossesTest extends ServiceFixture {
     assertThat(read(receiver, "SELECT max(number) FROM cutline.received")).contains("8");
   }
 
+  /** The third message is either waiting in a backlog, or was dropped because it came too early. */
+  private List<Loss> findWhileReceiverReadsOn(long lastHandled) throws Exception {
+    addToTopic(3, 2, 3, 1, 2);
+    receive(3, after(2));
+    execute(
+        sender,
+        "INSERT INTO cutline.sent VALUES ('%s', 3, 2, %d, 2)".formatted(to, after(2).checksum()));
+    FutureTask<Losses> finding = new FutureTask<>(this::find);
+    Thread thread = Thread.ofPlatform().start(finding);
+    await()
+        .atMost(TIMEOUT)
+        .until(() ->
+            finding.isDone()
+                || Arrays.toString(thread.getStackTrace())
+                    .matches(".*Thread.sleep[^,]*, [^,]*Losses.*"));
+    receive(3, after(lastHandled));
+    execute(receiver, "INSERT INTO cutline.topic VALUES (3, 4)");
+    return finding.get().list();
+  }
+
   @Test
   void messagesThatArrivedTooEarlyWereNotHandled() throws Exception {
-    addToTopic(0, 7, 9, 8); // The service has dropped 9, and handled 8.
-    addToTopic(1, 8, 9, 8); // It has read only the first message.
-    addToTopic(2, 8, 9, 7, 8); // It has dropped the first two messages.
-    Position eighth = after(8);
-    Map<ChannelName, Position> handled =
-        Map.of(
-            new ChannelName(from, 0),
-            eighth,
-            new ChannelName(from, 1),
-            eighth,
-            new ChannelName(from, 2),
-            eighth);
-    try (TopicLog log = new TopicLog(BROKER, epoch)) {
-      assertThat(log.last(to, handled, Map.of(), true))
-          .containsEntry(new ChannelName(from, 0), eighth)
-          .containsEntry(new ChannelName(from, 1), after(9))
-          .containsEntry(new ChannelName(from, 2), eighth);
-    }
+    assertThat(findWhileReceiverReadsOn(2)).isEmpty();
+  }
+
+  @Test
+  void lostMessagesInABacklogAreListed() throws Exception {
+    assertThat(findWhileReceiverReadsOn(3))
+        .extracting(LossesTest::text)
+        .containsExactly("FORGOTTEN 1 [m3]");
+  }
+
+  @Test
+  void aListFromBeforeAFailoverIsRefused() throws Exception {
+    receive(3, after(2));
+    Losses losses = find();
+    execute(
+        receiver,
+        "ALTER TABLE cutline.service RENAME TO old; CREATE TABLE cutline.service AS TABLE cutline.old");
+    assertThatThrownBy(losses::accept).hasMessageContainingAll(to, "run the command again");
+    assertThat(sent()).isEqualTo("[]");
+  }
+
+  @Test
+  void aListFromBeforeARestoreIsRefused() throws Exception {
+    receive(3, after(2));
+    Losses losses = find();
+    execute(sender, "UPDATE cutline.service SET epoch = epoch + 1");
+    assertThatThrownBy(losses::accept).hasMessageContainingAll(from, "run the command again");
+    assertThat(sent()).isEqualTo("[]");
+  }
+
+  @Test
+  void aChosenDatabaseWithANewSchemaIsRefused() throws Exception {
+    execute(receiver, "UPDATE cutline.service SET joined = 'chosen', control = NULL");
+    assertThatThrownBy(this::find).hasMessageContaining("would handle its old messages again");
   }
 
   @Test

@@ -72,20 +72,22 @@ final class AcceptLossCommand implements Callable<Integer> {
           ExitCode.NETWORK,
           "can't write the list of losses, so nothing was accepted: send the output somewhere else");
     }
-    boolean isAccepted = yes || losses.isEmpty() || (!json && isConfirmed());
+    boolean isAccepted = yes || (!json && (losses.isEmpty() || isConfirmed()));
     try {
       if (isAccepted) {
         acceptance.run();
       }
     } catch (Exception e) {
-      out.println(
-          json
-              ? ",\"accepted\":null}"
-              : "Keep this list: a part of the loss may have been accepted.");
+      if (json) {
+        out.println(",\"accepted\":null}");
+      } else if (!losses.isEmpty()) {
+        out.println(
+            "Keep this list: some of the losses may have been accepted. The next list repeats the others.");
+      }
       throw e;
     }
     out.println(json ? ",\"accepted\":%s}".formatted(isAccepted) : outcome(losses, isAccepted));
-    return isAccepted ? ExitCode.OK : ExitCode.INCOMPLETE;
+    return isAccepted || losses.isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
   }
 
   private static String outcome(List<Loss> losses, boolean isAccepted) {

@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 class AcceptLossCommandTest {
 
-  private static final List<Loss> LOSSES =
+  private List<Loss> losses =
       List.of(
           new Loss(
               "a",
@@ -40,7 +40,7 @@ class AcceptLossCommandTest {
     AcceptLossCommand command = new AcceptLossCommand();
     new CommandLine(command).setOut(out).parseArgs(options.split(" "));
     try (out) {
-      return command.showAndAccept(LOSSES, acceptance);
+      return command.showAndAccept(losses, acceptance);
     }
   }
 
@@ -78,5 +78,11 @@ class AcceptLossCommandTest {
         };
     assertThatThrownBy(() -> run("--yes --json", failing)).hasMessage("offline");
     assertThat(accepted()).isEqualTo("null");
+  }
+
+  @Test
+  void jsonAloneDoesNotResumeServicesEvenIfNothingIsLost() throws Exception {
+    losses = List.of();
+    assertThat(run("--json", () -> fail())).isZero();
   }
 }
