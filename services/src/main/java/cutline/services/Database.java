@@ -285,8 +285,14 @@ final class Database {
     }
   }
 
+  /** Returns whether the library's cursor is missing, rather than one of the handler's. */
+  static boolean hasEndedTransaction(@Nullable Throwable failure) {
+    return Retries.state(failure).equals(NO_SUCH_CURSOR)
+        && Retries.text(failure).contains("cutline_handling");
+  }
+
   private static void requireCursor(SQLException failure) {
-    if (NO_SUCH_CURSOR.equals(failure.getSQLState())) {
+    if (hasEndedTransaction(failure)) {
       throw new IllegalStateException("a message handler ended its own transaction", failure);
     }
   }

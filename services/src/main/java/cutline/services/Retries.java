@@ -1,5 +1,6 @@
 package cutline.services;
 
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
@@ -27,6 +28,7 @@ final class Retries {
 
   static final String LOCK_TIMEOUT = "55P03";
   private static final String CANCELED = "57014";
+  private static final String ALREADY_ABORTED = "25P02";
 
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
   private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03|25P04";
@@ -34,7 +36,7 @@ final class Retries {
   /** SQLSTATEs of conflicts with other transactions. */
   static final String CONFLICT = "40...|" + LOCK_TIMEOUT;
 
-  /** SQLSTATEs for temporary errors that have none, because a pool or a framework detects them. */
+  /** SQLSTATEs for errors that a handler, a pool or a framework declares to be temporary. */
   private static final Map<String, String> IMPLIED_STATES =
       Map.of(
           "java.sql.SQLTransientException",
@@ -121,7 +123,7 @@ final class Retries {
     boolean isTooSlow =
         spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state(why).equals(CANCELED));
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
-    boolean isLast = !mayRetry || isTooSlow || state(why).equals(Database.NO_SUCH_CURSOR);
+    boolean isLast = !mayRetry || isTooSlow || Database.hasEndedTransaction(why);
     if (isLast && isTemporary) {
       gaveUpAt = now;
     }
@@ -215,19 +217,28 @@ final class Retries {
     return state(failure).matches(LOCK_TIMEOUT + "|" + CANCELED);
   }
 
+  /** Returns the SQLSTATE that decides how to treat a failure; an empty string if there is none. */
   static String state(@Nullable Throwable failure) {
     Throwable cause = failure;
     String implied = "";
     for (int i = 0; i < MAX_CAUSES && cause != null; i++) { // Causes may form a cycle.
-      if (cause instanceof SQLException e && e.getSQLState() != null) {
-        return isStalePlan(e) ? "40001" : e.getSQLState(); // Retry it like a conflict.
-      }
       for (Class<?> type = cause.getClass(); type != null; type = type.getSuperclass()) {
         implied = IMPLIED_STATES.getOrDefault(type.getName(), implied);
+      }
+      if (cause instanceof SQLException e && e.getSQLState() != null && !isWrapper(e)) {
+        String state = isStalePlan(e) ? "40001" : e.getSQLState(); // Retry it like a conflict.
+        return implied.isEmpty() || state.matches(TEMPORARY) ? state : implied;
       }
       cause = cause.getCause();
     }
     return implied;
+  }
+
+  /** Returns whether an error says only that a JDBC batch or an earlier statement has failed. */
+  private static boolean isWrapper(SQLException failure) {
+    return failure.getCause() instanceof SQLException
+        && (failure instanceof BatchUpdateException
+            || ALREADY_ABORTED.equals(failure.getSQLState()));
   }
 
   /**
@@ -240,8 +251,8 @@ final class Retries {
   }
 
   /**
-   * Returns the server function that raised an error, if the driver tells. Unlike the message, its
-   * name is never translated.
+   * Returns the server function that raised an error, or an empty string if the driver doesn't
+   * report it. Unlike the message, its name is never translated.
    */
   private static String routine(SQLException failure) {
     try { // The application brings its own driver.

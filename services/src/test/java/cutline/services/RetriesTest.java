@@ -2,8 +2,10 @@ package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,20 +66,43 @@ class RetriesTest {
   @Test
   void aStalePlanIsRecognizedInAnyLanguage() {
     String fields = "C0A000\0Mgecachter Plan\0RRevalidateCachedQuery\0";
-    assertThat(attempts(1, new PSQLException(new ServerErrorMessage(fields)))).isGreaterThan(50);
+    SQLException stale = new PSQLException(new ServerErrorMessage(fields));
+    assertThat(attempts(1, new BatchUpdateException("batch", "0A000", new int[0], stale)))
+        .isGreaterThan(50);
+  }
+
+  @Test
+  void aHandlerCanDeclareAnyErrorTemporary() {
+    assertThat(
+            attempts(
+                1, new SQLTransientException("not yet", new SQLException("no parent", "23503"))))
+        .isGreaterThan(50);
+    assertThat(Retries.state(new SQLTransientException("later", "HYT00"))).isEqualTo("08000");
+  }
+
+  @Test
+  void aStatementInAFinallyBlockDoesNotHideAConflict() {
+    assertThat(attempts(1, new SQLException("aborted", "25P02", conflict))).isGreaterThan(50);
+  }
+
+  @Test
+  void aHandlersOwnMissingCursorIsAnOrdinaryError() {
+    assertThat(attempts(1, new SQLException("my_cursor", Database.NO_SUCH_CURSOR))).isEqualTo(5);
   }
 
   @Test
   void aHandlerThatHasEndedItsTransactionIsNotRetried() {
-    assertThat(attempts(1, new SQLException("no cursor", Database.NO_SUCH_CURSOR))).isEqualTo(1);
+    assertThat(attempts(1, new SQLException("cutline_handling", Database.NO_SUCH_CURSOR)))
+        .isEqualTo(1);
   }
 
   @Test
   void aVerdictStandsUntilItsMessageIsGone() {
-    assertThat(isLast(0, 1, new SQLException("no cursor", Database.NO_SUCH_CURSOR))).isTrue();
+    assertThat(isLast(0, 1, new SQLException("cutline_handling", Database.NO_SUCH_CURSOR)))
+        .isTrue();
     assertThat(isLast(0, 1, conflict)).isTrue(); // Setting the message aside has failed.
     retries.handled(0, 2);
-    assertThat(retries.verdict(0, 1)).contains("no cursor");
+    assertThat(retries.verdict(0, 1)).contains("cutline_handling");
     assertThat(retries.verdict(0, 2)).isNull();
     retries.handled(0, 1);
     assertThat(retries.verdict(0, 1)).isNull();
