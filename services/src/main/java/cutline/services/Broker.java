@@ -110,8 +110,8 @@ final class Broker {
   }
 
   /**
-   * Lets another instance take over if this one's password or certificate has expired. Its open
-   * connections keep working, and the producer reports only timeouts.
+   * Throws if this instance's password or certificate has expired, so that another can take over.
+   * Open connections keep working, and the producer reports only timeouts.
    */
   static void requireLogin(Producer<String, byte[]> producer) {
     if (isPositive(producer.metrics(), "failed-authentication-rate")

@@ -59,6 +59,9 @@ final class Delivery {
   /** The last handler that was still running at a check, after 20 seconds or more. */
   private volatile @Nullable Running slow;
 
+  /** The last handler that was running while the database couldn't be reached. */
+  private volatile @Nullable Running disconnected;
+
   private volatile boolean isReplaced;
 
   Delivery(
@@ -296,12 +299,13 @@ final class Delivery {
     if (hanging == null) {
       return;
     }
-    service.warn(
-        "a message from %s will be set aside, because its handler did not return"
-            .formatted(hanging.origin().peer()));
+    service.warn("interrupting a handler that did not return");
     try {
-      database.transaction(connection ->
-          SetAside.addHanging(connection, hanging.origin(), hanging.message().number()));
+      if (database.transaction(connection -> markHanging(connection, hanging))) {
+        service.warn(
+            "a message from %s will be set aside, because its handler did not return"
+                .formatted(hanging.origin().peer()));
+      }
       // An instance that is already waiting for the message's lock doesn't see the new row.
       Thread.sleep(HANDOVER_DELAY);
     } catch (Exception e) {
@@ -311,6 +315,16 @@ final class Delivery {
       service.replaceReceiver();
     }
     database.terminate(hanging.transaction(), service::warn);
+  }
+
+  /** Spares a message that has committed, or whose transaction was lost in an outage. */
+  private boolean markHanging(Connection connection, Running hanging) throws SQLException {
+    String sql = "SELECT concat(pg_xact_status(?::text::xid8))";
+    String status = Database.one(connection, row -> row.getString(1), sql, hanging.transaction());
+    boolean isToBlame =
+        status.equals("in progress") || (status.equals("aborted") && !hanging.equals(disconnected));
+    return isToBlame
+        && SetAside.addHanging(connection, hanging.origin(), hanging.message().number()) > 0;
   }
 
   /**
@@ -340,6 +354,11 @@ final class Delivery {
       slow = current;
       service.warn(SLOW);
     }
-    return current != null && database.isLost(current.transaction(), service::warn);
+    try {
+      return current != null && database.isLost(current.transaction(), service::warn);
+    } catch (SQLException e) {
+      disconnected = current;
+      throw e;
+    }
   }
 }

@@ -66,8 +66,7 @@ final class Receiver implements Service.Loop {
   }
 
   private void receive() throws Exception {
-    ServiceRow.State state = ServiceRow.state(database);
-    service.check(state);
+    ServiceRow.State state = service.writableState();
     boolean mayReceive = state.isActive() && isOpen();
 
     if (!OwnCluster.matches(database, service.broker())

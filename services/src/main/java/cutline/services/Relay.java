@@ -123,8 +123,7 @@ final class Relay implements Service.Loop {
 
   @Override
   public void run() throws Exception {
-    ServiceRow.State state = ServiceRow.state(database);
-    service.check(state);
+    ServiceRow.State state = service.writableState();
     if (Membership.resumeIfUrlIsKnown(database, state.stopped())) {
       return;
     }

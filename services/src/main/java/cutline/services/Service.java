@@ -296,6 +296,30 @@ public final class Service implements AutoCloseable {
     log(Level.WARNING, sentence, null);
   }
 
+  /**
+   * Returns the state with which a loop starts. Discards a read-only connection, because the pool
+   * would keep it even if the database's address leads to the primary again.
+   */
+  ServiceRow.State writableState() throws Exception {
+    String sql =
+        ServiceRow.State.and("current_setting('transaction_read_only')::boolean AS read_only");
+    ServiceRow.State state =
+        database.read(connection ->
+            Database.one(
+                connection,
+                row -> {
+                  if (row.getBoolean("read_only")) {
+                    connection.abort(Runnable::run);
+                    throw new IllegalStateException(
+                        "the database is read-only: check that its address leads to the primary, and that default_transaction_read_only is off");
+                  }
+                  return ServiceRow.State.of(row);
+                },
+                sql));
+    check(state);
+    return state;
+  }
+
   /** Checks that a connection still leads to the database with which this instance started. */
   void check(ServiceRow.State state) {
     if (!name.equals(state.name())) {

@@ -1,0 +1,72 @@
+package cutline.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import cutline.servers.PostgresCluster;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.postgresql.core.BaseConnection;
+
+/** A service recovers by itself when its database is back. */
+@Tag("long")
+class OutageTest extends ServiceFixture {
+
+  @Test
+  void readOnlyConnectionsAreReplaced() throws Exception {
+    DataSource database = database("standby");
+    idle("standby", database);
+    setClock(database, "pg_catalog.clock_timestamp()");
+    execute(database, "UPDATE cutline.service SET joined = NULL");
+    send(database, "standby", "one");
+    Servers.POSTGRES.execute("ALTER DATABASE standby SET default_transaction_read_only = on");
+    try (HikariDataSource pool = new HikariDataSource()) {
+      pool.setJdbcUrl(Servers.POSTGRES.url("standby"));
+      pool.setUsername(PostgresCluster.SERVICE);
+      try (Service service = start("standby", pool)) {
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(() -> assertThat(service.status().blocked()).contains("read-only"));
+        Servers.POSTGRES.execute("ALTER DATABASE standby RESET default_transaction_read_only");
+        awaitEffects(database, "one");
+      }
+    }
+  }
+
+  @Test
+  void aMessageIsNotBlamedIfItsHandlerHangsBecauseOfAnOutage() throws Exception {
+    DataSource source = database("outage");
+    AtomicBoolean hasHung = new AtomicBoolean();
+    MessageHandler handler =
+        (connection, sender, message) -> {
+          if (!hasHung.getAndSet(true)) { // The transaction is gone, and no answer comes.
+            run(connection.unwrap(BaseConnection.class), "ROLLBACK");
+            new CountDownLatch(1).await();
+          }
+          store(connection, sender, message);
+        };
+    try (HikariDataSource flaky =
+        new HikariDataSource() {
+          @Override
+          public Connection getConnection() throws SQLException {
+            if (Arrays.toString(new Exception().getStackTrace()).contains("Database.isLost")) {
+              throw new SQLException("unreachable", "08001");
+            }
+            return source.getConnection();
+          }
+        }) {
+      Database database = new Database(flaky, null, Duration.ofSeconds(25));
+      closeLater(Service.start("outage", database, Servers.KAFKA.settings(), handler));
+      send(source, "outage", "one");
+      awaitEffects(source, "one");
+    }
+  }
+}
