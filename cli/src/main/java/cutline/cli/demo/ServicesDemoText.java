@@ -19,7 +19,7 @@ final class ServicesDemoText {
 
   static List<String> oneByOne(int branches, long balances, long expected) {
     return List.of(
-        "%d backups one after another: total %,d  %s"
+        "Without Cutline, %d separate backups: total %,d  %s"
             .formatted(
                 branches,
                 balances,
