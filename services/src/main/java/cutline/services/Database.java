@@ -285,7 +285,7 @@ final class Database {
     }
   }
 
-  /** Returns whether the library's cursor is missing, rather than one of the handler's. */
+  /** Returns whether a handler has ended its transaction, which closes the library's cursor. */
   static boolean hasEndedTransaction(@Nullable Throwable failure) {
     return Retries.state(failure).equals(NO_SUCH_CURSOR)
         && Retries.text(failure).contains("cutline_handling");

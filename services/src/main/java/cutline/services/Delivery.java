@@ -59,7 +59,7 @@ final class Delivery {
   /** The last handler that was still running at a check, after 20 seconds or more. */
   private volatile @Nullable Running slow;
 
-  /** The last handler that was running while the database couldn't be reached. */
+  /** The handler that was running at the last check, if that check couldn't reach the database. */
   private volatile @Nullable Running disconnected;
 
   private volatile boolean isReplaced;
@@ -291,8 +291,8 @@ final class Delivery {
   }
 
   /**
-   * Starts a new receiver, because a handler has not returned for minutes. The handler's message is
-   * set aside when it arrives again.
+   * Starts a new receiver, because a handler has not returned for minutes. If the handler is to
+   * blame, its message is set aside when it arrives again.
    */
   private void abandonHandler() {
     Running hanging = running;
@@ -355,7 +355,9 @@ final class Delivery {
       service.warn(SLOW);
     }
     try {
-      return current != null && database.isLost(current.transaction(), service::warn);
+      boolean isLost = current != null && database.isLost(current.transaction(), service::warn);
+      disconnected = null;
+      return isLost;
     } catch (SQLException e) {
       disconnected = current;
       throw e;

@@ -103,6 +103,9 @@ public final class Losses {
   /** The {@link ServiceRow#SERVER} of each database before the comparison. */
   private final Map<String, String> servers = new HashMap<>();
 
+  /** The outgoing channels of each service. */
+  private final Map<String, Map<ChannelName, Sent.Position>> sent = new HashMap<>();
+
   private final long epoch;
 
   private Losses(Map<String, ?> kafka, Map<String, DataSource> sources) throws Exception {
@@ -155,7 +158,7 @@ public final class Losses {
   private void compare() throws Exception {
     // The services may be running, so read what the senders have deleted before reading what the
     // receivers have handled. Otherwise, a receiver could seem to lack a message.
-    Map<String, Map<ChannelName, Sent.Position>> sent = new HashMap<>();
+
     for (Map.Entry<String, Database> sender : databases.entrySet()) {
       sent.put(sender.getKey(), sender.getValue().transaction(Sent::all));
     }
@@ -169,8 +172,7 @@ public final class Losses {
                     .put(new ChannelName(receiver, origin.partition()), last));
       }
       for (String sender : databases.keySet()) {
-        Map<ChannelName, Sent.Position> own = sent.getOrDefault(sender, Map.of());
-        compare(sender, own, handled.getOrDefault(sender, Map.of()), log);
+        compare(sender, handled.getOrDefault(sender, Map.of()), log);
       }
     }
   }
@@ -181,16 +183,39 @@ public final class Losses {
     long until = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
     do {
       Map<Integer, Long> next = database.transaction(TopicPositions::read);
-      TopicLog.Forecast forecast =
-          log.forecast(service, database.transaction(Received::positions), next);
-      if (!forecast.mayHaveDropped() || !ServiceRow.state(database).isActive()) {
+      Map<ChannelName, Position> handled = database.transaction(Received::positions);
+      TopicLog.Forecast forecast = log.forecast(service, handled, next);
+      if (!ServiceRow.state(database).hasJoined() || !mayHideLoss(service, handled, forecast)) {
         return forecast.last();
       }
       Thread.sleep(CATCH_UP_INTERVAL);
     } while (System.nanoTime() - until < 0);
     throw new IllegalStateException(
         service
-            + " has a backlog that may contain lost messages: wait until it has caught up, and run the command again");
+            + " has a backlog that may contain lost messages: let it run until it has caught up, and run the command again");
+  }
+
+  /**
+   * An uncertain channel doesn't matter if its sender can send all of its unhandled messages again.
+   */
+  private boolean mayHideLoss(
+      String receiver, Map<ChannelName, Position> handled, TopicLog.Forecast forecast)
+      throws Exception {
+    for (ChannelName origin : forecast.uncertain()) {
+      Database sender = databases.get(origin.peer());
+      ChannelName channel = new ChannelName(receiver, origin.partition());
+      var last = Map.of(channel, forecast.last().getOrDefault(origin, Position.NONE));
+      if (deleted(origin.peer(), channel) > handled.getOrDefault(origin, Position.NONE).number()
+          || (sender != null
+              && !sender.transaction(own -> Forgotten.unknown(own, last)).isEmpty())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private long deleted(String sender, ChannelName channel) {
+    return sent.getOrDefault(sender, Map.of()).getOrDefault(channel, Sent.Position.NONE).deleted();
   }
 
   /**
@@ -207,13 +232,10 @@ public final class Losses {
     }
   }
 
-  private void compare(
-      String sender,
-      Map<ChannelName, Sent.Position> sent,
-      Map<ChannelName, Position> handled,
-      TopicLog log)
+  private void compare(String sender, Map<ChannelName, Position> handled, TopicLog log)
       throws Exception {
-    for (Map.Entry<ChannelName, Sent.Position> each : sent.entrySet()) {
+    for (Map.Entry<ChannelName, Sent.Position> each :
+        sent.getOrDefault(sender, Map.of()).entrySet()) {
       long last = handled.getOrDefault(each.getKey(), Position.NONE).number();
       if (each.getValue().deleted() > last && databases.containsKey(each.getKey().peer())) {
         addGone(sender, each.getKey(), each.getValue());
@@ -223,7 +245,7 @@ public final class Losses {
         database(sender).transaction(connection -> Forgotten.unknown(connection, handled));
     for (Map.Entry<ChannelName, Position> each : unknown.entrySet()) {
       requireReceived(sender, each.getKey(), each.getValue());
-      long deleted = sent.getOrDefault(each.getKey(), Sent.Position.NONE).deleted();
+      long deleted = deleted(sender, each.getKey());
       List<Entry> entries = log.handled(sender, each.getKey(), each.getValue(), deleted);
       addForgotten(sender, new Forgotten(each.getKey(), each.getValue(), entries));
     }
@@ -295,8 +317,9 @@ public final class Losses {
    * Channels that have continued since {@link #find} are left alone.
    *
    * @throws IllegalStateException if a receiver has since handled some of the messages listed as
-   *     {@link Kind#GONE}, or if a database has been restarted, replaced or restored. Then call
-   *     {@link #find} again
+   *     {@link Kind#GONE}, or if a database has been restarted, replaced or restored. Nothing has
+   *     been accepted, so call {@link #find} again
+   * @throws SQLException if a database fails. Some of the losses may have been accepted
    */
   public void accept() throws Exception {
     for (String service : databases.keySet()) { // If possible, fail before anything is changed.
@@ -306,20 +329,25 @@ public final class Losses {
     for (Gap gap : gaps) {
       database(gap.receiver()).transaction(gap::lock);
     }
-    for (String service : databases.keySet()) {
-      database(service)
-          .transaction(connection -> {
-            ServiceRow.State state = requireCompared(connection, service);
-            if (!repairsOf(service).isEmpty() || state.stopped() != null) {
-              // This locks the row, so the relay can't number any messages until the commit.
-              ServiceRow.resume(connection, newest);
-            }
-            for (Work<?> repair : repairsOf(service)) {
-              repair.in(connection);
-            }
-            return newest;
-          });
+    try {
+      for (String service : databases.keySet()) {
+        database(service).transaction(connection -> repair(connection, service, newest));
+      }
+    } catch (IllegalStateException e) { // It's too late to promise that nothing has changed.
+      throw new SQLException(e.getMessage(), e);
     }
+  }
+
+  private long repair(Connection connection, String service, long newest) throws Exception {
+    ServiceRow.State state = requireCompared(connection, service);
+    if (!repairsOf(service).isEmpty() || state.stopped() != null) {
+      // This locks the row, so the relay can't number any messages until the commit.
+      ServiceRow.resume(connection, newest);
+    }
+    for (Work<?> repair : repairsOf(service)) {
+      repair.in(connection);
+    }
+    return newest;
   }
 
   /** In any other database, the repairs could hide losses that were never listed. */

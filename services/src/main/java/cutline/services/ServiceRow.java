@@ -24,7 +24,7 @@ final class ServiceRow {
   /**
    * An SQL expression that identifies the database and its server process. It returns the server's
    * id, a dot, and {@link #PROCESS}. A physical copy, such as a standby, has the same ids but a
-   * different start time. The server has to read its id from a file, so use this only for joining.
+   * different start time. The server has to read its id from a file, so use this sparingly.
    */
   static final String SERVER =
       "(SELECT concat(system_identifier, '.', %s) FROM pg_control_system())".formatted(PROCESS);

@@ -9,10 +9,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -38,11 +39,11 @@ final class TopicLog implements AutoCloseable {
    * What a service will have handled when it has read its topic from the stored offsets to the end.
    *
    * @param last the last message in each channel
-   * @param mayHaveDropped whether some of these messages precede a copy of the last handled one. A
-   *     running service may be past its stored offset, and may have dropped them because they
-   *     arrived too early
+   * @param uncertain the channels in which some of these messages precede a copy of the last
+   *     handled one. A running service may be past its stored offset, and may have dropped them
+   *     because they arrived too early
    */
-  record Forecast(Map<ChannelName, Position> last, boolean mayHaveDropped) {}
+  record Forecast(Map<ChannelName, Position> last, Set<ChannelName> uncertain) {}
 
   private final MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
   private final long epoch;
@@ -66,12 +67,14 @@ final class TopicLog implements AutoCloseable {
   }
 
   /**
-   * Reads a service's topic from the offsets {@code next}, as the service would after {@code
-   * handled}.
+   * Reads a service's topic.
+   *
+   * @param handled the last messages that the service has handled so far
+   * @param next the stored offset in each partition
    */
   Forecast forecast(String service, Map<ChannelName, Position> handled, Map<Integer, Long> next) {
     Map<ChannelName, Position> last = new HashMap<>(handled);
-    AtomicBoolean mayHaveDropped = new AtomicBoolean();
+    Set<ChannelName> uncertain = new HashSet<>();
     for (int partition = 0; partition < Broker.PARTITIONS; partition++) {
       read(
           place(new ChannelName(service, partition)),
@@ -84,11 +87,11 @@ final class TopicLog implements AutoCloseable {
                 && message.previous() == before.checksum()) {
               last.put(origin, position);
             } else if (position.equals(handled.get(origin)) && !position.equals(before)) {
-              mayHaveDropped.set(true);
+              uncertain.add(origin);
             }
           });
     }
-    return new Forecast(last, mayHaveDropped.get());
+    return new Forecast(last, uncertain);
   }
 
   /**

@@ -287,4 +287,16 @@ class LossesTest extends ServiceFixture {
     assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of(from, sender)))
         .hasMessageContainingAll("must also include", to);
   }
+
+  @Test
+  void aBacklogInAHealthyChannelIsNotAwaited() throws Exception {
+    addToTopic(3, 2, 1);
+    receive(3, after(1));
+    send(sender, to, "m2");
+    execute(
+        sender,
+        "UPDATE cutline.outbox SET at = to_timestamp(0.0002), partition = 3, number = 2, previous = "
+            + after(1).checksum());
+    assertThat(find().list()).isEmpty();
+  }
 }

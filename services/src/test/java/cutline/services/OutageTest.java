@@ -22,20 +22,20 @@ class OutageTest extends ServiceFixture {
 
   @Test
   void readOnlyConnectionsAreReplaced() throws Exception {
-    DataSource database = database("standby");
-    idle("standby", database);
+    DataSource database = database("switchover");
+    idle("switchover", database);
     setClock(database, "pg_catalog.clock_timestamp()");
     execute(database, "UPDATE cutline.service SET joined = NULL");
-    send(database, "standby", "one");
-    Servers.POSTGRES.execute("ALTER DATABASE standby SET default_transaction_read_only = on");
+    send(database, "switchover", "one");
+    Servers.POSTGRES.execute("ALTER DATABASE switchover SET default_transaction_read_only = on");
     try (HikariDataSource pool = new HikariDataSource()) {
-      pool.setJdbcUrl(Servers.POSTGRES.url("standby"));
+      pool.setJdbcUrl(Servers.POSTGRES.url("switchover"));
       pool.setUsername(PostgresCluster.SERVICE);
-      try (Service service = start("standby", pool)) {
+      try (Service service = start("switchover", pool)) {
         await()
             .atMost(TIMEOUT)
             .untilAsserted(() -> assertThat(service.status().blocked()).contains("read-only"));
-        Servers.POSTGRES.execute("ALTER DATABASE standby RESET default_transaction_read_only");
+        Servers.POSTGRES.execute("ALTER DATABASE switchover RESET default_transaction_read_only");
         awaitEffects(database, "one");
       }
     }

@@ -1,5 +1,6 @@
 package cutline.cli.backup;
 
+import cutline.backup.BackupException;
 import cutline.backup.Services;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
@@ -78,11 +79,15 @@ final class AcceptLossCommand implements Callable<Integer> {
         acceptance.run();
       }
     } catch (Exception e) {
+      boolean isOutdated =
+          e instanceof BackupException known && known.kind() == BackupException.Kind.INCOMPLETE;
       if (json) {
-        out.println(",\"accepted\":null}");
+        out.printf(",\"accepted\":%s}%n", isOutdated ? "false" : "null");
       } else if (!losses.isEmpty()) {
         out.println(
-            "Keep this list: some of the losses may have been accepted. The next list repeats the others.");
+            isOutdated
+                ? "Discard this list: it is out of date, and nothing was accepted."
+                : "Keep this list: some of the losses may have been accepted.");
       }
       throw e;
     }
