@@ -101,6 +101,7 @@ class CrashTest {
         .atMost(Duration.ofMinutes(2))
         .ignoreExceptions()
         .until(() -> !get("/metrics").contains("cutline_inbox_waiting 0\n"));
+    setAsideAndAwaitRetry();
     for (int i = 0; i < BACKUPS; i++) {
       String victim = VICTIMS.get(i % VICTIMS.size());
       FutureTask<JsonNode> taking = new FutureTask<>(this::take);
@@ -128,6 +129,18 @@ class CrashTest {
     assertThat(sidecar.waitFor(2, TimeUnit.MINUTES)).isTrue();
     String released = "SELECT relay_until = '-infinity' FROM cutline.service";
     assertThat(database("mail").queryForObject(released, Boolean.class)).isTrue();
+  }
+
+  private void setAsideAndAwaitRetry() {
+    String move =
+        """
+        WITH moved AS (DELETE FROM cutline.inbox RETURNING sender, key, type, headers, payload)
+        INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason) SELECT *, 'test' FROM moved
+        """;
+    await().atMost(Duration.ofMinutes(2)).until(() -> database("shipping").update(move) > 0);
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> orders("shipping", "SELECT id FROM cutline.set_aside").isEmpty());
   }
 
   private JsonNode take() throws Exception {

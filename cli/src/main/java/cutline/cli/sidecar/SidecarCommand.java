@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -37,11 +38,12 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class SidecarCommand implements Callable<Integer> {
 
-  /** Enough for the relay, the receiver, a health check and two backups. */
-  private static final int MAX_CONNECTIONS = 6;
+  /** Enough for the relay, the receiver, a retry, a health check and two backups. */
+  private static final int MAX_CONNECTIONS = 7;
 
   private static final int CONNECTION_TIMEOUT_MILLIS = 5_000;
   private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
   private static final System.Logger LOG = System.getLogger(Service.class.getName());
 
   @Option(
@@ -90,7 +92,7 @@ public final class SidecarCommand implements Callable<Integer> {
       if (listen != null) {
         serve(listen, new Monitor(service, database));
       }
-      service.retry(); // Whatever kept these messages out of the inbox may have been fixed.
+      Thread.ofPlatform().daemon().start(() -> retrySetAside(service, database));
       System.out.printf("The sidecar of %s is running. Press Ctrl-C to stop it.%n", name);
       watchInbox(database);
     } catch (InterruptedException e) {
@@ -108,6 +110,18 @@ public final class SidecarCommand implements Callable<Integer> {
           "Kafka at %s: %s".formatted(kafka.get("bootstrap.servers"), cause.getMessage()));
     }
     return interrupts.exitCode();
+  }
+
+  /** Whatever has kept messages out of the inbox, such as a long lock, may be over by now. */
+  private void retrySetAside(Service service, HikariDataSource database) {
+    while (!database.isClosed()) {
+      try {
+        service.retry();
+      } catch (Exception e) {
+        LOG.log(Level.WARNING, name + ": could not retry the set-aside messages: " + e);
+      }
+      LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+    }
   }
 
   /** Takes messages away from frozen instances of the service, until this thread is interrupted. */
