@@ -261,7 +261,10 @@ final class Membership {
         || joined.equals(identity.server())) {
       return;
     }
-    if (owner != null && !isOlder(owner) && !owner.id().equals(identity.id())) {
+    if (owner != null
+        && !isOlder(owner)
+        && !owner.id().equals(identity.id())
+        && !owner.id().equals(identity.joining())) {
       throw new IllegalStateException(
           "another database has taken over service %s: connect to %s instead"
                   .formatted(service, owner.address())

@@ -18,9 +18,10 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
   private static final String PIN =
       """
       ROLLBACK; BEGIN ISOLATION LEVEL REPEATABLE READ;
-      SET LOCAL idle_in_transaction_session_timeout = '2min';
+      SET LOCAL idle_in_transaction_session_timeout = '2min'; SET LOCAL lock_timeout = '10s';
       SELECT CASE WHEN ? THEN pg_export_snapshot() END, lsn::text, ('x' || left(pg_walfile_name(lsn), 8))::bit(32)::int
-      FROM pg_current_wal_insert_lsn() lsn
+      FROM pg_current_wal_insert_lsn() lsn;
+      SAVEPOINT unlocked
       """;
 
   /**
@@ -41,7 +42,12 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
 
   ServicePart read(String service) {
     try {
-      return ServicePart.read(transaction.connection(), service, exported, lsn, timeline);
+      ServicePart part =
+          ServicePart.read(transaction.connection(), service, exported, lsn, timeline);
+      if (exported != null) { // The pin stays open, and its locks would hold up VACUUM FULL.
+        Database.update(transaction.connection(), "ROLLBACK TO unlocked");
+      }
+      return part;
     } catch (SQLException e) {
       return failed(service, e);
     }

@@ -225,6 +225,10 @@ final class Retries {
       for (Class<?> type = cause.getClass(); type != null; type = type.getSuperclass()) {
         implied = IMPLIED_STATES.getOrDefault(type.getName(), implied);
       }
+      if (cause.getClass() == SQLException.class
+          && "Connection is closed".equals(cause.getMessage())) {
+        return "08003"; // HikariCP gives no SQLSTATE once it has discarded a broken connection.
+      }
       if (cause instanceof SQLException e && e.getSQLState() != null && !isWrapper(e)) {
         String state = isStalePlan(e) ? "40001" : e.getSQLState(); // Retry it like a conflict.
         return implied.isEmpty() || state.matches(TEMPORARY) ? state : implied;

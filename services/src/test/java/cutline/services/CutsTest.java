@@ -226,6 +226,23 @@ class CutsTest extends ServiceFixture {
     }
   }
 
+  @Test
+  void aPinKeepsItsStateButNoLocks() throws Exception {
+    DataSource database = database("pin-locks");
+    try (Pin pin = Pin.take(new Database(database), true);
+        OpenTransaction dump = OpenTransaction.begin(database)) {
+      assertThat(pin.read("pin-locks").reason()).isNull();
+      execute(
+          database,
+          "BEGIN; LOCK cutline.outbox, cutline.inbox NOWAIT; INSERT INTO effect VALUES ('late'); COMMIT");
+      run(
+          dump.connection(),
+          "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '%s'"
+              .formatted(pin.exported()));
+      assertThat(Database.number(dump.connection(), "SELECT count(*) FROM effect")).isZero();
+    }
+  }
+
   private static final String PINS =
       """
       SELECT count(*) FROM pg_stat_activity

@@ -292,6 +292,9 @@ class LossesTest extends ServiceFixture {
   void aBacklogInAHealthyChannelIsNotAwaited() throws Exception {
     addToTopic(3, 2, 1);
     receive(3, after(1));
+    execute(
+        sender,
+        "INSERT INTO cutline.sent VALUES ('%s', 3, 2, %d, 1)".formatted(to, after(2).checksum()));
     send(sender, to, "m2");
     execute(
         sender,

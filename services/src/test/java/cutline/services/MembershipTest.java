@@ -290,6 +290,8 @@ class MembershipTest extends ServiceFixture {
           ControlTopic.JOIN,
           "twice %s %s %s 0 address".formatted(was.id(), was.joined(), was.joining()));
     }
+    assertThat(Losses.between(Servers.KAFKA.settings(), Map.of("twice", database)).list())
+        .isEmpty();
     start("twice", database);
     send(database, "twice", "two");
     awaitEffects(database, "one", "two");

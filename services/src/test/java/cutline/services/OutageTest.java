@@ -1,6 +1,7 @@
 package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -67,6 +68,18 @@ class OutageTest extends ServiceFixture {
       closeLater(Service.start("outage", database, Servers.KAFKA.settings(), handler));
       send(source, "outage", "one");
       awaitEffects(source, "one");
+    }
+  }
+
+  @Test
+  void aConnectionThatThePoolHasDiscardedIsATemporaryError() throws Exception {
+    try (HikariDataSource pool = PostgresCluster.pool(Servers.POSTGRES.url(PostgresCluster.USER));
+        Connection connection = pool.getConnection()) {
+      assertThatThrownBy(() -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())"))
+          .isInstanceOf(SQLException.class);
+      assertThatThrownBy(() -> run(connection, "SELECT 1"))
+          .extracting(Retries::state)
+          .isEqualTo("08003");
     }
   }
 }
