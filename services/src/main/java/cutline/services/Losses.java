@@ -45,10 +45,15 @@ public final class Losses {
     REPEATED
   }
 
-  public record AffectedMessage(Instant sentAt, String type, @Nullable String key) {
+  /**
+   * A message that a loss affects.
+   *
+   * @param sha256 the hash of its payload, in hexadecimal
+   */
+  public record AffectedMessage(Instant sentAt, String type, @Nullable String key, String sha256) {
     private static AffectedMessage of(Content content) {
       Instant sentAt = Instant.EPOCH.plus(content.sentAt(), ChronoUnit.MICROS);
-      return new AffectedMessage(sentAt, content.type(), content.key());
+      return new AffectedMessage(sentAt, content.type(), content.key(), content.sha256());
     }
   }
 

@@ -108,7 +108,7 @@ final class AcceptLossCommand implements Callable<Integer> {
     String messages = BackupText.messages(loss.count());
     String what =
         switch (loss.kind()) {
-          case FORGOTTEN -> "%2$s has handled %3$s that %1$s no longer knows of";
+          case FORGOTTEN -> "%2$s has received %3$s that %1$s no longer knows of";
           case GONE -> "%2$s has lost %3$s that can't be sent again";
           case REPEATED ->
               "%2$s may handle %3$s twice, because Kafka no longer shows what it has handled";
@@ -116,14 +116,16 @@ final class AcceptLossCommand implements Callable<Integer> {
     out.println(("%1$s → %2$s: " + what).formatted(loss.sender(), loss.receiver(), messages));
     for (AffectedMessage message : loss.messages()) {
       String key = message.key() == null ? "" : ", key " + message.key();
-      out.println(Untrusted.line("  %s  %s%s".formatted(message.sentAt(), message.type(), key)));
+      out.println(
+          Untrusted.line(
+              "  %s  %.12s  %s%s"
+                  .formatted(message.sentAt(), message.sha256(), message.type(), key)));
     }
   }
 
   private boolean isConfirmed() throws IOException {
-    PrintWriter err = spec.commandLine().getErr();
-    err.print("Accept this loss, and let all services continue? [y/N] ");
-    err.flush();
+    // With tee, a question on standard error could overtake the list.
+    spec.commandLine().getOut().printf("Accept this loss, and let all services continue? [y/N] ");
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     return "y".equalsIgnoreCase(in.readLine());

@@ -31,7 +31,7 @@ class AcceptLossCommandTest {
               "b",
               Kind.FORGOTTEN,
               500,
-              Collections.nCopies(500, new AffectedMessage(Instant.EPOCH, "paid", "c-1"))));
+              Collections.nCopies(500, new AffectedMessage(Instant.EPOCH, "paid", "c-1", "ab"))));
 
   private final StringWriter text = new StringWriter();
   private final PrintWriter out = new PrintWriter(new BufferedWriter(text));
