@@ -146,7 +146,7 @@ record Finding(Fault fault, Set<Round> rounds, int count) {
             .filter(result -> result.round() == Round.LATE || result.round() == Round.OVERTAKING)
             .anyMatch(result -> result.obstacle().isEmpty() && result.isConclusive());
     return results.stream()
-        .filter(result -> works && result.round() == Round.SEGMENTS)
+        .filter(result -> works && result.round() == Round.SEGMENTS && !result.hasKeptReading())
         .flatMap(result -> result.obstacle().stream())
         .filter(fault -> !isUsual(fault.mistake(), results))
         .map(fault ->

@@ -49,6 +49,11 @@ record RoundResult(
     return audit.snapshots().size() > 0 && !new Standstill(audit.snapshots()).isReached();
   }
 
+  /** Whether the bank kept taking exact snapshots after its transfers had stopped. */
+  boolean hasKeptReading() {
+    return audit.faults().isEmpty() && new Standstill(audit.snapshots()).hasOnlyMoneyStopped();
+  }
+
   /** Whether money was in flight during a snapshot. */
   boolean hadMoneyInFlight() {
     return !audit.snapshots().withMoneyInFlight().isEmpty();

@@ -62,8 +62,13 @@ final class Standstill {
 
   /** Whether the bank can't just be slow, because it has done so much else in the meantime. */
   boolean isCertain() {
-    return (isWithoutMoney() && partsSinceMoney() / branches.size() >= MIN_OVERDUE)
+    return hasOnlyMoneyStopped()
         || snapshot.flatMap(snapshots::debtor).filter(this::hasContinued).isPresent();
+  }
+
+  /** Whether the bank has taken many more snapshots since it stopped sending money. */
+  boolean hasOnlyMoneyStopped() {
+    return isWithoutMoney() && partsSinceMoney() / branches.size() >= MIN_OVERDUE;
   }
 
   private long partsSinceMoney() {

@@ -96,6 +96,23 @@ class GradeReportTest {
   }
 
   @Test
+  void aBankThatKeepsTakingExactSnapshotsReadsMessagesOneByOne() {
+    takeSnapshot(1, 5);
+    RoundResult passed = result(Round.LATE, false);
+    for (long snapshot = 2; snapshot < 40; snapshot++) {
+      bank.sleep(Duration.ofSeconds(1))
+          .start("A", snapshot)
+          .arrive(bank.mark("A", "B", snapshot))
+          .arrive(bank.mark("B", "A", snapshot))
+          .returned("A", snapshot, Script.OPENING + 5, 0)
+          .returned("B", snapshot, Script.OPENING - 5, 0);
+    }
+    Fault standstill = new Fault(Mistake.STOPPED, "A", "the branches stopped sending money");
+    assertThat(summary(passed, result(Round.SEGMENTS, false, standstill)))
+        .isEqualTo("1 of 5 rounds passed: transfers stop");
+  }
+
+  @Test
   void aRoundIsRepeatedIfABusyMachineMayHaveJoinedItsMessages() {
     takeSnapshot(1, 5);
     Fault crash = new Fault(Mistake.ENDED, "A", "A ended with exit code 1");
