@@ -163,7 +163,6 @@ public final class Losses {
   private void compare() throws Exception {
     // The services may be running, so read what the senders have deleted before reading what the
     // receivers have handled. Otherwise, a receiver could seem to lack a message.
-
     for (Map.Entry<String, Database> sender : databases.entrySet()) {
       sent.put(sender.getKey(), sender.getValue().transaction(Sent::all));
     }
@@ -230,7 +229,7 @@ public final class Losses {
     try (ControlTopic control = new ControlTopic(broker, epoch)) {
       for (String service : databases.keySet()) {
         ServiceRow.Identity identity = database(service).transaction(ServiceRow::identity);
-        servers.put(service, identity.server());
+        servers.putIfAbsent(service, identity.server());
         RelayRight none = new RelayRight(database(service), "none");
         new Membership(service, none, control, identity).requireOwner();
       }
@@ -330,6 +329,7 @@ public final class Losses {
     for (String service : databases.keySet()) { // If possible, fail before anything is changed.
       database(service).transaction(connection -> requireCompared(connection, service));
     }
+    requireOwners();
     long newest = newestSnapshot();
     for (Gap gap : gaps) {
       database(gap.receiver()).transaction(gap::lock);

@@ -155,9 +155,11 @@ class MembershipTest extends ServiceFixture {
     assertThat(awaitStopped(start("primary", standby)))
         .contains("another database is already active");
     assertThat(stopped(service)).isNull();
+    Losses outdated = Losses.between(Servers.KAFKA.settings(), Map.of("primary", original));
     // Follow the advice in the error message, so that the copy replaces the original.
     execute(standby, "UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL");
     assertThat(awaitStopped(service)).contains("has taken over");
+    assertThatThrownBy(outdated::accept).hasMessageContaining("has taken over");
     send(standby, "primary", "one");
     awaitEffects(standby, "one");
     service.close();
