@@ -112,7 +112,7 @@ public final class SidecarCommand implements Callable<Integer> {
     return interrupts.exitCode();
   }
 
-  /** Whatever has kept messages out of the inbox, such as a long lock, may be over by now. */
+  /** Retries regularly, because the cause, such as a long lock, may be temporary. */
   private void retrySetAside(Service service, HikariDataSource database) {
     while (!database.isClosed()) {
       try {
