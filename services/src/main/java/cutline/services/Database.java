@@ -287,8 +287,8 @@ final class Database {
 
   /** Returns whether a handler has ended its transaction, which closes the library's cursor. */
   static boolean hasEndedTransaction(@Nullable Throwable failure) {
-    return Retries.state(failure).equals(NO_SUCH_CURSOR)
-        && Retries.text(failure).contains("cutline_handling");
+    return Errors.state(failure).equals(NO_SUCH_CURSOR)
+        && Errors.text(failure).contains("cutline_handling");
   }
 
   private static void requireCursor(SQLException failure) {

@@ -59,7 +59,7 @@ final class Delivery {
   /** The last handler that was still running at a check, after 20 seconds or more. */
   private volatile @Nullable Running slow;
 
-  /** The handler that was running at the last check, if that check couldn't reach the database. */
+  /** The handler that was running during an outage, unless its transaction has survived. */
   private volatile @Nullable Running disconnected;
 
   private volatile boolean isReplaced;
@@ -104,7 +104,7 @@ final class Delivery {
         return Confirmations.apply(connection, all);
       });
     } catch (SQLException e) {
-      throw Retries.LOCK_TIMEOUT.equals(e.getSQLState()) ? new Refused(false, e) : e;
+      throw Errors.LOCK_TIMEOUT.equals(e.getSQLState()) ? new Refused(false, e) : e;
     }
   }
 
@@ -125,7 +125,7 @@ final class Delivery {
     } catch (Throwable e) {
       // If there was a lock conflict before the handler was called, the message isn't to blame:
       // another instance is still handling the same partition.
-      if (isHandled.get() || Retries.state(e).matches(Retries.CONFLICT)) {
+      if (isHandled.get() || Errors.state(e).matches(Errors.CONFLICT)) {
         throw new Refused(isHandled.get(), e);
       }
       throw e;
@@ -141,7 +141,7 @@ final class Delivery {
           connection -> takeBatch(connection, batch, isDurable),
           new KeepAlive(Batch.HANDLER_TIMEOUT, this::abandonBatch, () -> false));
     } catch (Throwable e) {
-      service.log(Level.DEBUG, "handling messages one at a time: " + Retries.text(e), null);
+      service.log(Level.DEBUG, "handling messages one at a time: " + Errors.text(e), null);
       return false;
     } finally {
       afterHandler();
@@ -356,7 +356,9 @@ final class Delivery {
     }
     try {
       boolean isLost = current != null && database.isLost(current.transaction(), service::warn);
-      disconnected = null;
+      if (!isLost) {
+        disconnected = null;
+      }
       return isLost;
     } catch (SQLException e) {
       disconnected = current;

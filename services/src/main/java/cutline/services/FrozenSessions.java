@@ -39,11 +39,11 @@ final class FrozenSessions {
    */
   static void endAfter(Throwable failure, Database database, Consumer<String> log) {
     try {
-      if (Retries.mayHaveWaitedForLock(failure) && database.transaction(FrozenSessions::end) > 0) {
+      if (Errors.mayHaveWaitedForLock(failure) && database.transaction(FrozenSessions::end) > 0) {
         log.accept("ended the transaction of a frozen instance");
       }
     } catch (Exception e) {
-      log.accept("could not look for frozen instances: " + Retries.text(e));
+      log.accept("could not look for frozen instances: " + Errors.text(e));
     }
   }
 

@@ -18,19 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandlerConnection implements AutoCloseable {
 
+  /** Matches spaces or a comment. */
+  private static final String GAP = "(?:\\s++|--[^\n\r]*+|/\\*(?:(?!\\*/).)*+\\*/)";
+
   /** Matches the spaces, semicolons and comments before a statement. */
-  private static final String SKIP = "(?:\\s++|;|--[^\n\r]*+|/\\*(?:(?!\\*/).)*+\\*/)*+";
+  private static final String SKIP = "(?:;|" + GAP + ")*+";
 
   private static final Pattern ENDS =
       pattern(
           SKIP
-              + "(COMMIT|END|ABORT|PREPARE\\s+TRANSACTION"
-              + "|ROLLBACK(?!\\s+((WORK|TRANSACTION)\\s+)?TO))\\b.*");
+              + "(COMMIT|END|ABORT|PREPARE TRANSACTION|ROLLBACK(?! ((WORK|TRANSACTION) )?TO))\\b.*");
 
   private static final Pattern SETS_SESSION =
-      pattern(SKIP + "(SET(?!\\s+(LOCAL|CONSTRAINTS|TRANSACTION)\\b)|RESET|DISCARD)\\b.*");
+      pattern(SKIP + "(SET(?! (LOCAL|CONSTRAINTS|TRANSACTION)\\b)|RESET|DISCARD)\\b.*");
 
-  private static final Pattern CLOSES_ALL = pattern(SKIP + "CLOSE\\s+ALL\\b.*");
+  private static final Pattern CLOSES_ALL = pattern(SKIP + "CLOSE ALL\\b.*");
 
   /** A single statement of these kinds can't commit or undo what other messages have done. */
   private static final Pattern PLAIN =
@@ -61,8 +63,10 @@ final class HandlerConnection implements AutoCloseable {
     this.isBatch = isBatch;
   }
 
+  /** A space in {@code regex} stands for any spaces and comments between two words. */
   private static Pattern pattern(String regex) {
-    return Pattern.compile(regex, Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    return Pattern.compile(
+        regex.replace(" ", GAP + "++"), Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
   }
 
   /**
@@ -116,7 +120,7 @@ final class HandlerConnection implements AutoCloseable {
                 ? proxy(returned, result, self)
                 : result;
           } catch (InvocationTargetException e) {
-            if (Retries.state(e.getCause()).equals(REFUSED_COMMIT)) {
+            if (Errors.state(e.getCause()).equals(REFUSED_COMMIT)) {
               reason = MUST_NOT_END;
             }
             throw e.getCause();

@@ -1,7 +1,5 @@
 package cutline.services;
 
-import java.sql.BatchUpdateException;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,38 +19,9 @@ final class Retries {
   private static final int MAX_PAUSE_FACTOR = 10;
   private static final Duration REPORT_DELAY = Duration.ofSeconds(5);
   private static final Duration POSTPONED_REPORT_DELAY = Duration.ofSeconds(10);
-  private static final int MAX_CAUSES = 20;
 
   /** Stands for a partition if the whole receiver has failed. */
   static final int ALL_PARTITIONS = -1;
-
-  static final String LOCK_TIMEOUT = "55P03";
-  private static final String CANCELED = "57014";
-  private static final String ALREADY_ABORTED = "25P02";
-
-  /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
-  private static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03|25P04";
-
-  /** SQLSTATEs of conflicts with other transactions. */
-  static final String CONFLICT = "40...|" + LOCK_TIMEOUT;
-
-  /** SQLSTATEs for errors that a handler, a pool or a framework declares to be temporary. */
-  private static final Map<String, String> IMPLIED_STATES =
-      Map.of(
-          "java.sql.SQLTransientException",
-          "08000",
-          "java.sql.SQLRecoverableException",
-          "08000",
-          "jakarta.persistence.OptimisticLockException",
-          "40001",
-          "org.hibernate.StaleStateException",
-          "40001",
-          "org.jooq.exception.DataChangedException",
-          "40001",
-          "org.springframework.dao.TransientDataAccessException",
-          "40001",
-          "org.springframework.jdbc.CannotGetJdbcConnectionException",
-          "08000");
 
   /**
    * The failed attempts to handle a message. The last one leaves a {@code verdict}.
@@ -106,28 +75,29 @@ final class Retries {
     Duration spent = last.spent().plus(attempt).plus(pause);
     if (spent.compareTo(REPORT_DELAY) >= 0) {
       String reason =
-          "a message can't be handled, and other messages are waiting for it: " + text(why);
+          "a message can't be handled, and other messages are waiting for it: " + Errors.text(why);
       if (blocked == null) {
         log.accept(reason);
       }
       blocked = reason;
       blockedAt = now;
     }
-    boolean isTemporary = state(why).matches(TEMPORARY);
+    String state = Errors.state(why);
+    boolean isTemporary = state.matches(Errors.TEMPORARY);
     boolean mayWait =
         isTemporary && (gaveUpAt == null || now.minus(gaveUpAt).compareTo(MAX_RETRY_TIME) > 0);
     // If the message crashes the database, most of the time passes between the attempts.
     boolean keepsCrashing =
-        !state(why).matches(CONFLICT) && now.minus(last.since()).compareTo(MAX_RETRY_TIME) > 0;
+        !state.matches(Errors.CONFLICT) && now.minus(last.since()).compareTo(MAX_RETRY_TIME) > 0;
     boolean mayRetry = (mayWait && !keepsCrashing) || attempts < MAX_ATTEMPTS;
     boolean isTooSlow =
-        spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state(why).equals(CANCELED));
+        spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state.equals(Errors.CANCELED));
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
     boolean isLast = !mayRetry || isTooSlow || Database.hasEndedTransaction(why);
     if (isLast && isTemporary) {
       gaveUpAt = now;
     }
-    String verdict = last.verdict() == null && isLast ? text(why) : last.verdict();
+    String verdict = last.verdict() == null && isLast ? Errors.text(why) : last.verdict();
     failures.put(partition, new Failure(sentAt, last.since(), attempts, spent, verdict));
     return verdict == null ? pause : null;
   }
@@ -151,7 +121,8 @@ final class Retries {
   void postpone(int partition, @Nullable Throwable why, Duration now) {
     Postponed before = postponed.getOrDefault(partition, new Postponed(now, now, ""));
     Postponed after =
-        new Postponed(before.since(), now, "messages have been waiting for seconds: " + text(why));
+        new Postponed(
+            before.since(), now, "messages have been waiting for seconds: " + Errors.text(why));
     postponed.put(partition, after);
     if (after.isLong() && !before.isLong()) {
       log.accept(after.reason());
@@ -196,74 +167,5 @@ final class Retries {
     postponed.remove(partition);
     failures.remove(partition);
     blocked = null;
-  }
-
-  /** Describes an error and its cause, even if the error's own methods throw. */
-  static String text(@Nullable Throwable why) {
-    try {
-      Throwable cause = why;
-      for (int i = 0; i < MAX_CAUSES && cause != null && cause.getCause() != null; i++) {
-        cause = cause.getCause();
-      }
-      String text = "" + why;
-      return text.contains("" + cause) ? text : text + ", caused by " + cause;
-    } catch (RuntimeException | Error e) {
-      return "" + (why == null ? null : why.getClass());
-    }
-  }
-
-  /** A handler's own query timeout may end its wait for a lock before the lock timeout does. */
-  static boolean mayHaveWaitedForLock(Throwable failure) {
-    return state(failure).matches(LOCK_TIMEOUT + "|" + CANCELED);
-  }
-
-  /** Returns the SQLSTATE that decides how to treat a failure; an empty string if there is none. */
-  static String state(@Nullable Throwable failure) {
-    Throwable cause = failure;
-    String implied = "";
-    for (int i = 0; i < MAX_CAUSES && cause != null; i++) { // Causes may form a cycle.
-      for (Class<?> type = cause.getClass(); type != null; type = type.getSuperclass()) {
-        implied = IMPLIED_STATES.getOrDefault(type.getName(), implied);
-      }
-      if (cause.getClass() == SQLException.class
-          && "Connection is closed".equals(cause.getMessage())) {
-        return "08003"; // HikariCP gives no SQLSTATE once it has discarded a broken connection.
-      }
-      if (cause instanceof SQLException e && e.getSQLState() != null && !isWrapper(e)) {
-        String state = isStalePlan(e) ? "40001" : e.getSQLState(); // Retry it like a conflict.
-        return implied.isEmpty() || state.matches(TEMPORARY) ? state : implied;
-      }
-      cause = cause.getCause();
-    }
-    return implied;
-  }
-
-  /** Returns whether an error says only that a JDBC batch or an earlier statement has failed. */
-  private static boolean isWrapper(SQLException failure) {
-    return failure.getCause() instanceof SQLException
-        && (failure instanceof BatchUpdateException
-            || ALREADY_ABORTED.equals(failure.getSQLState()));
-  }
-
-  /**
-   * After a table has been altered, a prepared query may fail once on each connection in the pool.
-   */
-  private static boolean isStalePlan(SQLException failure) {
-    return "0A000".equals(failure.getSQLState())
-        && (text(failure).contains("cached plan")
-            || routine(failure).equals("RevalidateCachedQuery"));
-  }
-
-  /**
-   * Returns the server function that raised an error, or an empty string if the driver doesn't
-   * report it. Unlike the message, its name is never translated.
-   */
-  private static String routine(SQLException failure) {
-    try { // The application brings its own driver.
-      Object details = failure.getClass().getMethod("getServerErrorMessage").invoke(failure);
-      return details == null ? "" : "" + details.getClass().getMethod("getRoutine").invoke(details);
-    } catch (ReflectiveOperationException e) {
-      return "";
-    }
   }
 }

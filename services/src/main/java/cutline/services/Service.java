@@ -187,7 +187,7 @@ public final class Service implements AutoCloseable {
         if (!isOpen) {
           return;
         }
-        warn("restarting the %s after an error: %s".formatted(what, Retries.text(e)));
+        warn("restarting the %s after an error: %s".formatted(what, Errors.text(e)));
       }
       Thread.interrupted(); // An interrupt was meant for the run that has just ended.
       LockSupport.parkNanos(RETRY_DELAY.toNanos());

@@ -57,7 +57,7 @@ final class SetAsideRetry {
           FrozenSessions.endAfter(e, database, log); // Otherwise, later calls would fail, too.
           attempt.report(
               result.state() == Future.State.FAILED && !attempt.isAbandoned
-                  ? Retries.text(result.exceptionNow())
+                  ? Errors.text(result.exceptionNow())
                   : "its handler did not return");
         }
       }
@@ -101,7 +101,7 @@ final class SetAsideRetry {
       try {
         messages = database.begin(connection, stored, sql, waiting.id());
       } catch (SQLException e) {
-        isLocked = Retries.LOCK_TIMEOUT.equals(e.getSQLState());
+        isLocked = Errors.LOCK_TIMEOUT.equals(e.getSQLState());
         throw e;
       }
       for (Message message : messages) {
@@ -128,7 +128,7 @@ final class SetAsideRetry {
         database.transaction(
             own -> Database.update(own, sql, database.storable(own, why), waiting.id()));
       } catch (SQLException e) {
-        if (!Retries.LOCK_TIMEOUT.equals(e.getSQLState())) {
+        if (!Errors.LOCK_TIMEOUT.equals(e.getSQLState())) {
           throw e;
         }
         log.accept(failed + why);

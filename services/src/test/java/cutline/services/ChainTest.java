@@ -121,7 +121,7 @@ class ChainTest extends ServiceFixture {
               Refused.class,
               refused -> {
                 assertThat(refused.isToBlame).isTrue();
-                assertThat(Retries.state(refused)).isEqualTo(way.getValue());
+                assertThat(Errors.state(refused)).isEqualTo(way.getValue());
               });
       assertOnlyTheFirstIsDone(database);
     }

@@ -46,6 +46,7 @@ class OutageTest extends ServiceFixture {
   void aMessageIsNotBlamedIfItsHandlerHangsBecauseOfAnOutage() throws Exception {
     DataSource source = database("outage");
     AtomicBoolean hasHung = new AtomicBoolean();
+    AtomicBoolean isBack = new AtomicBoolean();
     MessageHandler handler =
         (connection, sender, message) -> {
           if (!hasHung.getAndSet(true)) { // The transaction is gone, and no answer comes.
@@ -58,15 +59,18 @@ class OutageTest extends ServiceFixture {
         new HikariDataSource() {
           @Override
           public Connection getConnection() throws SQLException {
-            if (Arrays.toString(new Exception().getStackTrace()).contains("Database.isLost")) {
+            if (Arrays.toString(new Exception().getStackTrace()).contains("Database.isLost")
+                && !isBack.getAndSet(true)) {
               throw new SQLException("unreachable", "08001");
             }
             return source.getConnection();
           }
         }) {
-      Database database = new Database(flaky, null, Duration.ofSeconds(25));
+      // The check after 20 seconds fails, and the one after 40 finds the transaction gone.
+      Database database = new Database(flaky, null, Duration.ofSeconds(45));
       closeLater(Service.start("outage", database, Servers.KAFKA.settings(), handler));
       send(source, "outage", "one");
+      await().atMost(TIMEOUT).untilTrue(isBack);
       awaitEffects(source, "one");
     }
   }
@@ -78,7 +82,7 @@ class OutageTest extends ServiceFixture {
       assertThatThrownBy(() -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())"))
           .isInstanceOf(SQLException.class);
       assertThatThrownBy(() -> run(connection, "SELECT 1"))
-          .extracting(Retries::state)
+          .extracting(Errors::state)
           .isEqualTo("08003");
     }
   }

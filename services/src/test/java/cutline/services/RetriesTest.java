@@ -77,7 +77,7 @@ class RetriesTest {
             attempts(
                 1, new SQLTransientException("not yet", new SQLException("no parent", "23503"))))
         .isGreaterThan(50);
-    assertThat(Retries.state(new SQLTransientException("later", "HYT00"))).isEqualTo("08000");
+    assertThat(Errors.state(new SQLTransientException("later", "HYT00"))).isEqualTo("08000");
   }
 
   @Test
@@ -187,7 +187,7 @@ class RetriesTest {
     Retries thawed = new Retries(line -> {});
     Duration frozen = Retries.MAX_RETRY_TIME.plusSeconds(10);
     thawed.fail(0, 1, new SQLException("idle for too long", "25P03"), frozen, frozen);
-    SQLException locked = new SQLException("locked", Retries.LOCK_TIMEOUT);
+    SQLException locked = new SQLException("locked", Errors.LOCK_TIMEOUT);
     for (int i = 0; i < 20; i++) {
       assertThat(thawed.fail(1, 2, locked, Duration.ZERO, frozen.plusSeconds(i))).isNotNull();
     }

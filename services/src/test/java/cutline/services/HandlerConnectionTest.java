@@ -1,0 +1,52 @@
+package cutline.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HandlerConnectionTest {
+
+  private final List<Object> passedOn = new ArrayList<>();
+
+  private void prepare(String sql) throws SQLException {
+    Object driver =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Connection.class},
+            (_, _, arguments) -> {
+              passedOn.add(arguments[0]);
+              return null;
+            });
+    try (HandlerConnection own = new HandlerConnection((Connection) driver, false)) {
+      own.connection().prepareStatement(sql);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"ROLLBACK /* x */ TO s", "rollback work -- x\n to s", "SET/**/LOCAL jit = off"})
+  void harmlessStatementsMayContainComments(String sql) throws SQLException {
+    prepare(sql);
+    assertThat(passedOn).containsExactly(sql);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ROLLBACK -- TO s",
+        "CLOSE /* x */ ALL",
+        "PREPARE/**/TRANSACTION 'x'",
+        "SET /* LOCAL */ jit = off"
+      })
+  void aCommentDoesNotHideAForbiddenStatement(String sql) {
+    assertThatThrownBy(() -> prepare(sql)).hasMessageContaining("a message handler must");
+    assertThat(passedOn).isEmpty();
+  }
+}
