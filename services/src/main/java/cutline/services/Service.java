@@ -231,7 +231,8 @@ public final class Service implements AutoCloseable {
    * again gets a new reason and stays set aside. Later messages with the same key stay, too.
    *
    * @return how many messages succeeded
-   * @throws IllegalStateException if a framework's application is starting or stopping
+   * @throws IllegalStateException if a framework's application is starting or stopping, or if the
+   *     database is restarted or replaced during the call
    */
   public int retry() throws Exception {
     return new SetAsideRetry(

@@ -14,7 +14,18 @@ import java.util.function.Consumer;
 final class SetAsideRetry {
 
   /** Messages with the same {@code order} must be handled in the order of their ids. */
-  private record Waiting(long id, String sender, String order) {}
+  private record Waiting(long id, String sender, String order, String server) {}
+
+  /**
+   * A failover may have undone earlier attempts, so continuing could change the order of messages.
+   */
+  private static final class ServerChanged extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    ServerChanged() {
+      super("the database was restarted or replaced during the retry: try again");
+    }
+  }
 
   private final Database database;
   private final MessageHandler handler;
@@ -29,9 +40,10 @@ final class SetAsideRetry {
   /** Returns how many messages have been handled. */
   int run() throws Exception {
     String sql =
-        "SELECT id, sender, coalesce(sender || ' ' || key, id::text) FROM cutline.set_aside ORDER BY id";
+        "SELECT id, sender, coalesce(sender || ' ' || key, id::text), %s FROM cutline.set_aside ORDER BY id"
+            .formatted(ServiceRow.SERVER);
     Database.Row<Waiting> waiting =
-        row -> new Waiting(row.getLong(1), row.getString(2), row.getString(3));
+        row -> new Waiting(row.getLong(1), row.getString(2), row.getString(3), row.getString(4));
     database.requireReady();
     Set<String> refused = new HashSet<>();
     int taken = 0;
@@ -52,6 +64,9 @@ final class SetAsideRetry {
         } catch (InterruptedException e) {
           throw e;
         } catch (Throwable e) {
+          if (e.getCause() instanceof ServerChanged changed) {
+            throw changed;
+          }
           database.requireReady(); // Otherwise, the message isn't to blame.
           refused.add(each.order());
           FrozenSessions.endAfter(e, database, log); // Otherwise, later calls would fail, too.
@@ -91,11 +106,16 @@ final class SetAsideRetry {
       String sql =
           "LOCK cutline.hanging IN ROW SHARE MODE; " // See FrozenSessions.
               + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id(), "
+              + ServiceRow.SERVER
+              + ", "
               + StoredMessage.COLUMNS;
       Database.Row<Message> stored =
           row -> {
             transaction = row.getLong(1);
-            return StoredMessage.read(row, 2);
+            if (!row.getString(2).equals(waiting.server())) {
+              throw new ServerChanged();
+            }
+            return StoredMessage.read(row, 3);
           };
       List<Message> messages;
       try {

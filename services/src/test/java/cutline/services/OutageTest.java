@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,36 @@ class OutageTest extends ServiceFixture {
       assertThatThrownBy(() -> run(connection, "SELECT 1"))
           .extracting(Errors::state)
           .isEqualTo("08003");
+    }
+  }
+
+  @Test
+  void aFailoverDuringARetryDoesNotChangeTheOrder() throws Exception {
+    DataSource primary = database("retry-failover");
+    execute(
+        primary,
+        "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
+            + " SELECT 'a', 'key', 'text', '{}', unnest('{one, two}'::bytea[]), ''");
+    AtomicReference<DataSource> current = new AtomicReference<>(primary);
+    try (PostgresCluster server = Servers.POSTGRES.standby();
+        HikariDataSource pool =
+            new HikariDataSource() {
+              @Override
+              public Connection getConnection() throws SQLException {
+                return current.get().getConnection();
+              }
+            }) {
+      server.execute("SELECT pg_promote()");
+      DataSource standby = server.database("retry-failover");
+      MessageHandler handler =
+          (connection, sender, message) -> {
+            store(connection, sender, message);
+            current.set(standby);
+          };
+      SetAsideRetry retry = new SetAsideRetry(new Database(pool), handler, _ -> {});
+      assertThatThrownBy(retry::run).hasMessageContaining("try again");
+      assertThat(retry.run()).isEqualTo(2);
+      assertThat(read(standby, "SELECT what FROM effect")).containsExactly("one", "two");
     }
   }
 }
