@@ -70,13 +70,19 @@ final class Outbox {
     }
   }
 
-  /** What identifies a message, whichever number it has. */
+  /**
+   * What stays the same if a message gets another number. Rarely, two messages have equal contents.
+   */
   record Content(long sentAt, String type, @Nullable String key, String sha256) {}
 
   /** A message in the outbox, without its payload. {@code number} is 0 if it has none. */
   record Summary(long id, long number, Content content) {}
 
   private Outbox() {}
+
+  static int partition(long id, @Nullable String key) {
+    return Math.floorMod(key == null ? (int) id : key.hashCode(), Broker.PARTITIONS);
+  }
 
   /** Skips the checks in {@code cutline.send} if it can: they cost half as much as the insert. */
   static void add(Connection connection, String to, Message message) throws SQLException {
@@ -197,8 +203,8 @@ final class Outbox {
   }
 
   /**
-   * Returns a channel's messages, oldest first, that have a number up to {@code last} or were
-   * written at one of the given times.
+   * Returns a channel's messages, in the order of sending, that have a number up to {@code last} or
+   * were written at one of the given times.
    */
   static List<Summary> find(Connection connection, ChannelName channel, long last, long[] times)
       throws SQLException {
@@ -213,7 +219,7 @@ final class Outbox {
         SELECT id, number, %1$s, type, key, encode(sha256(payload), 'hex') FROM cutline.outbox
         WHERE receiver = ? AND (partition = ? OR partition IS NULL)
           AND (number <= ? OR %1$s IN (SELECT unnest(?::bigint[])))
-        ORDER BY id
+        ORDER BY number NULLS LAST, id
         """
             .formatted(SENT_AT),
         channel.peer(),

@@ -218,8 +218,7 @@ final class Relay implements Service.Loop {
     Map<ChannelName, Position> after = new TreeMap<>();
     for (Row row : unnumbered(connection)) {
       String key = row.message().key();
-      int partition =
-          Math.floorMod(key == null ? (int) row.id() : key.hashCode(), Broker.PARTITIONS);
+      int partition = Outbox.partition(row.id(), key);
       ChannelName name = new ChannelName(row.channel().peer(), partition);
       Channel channel = channel(name);
       before.putIfAbsent(name, new Position(channel.number, channel.checksum, 0));

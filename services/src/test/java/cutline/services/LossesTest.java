@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -116,6 +117,34 @@ class LossesTest extends ServiceFixture {
     Outbox.Row last = new Database(sender).transaction(relay::number).getLast();
     receive(last.channel().partition(), after(1).next(last.sentAt()));
     assertThat(find().list()).isNotEmpty();
+  }
+
+  /** Returns a channel whose receiver has handled {@code count} messages with the same content. */
+  private Forgotten twins(int partition, int count) {
+    String empty = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+    Outbox.Content content = new Outbox.Content(0, "text", null, empty);
+    return new Forgotten(
+        new ChannelName(to, partition),
+        after(count),
+        LongStream.rangeClosed(1, count)
+            .mapToObj(number -> new TopicLog.Entry(number, 0, content))
+            .toList());
+  }
+
+  @Test
+  void equalMessagesFromOneMicrosecondAllCount() throws Exception {
+    int count = 2 * Broker.PARTITIONS; // Two for each channel.
+    read(
+        sender,
+        "SELECT cutline.send('%s', 'text', NULL, ''::bytea) FROM generate_series(1, %d)"
+            .formatted(to, count));
+    execute(sender, "UPDATE cutline.outbox SET at = 'epoch'");
+    Database database = new Database(sender);
+    assertThat(database.transaction(twins(1, 5)::compare).lost()).hasSize(3);
+    database.transaction(twins(2, 1)::accept);
+    assertThat(read(sender, "SELECT id FROM cutline.outbox"))
+        .hasSize(count - 1)
+        .doesNotContain("2");
   }
 
   /** Kafka creates a deleted topic again as soon as another service sends to it. */
