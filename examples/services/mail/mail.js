@@ -16,7 +16,7 @@ async function handle(db, message) {
 }
 
 async function connect() {
-  const db = new pg.Client({ query_timeout: 60_000 });
+  const db = new pg.Client({ connectionTimeoutMillis: 20_000, query_timeout: 60_000 });
   db.on("error", console.error); // The next query fails, too.
   db.on("notification", () => wake());
   await db.connect();

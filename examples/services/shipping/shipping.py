@@ -15,7 +15,7 @@ def handle(sql, message):
 
 
 def connect():
-    db = psycopg2.connect("keepalives_idle=20 tcp_user_timeout=60000", cursor_factory=NamedTupleCursor)
+    db = psycopg2.connect("connect_timeout=20 keepalives_idle=20 tcp_user_timeout=60000", cursor_factory=NamedTupleCursor)
     with db, db.cursor() as sql:
         sql.execute("LISTEN cutline_inbox")
         sql.execute("SET idle_in_transaction_session_timeout = '10s'")  # In case this process freezes.
