@@ -18,12 +18,12 @@ class LoopsTest {
   private static final String INBOX =
       """
       ALTER TABLE %s ADD CHECK (CASE WHEN order_id = 1 THEN pg_terminate_backend(pg_backend_pid()) END);
-      INSERT INTO cutline.inbox (sender, key, type, headers, payload)
-      SELECT '', key, '', '{}', '999' FROM generate_series(1, 2) key
+      INSERT INTO cutline.inbox (sender, key, type, headers, payload, at, retry_at)
+      SELECT '', key, '', '{}', '999', now() - interval '30 min', now() FROM generate_series(1, 2) key
       """;
 
   @Test
-  void aMessageThatLosesTheConnectionIsPostponed(@TempDir Path directory) throws Exception {
+  void aMessageThatLosesTheConnectionIsPostponedForLonger(@TempDir Path directory) throws Exception {
     try (Shop shop = new Shop(directory)) {
       for (var service : Map.of("shipping", "parcel", "mail", "letter").entrySet()) {
         JdbcTemplate database = shop.database(service.getKey(), PostgresCluster.SERVICE);
@@ -33,9 +33,8 @@ class LoopsTest {
         await()
             .atMost(Duration.ofMinutes(2))
             .until(() -> database.queryForList(handled, Long.class).equals(List.of(2L)));
-        assertThat(database.queryForList("TABLE cutline.inbox"))
-            .singleElement()
-            .satisfies(message -> assertThat(message.get("retry_at")).isNotNull());
+        String isLater = "SELECT retry_at - at >= '1 hour' FROM cutline.inbox";
+        assertThat(database.queryForList(isLater, Boolean.class)).containsExactly(true);
       }
     }
   }

@@ -165,11 +165,9 @@ CREATE TABLE cutline.inbox (
   retry_at  timestamptz                        -- set by the service if it couldn't handle the message
 );
 CREATE INDEX inbox_key ON cutline.inbox (sender, hashtext(key), id); -- Keys may be too long for a B-tree.
-CREATE INDEX inbox_due ON cutline.inbox (coalesce(retry_at, at), id);
 
 -- Deletes and returns the oldest message that no other transaction has taken, if there is one. A message
--- waits until the deletion of all earlier messages with its sender and key has been committed. A postponed
--- message counts as arriving at retry_at, or a few messages that fail slowly could starve all others.
+-- waits until the deletion of all earlier messages with its sender and key has been committed.
 CREATE FUNCTION cutline.receive() RETURNS SETOF cutline.inbox LANGUAGE sql
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
   DELETE FROM cutline.inbox WHERE id = (
@@ -177,7 +175,7 @@ SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
     WHERE coalesce(retry_at <= clock_timestamp(), true) AND (
       SELECT true FROM cutline.inbox
       WHERE sender = m.sender AND hashtext(key) = hashtext(m.key) AND key = m.key AND id < m.id LIMIT 1) IS NULL
-    ORDER BY coalesce(retry_at, at), id LIMIT 1 FOR UPDATE SKIP LOCKED)
+    ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED)
   RETURNING *
 $$;
 

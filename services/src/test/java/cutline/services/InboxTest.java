@@ -49,18 +49,6 @@ class InboxTest extends ServiceFixture {
   }
 
   @Test
-  void aMessageThatIsDueAgainJoinsTheEndOfTheQueue() throws Exception {
-    DataSource database = inbox("requeued", "a1", "a2", "b1");
-    execute(database, "UPDATE cutline.inbox SET retry_at = now() WHERE id = 1");
-    try (Connection connection = database.getConnection()) {
-      Inbox.add(connection, "sender", message("c", "c1"));
-      for (String text : List.of("b1", "a1", "a2", "c1")) {
-        assertThat(receive(connection)).containsExactly(text);
-      }
-    }
-  }
-
-  @Test
   void aPostponedMessageHoldsUpOnlyItsKey() throws Exception {
     DataSource database = inbox("postponed", "a1", "a2", "b1");
     execute(database, "UPDATE cutline.inbox SET retry_at = now() + '1 day' WHERE id = 1");
