@@ -88,7 +88,7 @@ final class Chain {
   }
 
   void removeCurrent(boolean isHandled) {
-    retries.handled(records.remove().partition(), isHandled ? current.numbered().sentAt() : 0);
+    retries.handled(records.remove().partition(), isHandled ? current.numbered().fingerprint() : 0);
   }
 
   private @Nullable Incoming next(ServiceRow.State state) {
@@ -99,7 +99,7 @@ final class Chain {
             && Envelope.of(record) instanceof Numbered numbered
             && numbered.snapshot() <= state.cut()
             && !database.hasNewCharacters(record.key())
-            && !retries.isSuspect(record.partition(), numbered.sentAt())
+            && !retries.isSuspect(record.partition(), numbered.fingerprint())
         ? new Incoming(record, numbered)
         : null;
   }

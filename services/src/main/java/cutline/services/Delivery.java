@@ -151,7 +151,7 @@ final class Delivery {
   void setAside(ConsumerRecord<String, byte[]> record, @Nullable Throwable why) throws Exception {
     Incoming incoming = Incoming.of(record);
     Numbered numbered = incoming.numbered();
-    String reason = retries.verdict(record.partition(), numbered.sentAt());
+    String reason = retries.verdict(record.partition(), numbered.fingerprint());
     String sentence =
         "a message from %s will be set aside (see cutline.set_aside): %s"
             .formatted(numbered.sender(), reason);
@@ -165,7 +165,8 @@ final class Delivery {
     Received.Arrival arrival = Received.arrive(database, connection, chain.current());
     while (true) {
       Incoming current = chain.current();
-      String verdict = retries.verdict(current.record().partition(), current.numbered().sentAt());
+      String verdict =
+          retries.verdict(current.record().partition(), current.numbered().fingerprint());
       boolean isNext = handleOrSetAside(connection, current, arrival, verdict);
       boolean hasCalledHandler = running != null;
       try {
@@ -335,7 +336,8 @@ final class Delivery {
     Running hanging = running;
     if (hanging != null && !isReplaced) {
       service.warn("interrupting a message handler that is too slow for a batch");
-      retries.suspect(hanging.origin().partition(), hanging.message().sentAt(), Receiver.now());
+      retries.suspect(
+          hanging.origin().partition(), hanging.message().fingerprint(), Receiver.now());
       service.replaceReceiver();
     }
   }

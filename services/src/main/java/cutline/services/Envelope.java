@@ -17,6 +17,7 @@ sealed interface Envelope {
   /**
    * The header of a message.
    *
+   * @param id the message's id in the sender's outbox
    * @param sentAt when the message was written, in microseconds since 1970
    * @param previous the checksum of the earlier messages in the channel. The receiver refuses this
    *     message if it has handled different ones
@@ -25,6 +26,7 @@ sealed interface Envelope {
   record Numbered(
       String sender,
       long number,
+      long id,
       long sentAt,
       long previous,
       long deleted,
@@ -34,7 +36,11 @@ sealed interface Envelope {
 
     /** Returns the channel's position after this message. */
     Received.Position position() {
-      return new Received.Position(number - 1, previous).next(sentAt);
+      return new Received.Position(number - 1, previous).next(fingerprint());
+    }
+
+    long fingerprint() {
+      return Received.Position.fingerprint(id, sentAt);
     }
   }
 
@@ -46,9 +52,16 @@ sealed interface Envelope {
     String text =
         switch (this) {
           case Numbered m ->
-              "message %s %s %s %s %s %s %s"
+              "message %s %s %s %s %s %s %s %s"
                   .formatted(
-                      m.sender, m.number, m.sentAt, m.previous, m.deleted, m.snapshot, m.type);
+                      m.sender,
+                      m.number,
+                      m.id,
+                      m.sentAt,
+                      m.previous,
+                      m.deleted,
+                      m.snapshot,
+                      m.type);
           case Confirmation c ->
               "confirmation %s %s %s %s %s"
                   .formatted(c.receiver, c.partition, c.number, c.checksum, c.snapshot);
@@ -62,15 +75,15 @@ sealed interface Envelope {
     if (header == null || header.value() == null) {
       return null;
     }
-    String[] words = new String(header.value(), StandardCharsets.UTF_8).split(" ", 8);
+    String[] words = new String(header.value(), StandardCharsets.UTF_8).split(" ", 9);
     if (words.length < 2 || !Service.NAME.matcher(words[1]).matches()) {
       return null;
     }
     try {
-      long[] n = new long[Math.min(5, words.length - 2)];
+      long[] n = new long[Math.min(6, words.length - 2)];
       Arrays.setAll(n, i -> Long.parseLong(words[i + 2]));
-      if (words[0].equals("message") && words.length == 8 && record.value() != null) {
-        return new Numbered(words[1], n[0], n[1], n[2], n[3], n[4], words[7]);
+      if (words[0].equals("message") && words.length == 9 && record.value() != null) {
+        return new Numbered(words[1], n[0], n[1], n[2], n[3], n[4], n[5], words[8]);
       }
       boolean isConfirmation = words[0].equals("confirmation") && words.length == 6;
       return isConfirmation ? new Confirmation(words[1], (int) n[0], n[1], n[2], n[3]) : null;

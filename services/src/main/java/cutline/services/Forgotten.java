@@ -1,21 +1,14 @@
 package cutline.services;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toCollection;
-
 import cutline.services.Outbox.Content;
 import cutline.services.Outbox.Summary;
 import cutline.services.Received.Position;
 import cutline.services.TopicLog.Entry;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -52,10 +45,6 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
     return unknown;
   }
 
-  private long deleted(Connection connection) throws SQLException {
-    return deleted(Sent.of(connection, List.of(channel), false), channel);
-  }
-
   private static long deleted(Map<ChannelName, Sent.Position> sent, ChannelName channel) {
     return sent.getOrDefault(channel, Sent.Position.NONE).deleted();
   }
@@ -63,50 +52,30 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
   Result compare(Connection connection) throws SQLException {
     long expired = last.number() - handled.size(); // Kafka has no messages up to this number.
     List<Summary> others = outbox(connection, expired);
-    long deleted = deleted(connection);
-    Set<Long> matched = new HashSet<>();
-    List<Content> lost = match(others, deleted, matched);
-    others.removeIf(message -> matched.contains(message.id()));
+    Map<Content, Long> lost = numbers();
+    others.removeIf(message -> lost.remove(message.content()) != null);
+    long deleted = deleted(Sent.of(connection, List.of(channel), false), channel);
+    lost.values().removeIf(number -> number <= deleted);
     List<Content> repeated =
         others.stream()
             .filter(message -> message.number() > 0 && message.number() <= expired)
             .map(Summary::content)
             .toList();
-    return new Result(lost, Math.max(0, expired - deleted - repeated.size()), repeated);
+    return new Result(
+        List.copyOf(lost.keySet()), Math.max(0, expired - deleted - repeated.size()), repeated);
   }
 
   /** Returns the sender's messages with numbers up to {@code last}, and those that may be known. */
   private List<Summary> outbox(Connection connection, long last) throws SQLException {
     long[] times = Database.column(handled, entry -> entry.content().sentAt());
-    List<Summary> found = Outbox.find(connection, channel, last, times);
-    found.removeIf(each ->
-        each.number() == 0
-            && Outbox.partition(each.id(), each.content().key()) != channel.partition());
-    return found;
+    return Outbox.find(connection, channel, last, times);
   }
 
-  /**
-   * Pairs each handled message with at most one in the outbox, because two sessions can send the
-   * same content in the same microsecond. Adds the paired ids to {@code matched}, and returns the
-   * remaining handled messages, oldest first.
-   */
-  private List<Content> match(List<Summary> outbox, long deleted, Set<Long> matched) {
-    Map<Content, ArrayDeque<Summary>> candidates =
-        outbox.stream()
-            .filter(message -> message.number() == 0 || message.number() > deleted)
-            .collect(groupingBy(Summary::content, toCollection(ArrayDeque::new)));
-    List<Content> lost = new ArrayList<>();
-    for (Entry entry : handled) {
-      if (entry.number() > deleted) {
-        Queue<Summary> same = candidates.get(entry.content());
-        if (same == null || same.isEmpty()) {
-          lost.add(entry.content());
-        } else {
-          matched.add(same.remove().id());
-        }
-      }
-    }
-    return lost;
+  /** Returns the numbers of the handled messages, oldest first. */
+  private Map<Content, Long> numbers() {
+    Map<Content, Long> numbers = new LinkedHashMap<>();
+    handled.forEach(entry -> numbers.put(entry.content(), entry.number()));
+    return numbers;
   }
 
   /** Deletes the handled messages, and lets the other ones get new numbers. */
@@ -114,10 +83,9 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
     if (unknown(connection, Map.of(channel, last)).isEmpty()) {
       return false; // The channel has continued in the meantime.
     }
-    Set<Long> matched = new HashSet<>();
+    Map<Content, Long> numbers = numbers();
     List<Summary> known = outbox(connection, 0);
-    match(known, deleted(connection), matched);
-    known.removeIf(message -> !matched.contains(message.id()));
+    known.removeIf(message -> !numbers.containsKey(message.content()));
     Outbox.renumber(connection, channel, known);
     Sent.continueAfter(connection, channel, last);
     return true;

@@ -326,10 +326,9 @@ public final class Losses {
    * @throws SQLException if a database fails. Some of the losses may have been accepted
    */
   public void accept() throws Exception {
-    for (String service : databases.keySet()) { // If possible, fail before anything is changed.
-      database(service).transaction(connection -> requireCompared(connection, service));
-    }
+    requireCompared(); // If possible, fail before anything is changed.
     requireOwners();
+    requireCompared(); // The last check may have taken many seconds.
     long newest = newestSnapshot();
     for (Gap gap : gaps) {
       database(gap.receiver()).transaction(gap::lock);
@@ -353,6 +352,12 @@ public final class Losses {
       repair.in(connection);
     }
     return newest;
+  }
+
+  private void requireCompared() throws Exception {
+    for (String service : databases.keySet()) {
+      database(service).transaction(connection -> requireCompared(connection, service));
+    }
   }
 
   /** In any other database, the repairs could hide losses that were never listed. */

@@ -54,6 +54,10 @@ final class Outbox {
       Message message,
       long bytes) {
 
+    long fingerprint() {
+      return Position.fingerprint(id, sentAt);
+    }
+
     Row numbered(ChannelName channel, long number, long previous) {
       return new Row(id, channel, number, sentAt, previous, message, bytes);
     }
@@ -70,19 +74,13 @@ final class Outbox {
     }
   }
 
-  /**
-   * What stays the same if a message gets another number. Rarely, two messages have equal contents.
-   */
-  record Content(long sentAt, String type, @Nullable String key, String sha256) {}
+  /** What identifies a message, whichever number it has. */
+  record Content(long id, long sentAt, String type, @Nullable String key, String sha256) {}
 
   /** A message in the outbox, without its payload. {@code number} is 0 if it has none. */
-  record Summary(long id, long number, Content content) {}
+  record Summary(long number, Content content) {}
 
   private Outbox() {}
-
-  static int partition(long id, @Nullable String key) {
-    return Math.floorMod(key == null ? (int) id : key.hashCode(), Broker.PARTITIONS);
-  }
 
   /** Skips the checks in {@code cutline.send} if it can: they cost half as much as the insert. */
   static void add(Connection connection, String to, Message message) throws SQLException {
@@ -170,10 +168,12 @@ final class Outbox {
     return Database.map(
         connection,
         ChannelName::of,
-        row -> new Position(row.getLong(3) - 1, row.getLong(4)).next(row.getLong(5)),
+        row ->
+            new Position(row.getLong(3) - 1, row.getLong(4))
+                .next(Position.fingerprint(row.getLong(5), row.getLong(6))),
         """
         SELECT o.* FROM unnest(?::text[], ?::bigint[], ?::bigint[]) AS m (r, p, n) CROSS JOIN LATERAL (
-          SELECT receiver, partition, number, previous, %s FROM cutline.outbox
+          SELECT receiver, partition, number, previous, id, %s FROM cutline.outbox
           WHERE receiver = r AND partition = p AND number = n LIMIT 1) o
         """
             .formatted(SENT_AT),
@@ -203,8 +203,8 @@ final class Outbox {
   }
 
   /**
-   * Returns a channel's messages, in the order of sending, that have a number up to {@code last} or
-   * were written at one of the given times.
+   * Returns a channel's messages, oldest first, that have a number up to {@code last} or were
+   * written at one of the given times.
    */
   static List<Summary> find(Connection connection, ChannelName channel, long last, long[] times)
       throws SQLException {
@@ -212,14 +212,18 @@ final class Outbox {
         connection,
         row ->
             new Summary(
-                row.getLong(1),
                 row.getLong(2),
-                new Content(row.getLong(3), row.getString(4), row.getString(5), row.getString(6))),
+                new Content(
+                    row.getLong(1),
+                    row.getLong(3),
+                    row.getString(4),
+                    row.getString(5),
+                    row.getString(6))),
         """
         SELECT id, number, %1$s, type, key, encode(sha256(payload), 'hex') FROM cutline.outbox
         WHERE receiver = ? AND (partition = ? OR partition IS NULL)
           AND (number <= ? OR %1$s IN (SELECT unnest(?::bigint[])))
-        ORDER BY number NULLS LAST, id
+        ORDER BY id
         """
             .formatted(SENT_AT),
         channel.peer(),
@@ -241,7 +245,7 @@ final class Outbox {
         UPDATE cutline.outbox SET partition = NULL, number = NULL, previous = NULL
         WHERE receiver = ? AND partition = ?
         """,
-        Database.column(deleted, Summary::id),
+        Database.column(deleted, message -> message.content().id()),
         channel.peer(),
         channel.partition());
   }

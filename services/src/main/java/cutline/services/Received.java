@@ -17,7 +17,8 @@ final class Received {
    * their numbers for other messages. So two positions match only if their checksums do, too.
    *
    * @param number the last message's number
-   * @param checksum a checksum of the order and the times of all these messages; never negative
+   * @param checksum a checksum of the order and the fingerprints of all these messages; never
+   *     negative
    */
   record Position(long number, long checksum) {
 
@@ -27,9 +28,17 @@ final class Received {
     /** The position of a channel in which no message has been handled. */
     static final Position NONE = new Position(0, 0);
 
-    /** Returns the position after the next message, which was written at {@code sentAt}. */
-    Position next(long sentAt) {
-      long hash = (checksum + sentAt) * SCATTER;
+    /**
+     * Identifies a message, whichever number it has. Neither value would be enough: two messages
+     * can be written in the same microsecond, and outbox ids can be reused after a failover.
+     */
+    static long fingerprint(long id, long sentAt) {
+      return id * SCATTER + sentAt;
+    }
+
+    /** Returns the position after the next message. */
+    Position next(long fingerprint) {
+      long hash = (checksum + fingerprint) * SCATTER;
       return new Position(number + 1, (hash ^ (hash >>> Integer.SIZE)) & Long.MAX_VALUE);
     }
 

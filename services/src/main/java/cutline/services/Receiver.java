@@ -148,9 +148,9 @@ final class Receiver implements Service.Loop {
         FrozenSessions.endAfter(e, database, service::warn);
         record = records.element(); // Earlier messages in a chain may have committed.
         if (e.isToBlame) {
-          long sentAt = Incoming.of(record).numbered().sentAt();
+          long fingerprint = Incoming.of(record).numbered().fingerprint();
           Duration attempt = now().minus(began);
-          pause = retries.fail(record.partition(), sentAt, e.getCause(), attempt, now());
+          pause = retries.fail(record.partition(), fingerprint, e.getCause(), attempt, now());
         } else {
           retries.postpone(record.partition(), e.getCause(), now());
           postpone(records, consumer);
@@ -245,14 +245,14 @@ final class Receiver implements Service.Loop {
     List<Incoming> entries = batch.entries();
     if (entries.size() < 2
         || entries.stream()
-            .anyMatch(
-                each -> retries.isSuspect(each.origin().partition(), each.numbered().sentAt()))) {
+            .anyMatch(each ->
+                retries.isSuspect(each.origin().partition(), each.numbered().fingerprint()))) {
       return false;
     }
     if (delivery.handle(batch, records.size() == entries.size())) {
       for (Incoming entry : batch.entries()) {
         confirmations.received(entry.origin());
-        retries.handled(records.remove().partition(), entry.numbered().sentAt());
+        retries.handled(records.remove().partition(), entry.numbered().fingerprint());
       }
     } else {
       messagesUntilBatch = UNBATCHED_AFTER_FAILURE;

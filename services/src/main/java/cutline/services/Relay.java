@@ -218,12 +218,13 @@ final class Relay implements Service.Loop {
     Map<ChannelName, Position> after = new TreeMap<>();
     for (Row row : unnumbered(connection)) {
       String key = row.message().key();
-      int partition = Outbox.partition(row.id(), key);
+      int partition =
+          Math.floorMod(key == null ? (int) row.id() : key.hashCode(), Broker.PARTITIONS);
       ChannelName name = new ChannelName(row.channel().peer(), partition);
       Channel channel = channel(name);
       before.putIfAbsent(name, new Position(channel.number, channel.checksum, 0));
       Received.Position next =
-          new Received.Position(channel.number, channel.checksum).next(row.sentAt());
+          new Received.Position(channel.number, channel.checksum).next(row.fingerprint());
       rows.add(row.numbered(name, next.number(), channel.checksum));
       channel.number = next.number();
       channel.checksum = next.checksum();
@@ -281,6 +282,7 @@ final class Relay implements Service.Loop {
         new Envelope.Numbered(
             service.name(),
             row.number(),
+            row.id(),
             row.sentAt(),
             row.previous(),
             channel.deleted,

@@ -26,11 +26,11 @@ final class Retries {
   /**
    * The failed attempts to handle a message. The last one leaves a {@code verdict}.
    *
-   * @param sentAt identifies the message. Its offset changes if it is sent again
+   * @param fingerprint identifies the message. Its offset changes if it is sent again
    * @param since when the first attempt failed
    */
   private record Failure(
-      long sentAt, Duration since, int attempts, Duration spent, @Nullable String verdict) {}
+      long fingerprint, Duration since, int attempts, Duration spent, @Nullable String verdict) {}
 
   /**
    * The message that failed last in each partition. Between two attempts, this instance may handle
@@ -64,10 +64,10 @@ final class Retries {
 
   /** Records a failed attempt. Returns the pause before the next; {@code null} to give up. */
   @Nullable Duration fail(
-      int partition, long sentAt, @Nullable Throwable why, Duration attempt, Duration now) {
+      int partition, long fingerprint, @Nullable Throwable why, Duration attempt, Duration now) {
     Failure last = failures.get(partition);
-    if (last == null || last.sentAt() != sentAt) {
-      last = new Failure(sentAt, now, 0, Duration.ZERO, null);
+    if (last == null || last.fingerprint() != fingerprint) {
+      last = new Failure(fingerprint, now, 0, Duration.ZERO, null);
       blocked = null;
     }
     int attempts = last.attempts() + 1;
@@ -98,24 +98,24 @@ final class Retries {
       gaveUpAt = now;
     }
     String verdict = last.verdict() == null && isLast ? Errors.text(why) : last.verdict();
-    failures.put(partition, new Failure(sentAt, last.since(), attempts, spent, verdict));
+    failures.put(partition, new Failure(fingerprint, last.since(), attempts, spent, verdict));
     return verdict == null ? pause : null;
   }
 
   /** Keeps a message out of batches, without counting an attempt. */
-  void suspect(int partition, long sentAt, Duration now) {
-    failures.put(partition, new Failure(sentAt, now, 0, Duration.ZERO, null));
+  void suspect(int partition, long fingerprint, Duration now) {
+    failures.put(partition, new Failure(fingerprint, now, 0, Duration.ZERO, null));
   }
 
-  boolean isSuspect(int partition, long sentAt) {
+  boolean isSuspect(int partition, long fingerprint) {
     Failure last = failures.get(partition);
-    return last != null && last.sentAt() == sentAt;
+    return last != null && last.fingerprint() == fingerprint;
   }
 
   /** Returns why a message must be set aside, if that has been decided but has failed so far. */
-  @Nullable String verdict(int partition, long sentAt) {
+  @Nullable String verdict(int partition, long fingerprint) {
     Failure last = failures.get(partition);
-    return last != null && last.sentAt() == sentAt ? last.verdict() : null;
+    return last != null && last.fingerprint() == fingerprint ? last.verdict() : null;
   }
 
   void postpone(int partition, @Nullable Throwable why, Duration now) {
@@ -150,12 +150,12 @@ final class Retries {
   /**
    * Call this method when a record is done. If its message had failed, that was temporary.
    *
-   * @param sentAt 0 if no message was handled, for example because it has arrived too early
+   * @param fingerprint 0 if no message was handled, for example because it has arrived too early
    */
-  void handled(int partition, long sentAt) {
+  void handled(int partition, long fingerprint) {
     postponed.remove(partition);
     Failure last = failures.get(partition);
-    if (last != null && last.sentAt() == sentAt) {
+    if (last != null && last.fingerprint() == fingerprint) {
       failures.remove(partition);
       gaveUpAt = last.verdict() == null ? null : gaveUpAt;
     }

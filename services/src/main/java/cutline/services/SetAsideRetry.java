@@ -106,16 +106,11 @@ final class SetAsideRetry {
       String sql =
           "LOCK cutline.hanging IN ROW SHARE MODE; " // See FrozenSessions.
               + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id(), "
-              + ServiceRow.SERVER
-              + ", "
               + StoredMessage.COLUMNS;
       Database.Row<Message> stored =
           row -> {
             transaction = row.getLong(1);
-            if (!row.getString(2).equals(waiting.server())) {
-              throw new ServerChanged();
-            }
-            return StoredMessage.read(row, 3);
+            return StoredMessage.read(row, 2);
           };
       List<Message> messages;
       try {
@@ -123,6 +118,9 @@ final class SetAsideRetry {
       } catch (SQLException e) {
         isLocked = Errors.LOCK_TIMEOUT.equals(e.getSQLState());
         throw e;
+      }
+      if (!ServiceRow.identity(connection).server().equals(waiting.server())) {
+        throw new ServerChanged();
       }
       for (Message message : messages) {
         database.call(handler, connection, waiting.sender(), message, false);

@@ -162,7 +162,8 @@ final class TopicLog implements AutoCloseable {
 
   private Entry entry(ConsumerRecord<String, byte[]> record, Numbered message) {
     String digest = HexFormat.of().formatHex(sha256.digest(record.value()));
-    Content content = new Content(message.sentAt(), message.type(), record.key(), digest);
+    Content content =
+        new Content(message.id(), message.sentAt(), message.type(), record.key(), digest);
     return new Entry(message.number(), message.previous(), content);
   }
 

@@ -347,7 +347,7 @@ class CutsTest extends ServiceFixture {
     }
     ProducerRecord<String, byte[]> forged =
         new ProducerRecord<>(Broker.topic(service.epoch(), "open"), 0, "", new byte[0]);
-    Envelope envelope = new Envelope.Numbered("x", 5, 0, 0, 0, Long.MAX_VALUE, "text");
+    Envelope envelope = new Envelope.Numbered("x", 5, 0, 0, 0, 0, Long.MAX_VALUE, "text");
     forged.headers().add(Envelope.HEADER, envelope.bytes());
     try (KafkaProducer<String, byte[]> producer = service.broker().producer()) {
       producer.send(forged).get();

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.services.Losses.Loss;
 import cutline.services.Received.Position;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
-import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -63,7 +63,9 @@ class LossesTest extends ServiceFixture {
 
   /** Returns the position after a message from {@link #addToTopic}. */
   private static Position after(long number) {
-    return number == 0 ? Position.NONE : after(number - 1).next(100 * number);
+    return number == 0
+        ? Position.NONE
+        : after(number - 1).next(Position.fingerprint(1, 100 * number));
   }
 
   private void addToTopic(int partition, long... numbers) throws Exception {
@@ -73,7 +75,7 @@ class LossesTest extends ServiceFixture {
             new ProducerRecord<>(Broker.topic(epoch, to), partition, "m" + number, new byte[1]);
         Envelope envelope =
             new Envelope.Numbered(
-                from, number, 100 * number, after(number - 1).checksum(), 0, 0, "text");
+                from, number, 1, 100 * number, after(number - 1).checksum(), 0, 0, "text");
         record.headers().add(Envelope.HEADER, envelope.bytes());
         producer.send(record).get();
       }
@@ -115,36 +117,48 @@ class LossesTest extends ServiceFixture {
     Relay relay = new Relay(idle(from, sender), new Database(sender), "test");
     send(sender, to, "same key", "same key");
     Outbox.Row last = new Database(sender).transaction(relay::number).getLast();
-    receive(last.channel().partition(), after(1).next(last.sentAt()));
+    receive(last.channel().partition(), after(1).next(last.fingerprint()));
     assertThat(find().list()).isNotEmpty();
   }
 
-  /** Returns a channel whose receiver has handled {@code count} messages with the same content. */
-  private Forgotten twins(int partition, int count) {
+  /** Sends two messages that differ only in their ids, 1 and 2. */
+  private void sendTwins() throws Exception {
+    read(
+        sender,
+        "SELECT cutline.send('%s', 'text', 'key', ''::bytea) FROM generate_series(1, 2)"
+            .formatted(to));
+    execute(sender, "UPDATE cutline.outbox SET at = 'epoch'");
+  }
+
+  private Forgotten handledTwins(long... ids) {
     String empty = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
-    Outbox.Content content = new Outbox.Content(0, "text", null, empty);
-    return new Forgotten(
-        new ChannelName(to, partition),
-        after(count),
-        LongStream.rangeClosed(1, count)
-            .mapToObj(number -> new TopicLog.Entry(number, 0, content))
-            .toList());
+    List<TopicLog.Entry> handled = new ArrayList<>();
+    for (long id : ids) {
+      handled.add(
+          new TopicLog.Entry(
+              handled.size() + 1L, 0, new Outbox.Content(id, 0, "text", "key", empty)));
+    }
+    return new Forgotten(new ChannelName(to, 0), after(ids.length), handled);
   }
 
   @Test
   void equalMessagesFromOneMicrosecondAllCount() throws Exception {
-    int count = 2 * Broker.PARTITIONS; // Two for each channel.
-    read(
-        sender,
-        "SELECT cutline.send('%s', 'text', NULL, ''::bytea) FROM generate_series(1, %d)"
-            .formatted(to, count));
-    execute(sender, "UPDATE cutline.outbox SET at = 'epoch'");
+    sendTwins();
     Database database = new Database(sender);
-    assertThat(database.transaction(twins(1, 5)::compare).lost()).hasSize(3);
-    database.transaction(twins(2, 1)::accept);
-    assertThat(read(sender, "SELECT id FROM cutline.outbox"))
-        .hasSize(count - 1)
-        .doesNotContain("2");
+    Forgotten found = handledTwins(2, 3, 4);
+    assertThat(database.transaction(found::compare).lost()).hasSize(2);
+    database.transaction(found::accept);
+    assertThat(read(sender, "SELECT id FROM cutline.outbox")).containsExactly("1");
+  }
+
+  /** The second message committed first and got the number 1, but a failover has undone that. */
+  @Test
+  void messagesFromOneMicrosecondCannotSwapNumbersUnnoticed() throws Exception {
+    sendTwins();
+    Relay relay = new Relay(idle(from, sender), new Database(sender), "test");
+    Outbox.Row second = new Database(sender).transaction(relay::number).getLast();
+    receive(second.channel().partition(), Position.NONE.next(second.fingerprint()));
+    assertThat(find().list()).isNotEmpty();
   }
 
   /** Kafka creates a deleted topic again as soon as another service sends to it. */

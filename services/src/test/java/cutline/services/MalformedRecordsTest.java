@@ -37,8 +37,8 @@ class MalformedRecordsTest extends ServiceFixture {
     awaitEffects(database, "one");
     try (KafkaProducer<String, byte[]> producer = BROKER.producer()) {
       for (int partition = 0; partition < Broker.PARTITIONS; partition++) {
-        producer.send(record(topic, partition, "message x 1 1 0 0 0 t", null)).get();
-        producer.send(record(topic, partition, "message x\0 1 1 0 0 0 t", new byte[1])).get();
+        producer.send(record(topic, partition, "message x 1 1 1 0 0 0 t", null)).get();
+        producer.send(record(topic, partition, "message x\0 1 1 1 0 0 0 t", new byte[1])).get();
         producer.send(record(topic, partition, "confirmation x\0 0 1 1 0", null)).get();
       }
     }

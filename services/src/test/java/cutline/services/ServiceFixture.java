@@ -212,7 +212,7 @@ abstract class ServiceFixture {
     ConsumerRecord<String, byte[]> record =
         new ConsumerRecord<>("", partition, 0, text, text.getBytes(StandardCharsets.UTF_8));
     long previous = checksum(LongStream.range(1, number).toArray());
-    Envelope envelope = new Numbered("a", number, number, previous, 0, snapshot, "text");
+    Envelope envelope = new Numbered("a", number, 0, number, previous, 0, snapshot, "text");
     record.headers().add(Envelope.HEADER, envelope.bytes());
     return record;
   }

@@ -134,7 +134,7 @@ class ServiceTest extends ServiceFixture {
       long number, long sentAt, long previous, String text) {
     ConsumerRecord<String, byte[]> record =
         new ConsumerRecord<>("topic", 0, number, text, text.getBytes(StandardCharsets.UTF_8));
-    Envelope envelope = new Envelope.Numbered("sender", number, sentAt, previous, 0, 0, "text");
+    Envelope envelope = new Envelope.Numbered("sender", number, 0, sentAt, previous, 0, 0, "text");
     record.headers().add(Envelope.HEADER, envelope.bytes());
     return record;
   }
