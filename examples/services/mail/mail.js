@@ -3,10 +3,6 @@
 import { randomUUID } from "node:crypto";
 import pg from "pg";
 
-// The delay grows, so that a few messages that fail slowly can't take up all the time.
-const POSTPONE =
-  "UPDATE cutline.inbox SET retry_at = now() + least('1 hour', greatest('1 min', retry_at - at)) WHERE id = $1";
-
 // Must not commit or roll back. To try again later, throw.
 async function handle(db, message) {
   const text = `Your order is coming ${message.payload.toString()}.`;
@@ -49,7 +45,7 @@ while (true) {
     console.error(error);
     db.end(); // The connection may be lost, for example if handle was idle for too long.
     db = await connect(); // The message is back in the inbox. Let others go first.
-    await db.query(POSTPONE, [message.id]);
+    await db.query("SELECT cutline.postpone($1)", [message.id]);
   }
   if (!message) {
     const timer = setTimeout(wake, 1000); // Wait for a notification, but no longer than a second.

@@ -6,9 +6,6 @@ import traceback
 import psycopg2
 from psycopg2.extras import NamedTupleCursor
 
-# The delay grows, so that a few messages that fail slowly can't take up all the time.
-POSTPONE = "UPDATE cutline.inbox SET retry_at = now() + least('1 hour', greatest('1 min', retry_at - at)) WHERE id = %s"
-
 
 def handle(sql, message):
     """Must not commit or roll back. To try again later, raise an exception."""
@@ -46,7 +43,7 @@ while True:
         db.close()  # The connection may be lost, for example if handle was idle for too long.
         db = connect()
         with db, db.cursor() as sql:  # The message is back in the inbox. Let others go first.
-            sql.execute(POSTPONE, [message.id])
+            sql.execute("SELECT cutline.postpone(%s)", [message.id])
     if not message and not db.notifies:
         select.select([db], [], [], 1)  # Wait for a notification, but no longer than a second.
     db.notifies.clear()

@@ -49,6 +49,18 @@ class InboxTest extends ServiceFixture {
   }
 
   @Test
+  void postponingDoesNotWaitForAnotherInstance() throws Exception {
+    DataSource database = inbox("taken-again", "a1");
+    try (Connection other = database.getConnection()) {
+      assertThat(receive(other)).containsExactly("a1");
+      assertThat(read(database, "SELECT cutline.postpone(1)::text")).containsExactly("false");
+      other.rollback();
+      assertThat(read(database, "SELECT cutline.postpone(1)::text")).containsExactly("true");
+      assertThat(receive(other)).isEmpty();
+    }
+  }
+
+  @Test
   void aPostponedMessageHoldsUpOnlyItsKey() throws Exception {
     DataSource database = inbox("postponed", "a1", "a2", "b1");
     execute(database, "UPDATE cutline.inbox SET retry_at = now() + '1 day' WHERE id = 1");
