@@ -34,6 +34,7 @@ final class AcceptedConnection extends QuicConnection {
     } else if (message instanceof Control.Open) {
       opened = true;
       sendControl(new Control.Opened());
+      startHeartbeat(this::isPaused); // Unread data may block the dialer's heartbeat.
       receive(admission.acceptor::accepted);
     } else {
       throw new CorruptedFrameException("its first control message is not Open");

@@ -19,7 +19,10 @@ sealed interface Control {
   @SuppressWarnings("ArrayRecordComponent")
   record First(byte[] frame) implements Control {}
 
-  /** Sent regularly by the dialing side, so that an idle connection doesn't time out. */
+  /**
+   * Sent regularly by the dialing side and by a paused reader, so that the connection doesn't time
+   * out.
+   */
   record Alive() implements Control {}
 
   /**

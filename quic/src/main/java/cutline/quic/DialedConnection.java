@@ -21,7 +21,6 @@ final class DialedConnection extends QuicConnection {
   private final Rejections rejections;
   private Transport.@Nullable Dialer dialer;
   private @Nullable Future<?> deadline;
-  private @Nullable Future<?> heartbeat;
 
   DialedConnection(
       QuicChannel channel,
@@ -52,7 +51,7 @@ final class DialedConnection extends QuicConnection {
             .eventLoop()
             .schedule(() -> tooSilent(why), limits.silence().toNanos(), TimeUnit.NANOSECONDS);
     sendControl(new Control.Open());
-    heartbeat = startHeartbeat();
+    startHeartbeat(() -> true);
   }
 
   private void tooSilent(String why) {
@@ -76,21 +75,6 @@ final class DialedConnection extends QuicConnection {
     receive(waiting::connected);
   }
 
-  private Future<?> startHeartbeat() {
-    long millis = QuicNetwork.IDLE.toMillis() / 6;
-    return channel
-        .eventLoop()
-        .scheduleWithFixedDelay(
-            () -> {
-              if (hasRoom()) {
-                sendControl(new Control.Alive());
-              }
-            },
-            millis,
-            millis,
-            TimeUnit.MILLISECONDS);
-  }
-
   void fail(String why) {
     Transport.Dialer waiting = dialer;
     if (waiting != null) {
@@ -108,7 +92,7 @@ final class DialedConnection extends QuicConnection {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    cancel(heartbeat);
+
     String closed = "it closed the connection";
     if (!proves) {
       closed += ": it may require a certificate (--tls)";

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -187,8 +188,17 @@ abstract class QuicConnection extends NettyConnection {
     }
   }
 
-  final boolean hasRoom() {
-    return control != null && control.isWritable();
+  final void startHeartbeat(BooleanSupplier isNeeded) {
+    Runnable beat =
+        () -> {
+          if (isNeeded.getAsBoolean() && control != null && control.isWritable()) {
+            sendControl(new Control.Alive());
+          }
+        };
+    long millis = QuicNetwork.IDLE.toMillis() / 6;
+    Future<?> timer =
+        channel.eventLoop().scheduleWithFixedDelay(beat, millis, millis, TimeUnit.MILLISECONDS);
+    channel.closeFuture().addListener(closed -> timer.cancel(false));
   }
 
   private void drain() {
@@ -322,6 +332,10 @@ abstract class QuicConnection extends NettyConnection {
 
   final void closed(Channel stream) {
     arriving.remove(stream);
+  }
+
+  final boolean isPaused() {
+    return paused;
   }
 
   private boolean mayRead() {

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -429,6 +430,24 @@ class QuicConnectionTest {
     end.send("still there");
     assertThat(accepted.getFirst().takeText()).isEqualTo("hello");
     assertThat(accepted.getFirst().takeText()).isEqualTo("still there");
+  }
+
+  /** The unread frames use up the flow-control limit, which blocks the dialer's heartbeat. */
+  @Test
+  void aConnectionStaysOpenWhileItsReaderIsPaused() throws IOException {
+    End end = dial();
+    end.send("hello");
+    await().atMost(End.TIMEOUT).until(() -> !accepted.isEmpty());
+    End reader = accepted.getFirst();
+    reader.take();
+    reader.connection().pauseReading();
+    end.connection().send(Collections.nCopies(50, new byte[Connection.MAX_FRAME]));
+    await()
+        .pollDelay(QuicNetwork.IDLE.multipliedBy(2))
+        .atMost(End.TIMEOUT)
+        .until(() -> end.closedCalls() == 0);
+    reader.connection().resumeReading();
+    await().atMost(End.TIMEOUT).until(() -> reader.received() == 51);
   }
 
   @Test
