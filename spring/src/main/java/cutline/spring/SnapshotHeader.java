@@ -27,7 +27,7 @@ import org.springframework.web.util.WebUtils;
 @Order(Ordered.HIGHEST_PRECEDENCE + 10) // Other filters may change data, or reply themselves.
 public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRequestInterceptor {
 
-  private final class HeldReply extends ContentCachingResponseWrapper {
+  private static final class HeldReply extends ContentCachingResponseWrapper {
     private HeldReply(HttpServletResponse response) {
       super(response);
     }
@@ -36,25 +36,7 @@ public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRe
     @Override
     public void copyBodyToResponse() {}
 
-    /** Afterward, only an error page could add the header, and the application may have none. */
-    @Override
-    public void sendError(int status) throws IOException {
-      addNewest();
-      super.sendError(status);
-    }
-
-    @Override
-    public void sendError(int status, String reason) throws IOException {
-      addNewest();
-      super.sendError(status, reason);
-    }
-
-    private void addNewest() throws IOException {
-      newest().forEach(this::setHeader);
-    }
-
     private void release() throws IOException {
-      addNewest();
       super.copyBodyToResponse();
     }
   }
@@ -90,7 +72,7 @@ public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRe
     HeldReply reply = earlier == null ? new HeldReply(response) : earlier;
     chain.doFilter(request, earlier == null ? reply : response);
     if (!isAsyncStarted(request)) { // An async reply passes through this filter again later.
-
+      newest().forEach(reply::setHeader);
       reply.release();
     }
   }
