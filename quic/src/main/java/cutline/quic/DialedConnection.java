@@ -92,7 +92,6 @@ final class DialedConnection extends QuicConnection {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-
     String closed = "it closed the connection";
     if (!proves) {
       closed += ": it may require a certificate (--tls)";

@@ -23,15 +23,15 @@ class RetriesTest {
   private Duration now = Duration.ZERO;
 
   /** Lets an attempt fail after one second. */
-  private boolean isLast(int partition, long sentAt, Exception failure) {
+  private boolean isLast(int partition, long fingerprint, Exception failure) {
     now = now.plus(SECOND);
-    return retries.fail(partition, sentAt, failure, SECOND, now) == null;
+    return retries.fail(partition, fingerprint, failure, SECOND, now) == null;
   }
 
   /** Returns how many times a message is tried if every attempt fails after one second. */
-  private int attempts(long sentAt, Exception failure) {
+  private int attempts(long fingerprint, Exception failure) {
     for (int attempt = 1; ; attempt++) {
-      if (isLast(0, sentAt, failure)) {
+      if (isLast(0, fingerprint, failure)) {
         return attempt;
       }
     }

@@ -162,7 +162,7 @@ abstract class ServiceFixture {
   static long checksum(long... times) {
     Received.Position position = Received.Position.NONE;
     for (long sentAt : times) {
-      position = position.next(sentAt);
+      position = position.next(Received.Position.fingerprint(0, sentAt));
     }
     return position.checksum();
   }
