@@ -328,7 +328,7 @@ public final class Losses {
   public void accept() throws Exception {
     requireCompared(); // If possible, fail before anything is changed.
     requireOwners();
-    requireCompared(); // The last check may have taken many seconds.
+    requireCompared(); // Checking the owners may have taken many seconds.
     long newest = newestSnapshot();
     for (Gap gap : gaps) {
       database(gap.receiver()).transaction(gap::lock);
