@@ -17,6 +17,7 @@ import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -39,10 +40,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
+import org.springframework.boot.webmvc.autoconfigure.error.ErrorMvcAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.annotation.Order;
+import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -51,8 +56,10 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.server.ResponseStatusException;
 import shop.orders.OrdersApplication;
 import shop.payments.PaymentsApplication;
 
@@ -76,8 +83,10 @@ class ShopTest {
   static void start() throws Exception {
     postgres = new PostgresCluster();
     kafka = new KafkaBroker();
-    payments = start(PaymentsApplication.class, "payments", "");
-    orders = start(OrdersApplication.class, "orders", url(payments));
+    String noErrorPage =
+        "spring.autoconfigure.exclude=" + ErrorMvcAutoConfiguration.class.getName();
+    payments = start(PaymentsApplication.class, "payments", noErrorPage);
+    orders = start(OrdersApplication.class, "orders", "payments.url=" + url(payments));
     snapshots =
         new ServiceSnapshots(
             kafka.settings(),
@@ -171,6 +180,52 @@ class ShopTest {
     Callable<String> later() {
       return () -> "answer";
     }
+
+    @GetMapping("/fail/{status}")
+    String fail(@PathVariable("status") int status) {
+      throw status == 500
+          ? new IllegalStateException("planned failure")
+          : new ResponseStatusException(HttpStatus.valueOf(status));
+    }
+
+    @GetMapping("/careless/{status}")
+    String failAndContinue(@PathVariable("status") int status, HttpServletResponse reply)
+        throws IOException {
+      reply.sendError(status);
+      reply.sendError(503);
+      return "too late";
+    }
+
+    @GetMapping("/later/{status}")
+    Callable<String> failLater(@PathVariable("status") int status) {
+      return () -> fail(status);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "fail, 409",
+    "fail, 500",
+    "later, 409",
+    "later, 500",
+    "missing, 404",
+    "careless, 401"
+  })
+  void anErrorHasTheHeaderWithOrWithoutAnErrorPage(String path, int status) {
+    for (ConfigurableApplicationContext service : List.of(orders, payments)) {
+      ResponseEntity<String> answer =
+          client
+              .get()
+              .uri(url(service) + "/" + path + "/" + status)
+              .header(Service.HEADER, "1.0")
+              .retrieve()
+              .onStatus(reply -> true)
+              .toEntity(String.class);
+      assertThat(answer.getStatusCode().value()).isEqualTo(status);
+      assertThat(answer.getBody())
+          .contains((service == orders ? "\"status\":" : "Status ") + status);
+      assertThat(answer.getHeaders().get(Service.HEADER)).hasSize(1);
+    }
   }
 
   @Test
@@ -210,8 +265,8 @@ class ShopTest {
     assertThat(answer.getHeaders().getFirst(Service.HEADER)).isNotNull();
   }
 
-  private static ConfigurableApplicationContext start(Class<?> application, String name, String url)
-      throws SQLException {
+  private static ConfigurableApplicationContext start(
+      Class<?> application, String name, String setting) throws SQLException {
     postgres.execute("CREATE DATABASE " + name);
     return new SpringApplicationBuilder(application, Later.class, Replay.class)
         .properties("spring.config.name=" + name)
@@ -220,7 +275,7 @@ class ShopTest {
             "--spring.datasource.url=" + postgres.url(name),
             "--spring.datasource.username=" + PostgresCluster.USER,
             "--spring.kafka.bootstrap-servers=" + kafka.settings().get("bootstrap.servers"),
-            "--payments.url=" + url);
+            "--" + setting);
   }
 
   private static String url(ConfigurableApplicationContext application) {

@@ -8,6 +8,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -28,6 +29,9 @@ import org.springframework.web.util.WebUtils;
 public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRequestInterceptor {
 
   private static final class HeldReply extends ContentCachingResponseWrapper {
+    private int errorStatus; // 0 if there is no error
+    private @Nullable String reason;
+
     private HeldReply(HttpServletResponse response) {
       super(response);
     }
@@ -36,8 +40,39 @@ public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRe
     @Override
     public void copyBodyToResponse() {}
 
+    @Override
+    public void sendError(int status) {
+      sendError(status, null);
+    }
+
+    /**
+     * Holds back the error, because the server ignores headers added after it. We can't add the
+     * header yet: that needs a database connection, and the caller may still hold one.
+     */
+    @Override
+    public void sendError(int status, @Nullable String reason) {
+      if (!isCommitted()) {
+        setStatus(status);
+        this.errorStatus = status;
+        this.reason = reason;
+      }
+    }
+
+    @Override
+    public boolean isCommitted() {
+      return errorStatus != 0 || super.isCommitted();
+    }
+
     private void release() throws IOException {
-      super.copyBodyToResponse();
+      if (errorStatus == 0) {
+        super.copyBodyToResponse();
+        return;
+      }
+      int status = errorStatus;
+      errorStatus = 0; // A server may reuse this object for the error page.
+      setContentType(null);
+      resetBuffer();
+      super.sendError(status, reason);
     }
   }
 
@@ -70,7 +105,16 @@ public class SnapshotHeader extends OncePerRequestFilter implements ClientHttpRe
     extract(request.getHeader(Service.HEADER));
     HeldReply earlier = WebUtils.getNativeResponse(response, HeldReply.class);
     HeldReply reply = earlier == null ? new HeldReply(response) : earlier;
-    chain.doFilter(request, earlier == null ? reply : response);
+    try {
+      chain.doFilter(request, earlier == null ? reply : response);
+    } catch (Throwable e) {
+      try {
+        newest().forEach(reply::setHeader); // The application may have no error page.
+      } catch (IOException lookupFailure) {
+        e.addSuppressed(lookupFailure);
+      }
+      throw e;
+    }
     if (!isAsyncStarted(request)) { // An async reply passes through this filter again later.
       newest().forEach(reply::setHeader);
       reply.release();
