@@ -46,6 +46,7 @@ final class Delivery {
   private final MessageHandler handler;
   private final Retries retries;
   private final Confirmations confirmations;
+  private final Handled handled = new Handled();
 
   /**
    * The database's id when the receiver started reading. The id changes when the service joins
@@ -79,8 +80,14 @@ final class Delivery {
     this.confirmations = confirmations;
   }
 
+  /** Call this before reading from the stored {@link TopicPositions}. */
   void expectDatabase(String id) {
     this.id = id;
+    handled.clear();
+  }
+
+  Handled handled() {
+    return handled;
   }
 
   void markReplaced() {
@@ -115,9 +122,12 @@ final class Delivery {
           connection -> isHandled.getAndSet(takeChain(connection, chain)),
           new KeepAlive(database.handlerTimeout(), this::abandonHandler, this::hasLostTransaction)
               .ifStuck(this::abandonConnection));
-      Running handled = running;
-      if (handled != null) {
-        database.requireCommitted(handled.transaction());
+      Running last = running;
+      if (last != null) {
+        database.requireCommitted(last.transaction());
+      }
+      if (isHandled.get()) {
+        handled.add(chain.current());
       }
       chain.removeCurrent(isHandled.get());
     } catch (Refused e) {
@@ -179,6 +189,7 @@ final class Delivery {
       if (arrival == null) {
         return isNext;
       }
+      handled.add(current);
       afterHandler();
     }
   }
@@ -204,6 +215,7 @@ final class Delivery {
     requireActive(arrival.state(), numbered);
     confirmations.received(origin);
     long last = arrival.isNext() ? numbered.number() - 1 : Received.last(connection, origin);
+    handled.check(origin, last);
     if (numbered.deleted() > last) {
       throw Service.outdated(
           connection,
@@ -253,6 +265,7 @@ final class Delivery {
           && !Thread.currentThread().isInterrupted());
       batch.keepFirst(connection, count);
       database.handled(connection, isDurable);
+      batch.entries().forEach(handled::add);
       return true;
     }
   }

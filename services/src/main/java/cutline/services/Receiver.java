@@ -87,7 +87,8 @@ final class Receiver implements Service.Loop {
     String topic = Broker.topic(service.epoch(), service.name());
     try (KafkaConsumer<String, byte[]> consumer = service.broker().consumer(topic);
         KafkaProducer<String, byte[]> producer = service.broker().impatientProducer()) {
-      TopicPositions positions = new TopicPositions(database, state.id(), consumer, confirmations);
+      TopicPositions positions =
+          new TopicPositions(database, state.id(), consumer, confirmations, delivery.handled());
       consumer.subscribe(List.of(topic), positions);
       while (isOpen()) {
         if (consumer.partitionsFor(topic).size() < Broker.PARTITIONS) {

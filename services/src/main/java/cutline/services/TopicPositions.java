@@ -27,6 +27,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
   private final String id;
   private final KafkaConsumer<String, byte[]> consumer;
   private final Confirmations confirmations;
+  private final Handled handled;
   private Map<Integer, Long> stored = Map.of();
   private long storeAt = System.nanoTime();
 
@@ -35,11 +36,13 @@ final class TopicPositions implements ConsumerRebalanceListener {
       Database database,
       String id,
       KafkaConsumer<String, byte[]> consumer,
-      Confirmations confirmations) {
+      Confirmations confirmations,
+      Handled handled) {
     this.database = database;
     this.id = id;
     this.consumer = consumer;
     this.confirmations = confirmations;
+    this.handled = handled;
   }
 
   /** Returns the offset of the next record to read in each partition that has been read before. */
@@ -83,6 +86,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
       ServiceRow.State state = ServiceRow.state(connection);
       boolean isSame = state.hasJoined() && state.id().equals(id);
       if (isSame && !positions.equals(stored)) {
+        handled.checkAll(connection);
         long[] partitions = Database.column(positions.keySet(), Integer::longValue);
         Database.update(connection, STORE, partitions, Database.column(positions.values(), n -> n));
         stored = positions;

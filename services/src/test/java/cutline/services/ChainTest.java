@@ -65,24 +65,24 @@ class ChainTest extends ServiceFixture {
   @Test
   void aChainEndsBeforeAMessageThatCannotBeHandledNow() throws Exception {
     DataSource database = database("chain-ends");
-    Delivery delivery =
-        delivery(afterFirstMessages("chain-ends", database), database, ServiceFixture::store);
+    Service service = afterFirstMessages("chain-ends", database);
     for (var second : List.of(record(0, 2, 0), record(1, 3, 0), record(1, 2, 1))) {
-      delivery.handle(chain(database, second, TIMEOUT));
+      delivery(service, database, ServiceFixture::store).handle(chain(database, second, TIMEOUT));
       assertOnlyTheFirstIsDone(database);
     }
-    delivery.handle(chain(database, record(1, 2, 0), Duration.ZERO));
+    delivery(service, database, ServiceFixture::store)
+        .handle(chain(database, record(1, 2, 0), Duration.ZERO));
     assertOnlyTheFirstIsDone(database);
 
     Chain locked = chain(database);
     try (OpenTransaction other = OpenTransaction.begin(database)) {
       Received.lock(other.connection(), new ChannelName("a", 1));
-      delivery.handle(locked);
+      delivery(service, database, ServiceFixture::store).handle(locked);
     }
     assertOnlyTheFirstIsDone(database);
 
     execute(database, "INSERT INTO cutline.hanging VALUES ('a', 1, 2)");
-    delivery.handle(chain(database));
+    delivery(service, database, ServiceFixture::store).handle(chain(database));
     assertOnlyTheFirstIsDone(database);
   }
 

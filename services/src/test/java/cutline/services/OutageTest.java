@@ -16,6 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.core.BaseConnection;
 
 /** A service recovers by itself when its database is back. */
@@ -116,5 +118,20 @@ class OutageTest extends ServiceFixture {
       assertThat(retry.run()).isEqualTo(2);
       assertThat(read(standby, "SELECT what FROM effect")).containsExactly("one", "two");
     }
+  }
+
+  /** "BB" is in the same partition as "Aa", and "other" isn't. */
+  @ParameterizedTest
+  @ValueSource(strings = {"BB", "other"})
+  void confirmedMessagesAreReadAgainIfTheirCommitsAreUndoneWithoutARestart(String next)
+      throws Exception {
+    String name = "undone-" + next;
+    DataSource database = database(name);
+    start(name, database);
+    send(database, name, "Aa");
+    await().atMost(TIMEOUT).until(() -> read(database, "SELECT id FROM cutline.outbox").isEmpty());
+    execute(database, "TRUNCATE cutline.received, cutline.topic, effect");
+    send(database, name, next);
+    awaitEffects(database, "Aa", next);
   }
 }
