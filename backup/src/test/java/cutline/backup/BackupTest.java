@@ -138,10 +138,11 @@ class BackupTest {
     assertThatThrownBy(() -> backup.restore(pooled, false, Progress.NONE))
         .hasMessageContaining("the URL of bank0 leads to a connection pooler");
     SortedMap<String, DataSource> again = ServiceBank.databases(server, "again", SERVICES);
+    long epoch;
     try (ServiceBank restored = new ServiceBank(again, kafka.settings())) {
       Services target = services(server, "again", PostgresCluster.USER);
       runExample("restore", target);
-      long epoch = backup.restore(target, false, Progress.NONE); // Repeating a restore is harmless.
+      epoch = backup.restore(target, false, Progress.NONE); // Repeating a restore is harmless.
       assertThat(backup.restore(target, false, Progress.NONE)).isEqualTo(epoch);
       assertRunsWithAllTheMoney(restored);
       assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
@@ -149,13 +150,14 @@ class BackupTest {
     }
     assertThatThrownBy(() -> Backup.take(services, backups, Pin.DUMP, Progress.NONE))
         .hasMessageContaining("restored to other databases");
-    Manifest other = Manifest.complete("9000.1", "2026-01-01T00:00:00Z", 1, Map.of());
-    try (UnfinishedBackup unfinished = new UnfinishedBackup(backups, other.id())) {
-      unfinished.finish(other);
-    }
     Services moved = services(server, "again", PostgresCluster.BACKUP);
-    assertThatThrownBy(() -> Backup.take(moved, backups, Pin.DUMP, Progress.NONE))
-        .hasMessageContaining("9000.1 belongs to other services");
+    for (String id : List.of(epoch + ".9000", "9000.1")) {
+      try (UnfinishedBackup unfinished = new UnfinishedBackup(backups, id)) {
+        unfinished.finish(Manifest.complete(id, "2026-01-01T00:00:00Z", 1, Map.of()));
+      }
+      assertThatThrownBy(() -> Backup.take(moved, backups, Pin.DUMP, Progress.NONE))
+          .hasMessageContaining(id + " belongs to other services");
+    }
   }
 
   @Test

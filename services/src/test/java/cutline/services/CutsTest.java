@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -383,5 +384,23 @@ class CutsTest extends ServiceFixture {
           .atMost(TIMEOUT)
           .until(() -> snapshots.take(false).reasons().toString().contains("too many receivers"));
     }
+  }
+
+  @Test
+  void onlyACutThatWasSkippedIsReported() throws Exception {
+    DataSource database = database("just-in-time");
+    Cuts cuts = new Cuts(idle("just-in-time", database), new Database(database));
+    execute(database, "UPDATE cutline.service SET announced = 43, cut = 43");
+    List<String> lines = new ArrayList<>();
+    Logger log = Logger.getLogger(Service.class.getName());
+    log.setFilter(
+        line -> !line.getMessage().startsWith("just-in-time") || lines.add(line.getMessage()));
+    try {
+      cuts.skip(43);
+      cuts.skip(44);
+    } finally {
+      log.setFilter(null);
+    }
+    assertThat(lines).singleElement().asString().contains("snapshot 44 is incomplete");
   }
 }
