@@ -44,8 +44,13 @@ final class Database {
       "SET LOCAL idle_in_transaction_session_timeout = '3s'; SET LOCAL tcp_user_timeout = '8s';"
           + LOCK_TIMEOUT;
 
+  /**
+   * The keepalives end a transaction whose machine went offline in the middle of a statement.
+   * {@link FrozenSessions} can't end those of other roles, such as a backup's.
+   */
   private static final String OWN =
       "SET LOCAL synchronous_commit = on; SET LOCAL statement_timeout = '25s'; "
+          + "SET LOCAL tcp_keepalives_idle = 3; SET LOCAL tcp_keepalives_interval = 1; "
           + LIMITS
           + "; SET TRANSACTION ISOLATION LEVEL READ COMMITTED";
 
@@ -88,6 +93,7 @@ final class Database {
   /** Which characters outside ASCII the database can store. Its encoding may lack some. */
   private final Map<Integer, Boolean> storable = new ConcurrentHashMap<>();
 
+  private volatile boolean isUtf8;
   private volatile @Nullable String url;
 
   Database(DataSource source) {
@@ -359,11 +365,14 @@ final class Database {
   }
 
   private boolean isNew(int character) {
-    return character > MAX_ASCII && !storable.containsKey(character);
+    return character > MAX_ASCII && !isUtf8 && !storable.containsKey(character);
   }
 
   /** Replaces the characters that this database can't store. */
   String storable(Connection connection, String text) throws SQLException {
+    if (hasNewCharacters(text)) {
+      isUtf8 = one(connection, row -> row.getString(1), "SHOW server_encoding").equals("UTF8");
+    }
     StringBuilder stored = new StringBuilder();
     for (int character : text.codePoints().toArray()) {
       if (isNew(character)) {

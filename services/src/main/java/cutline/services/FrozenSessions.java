@@ -38,8 +38,14 @@ final class FrozenSessions {
    * the caller can deal with {@code failure}.
    */
   static void endAfter(Throwable failure, Database database, Consumer<String> log) {
+    if (Errors.mayHaveWaitedForLock(failure)) {
+      tryToEnd(database, log);
+    }
+  }
+
+  static void tryToEnd(Database database, Consumer<String> log) {
     try {
-      if (Errors.mayHaveWaitedForLock(failure) && database.transaction(FrozenSessions::end) > 0) {
+      if (database.transaction(FrozenSessions::end) > 0) {
         log.accept("ended the transaction of a frozen instance");
       }
     } catch (Exception e) {

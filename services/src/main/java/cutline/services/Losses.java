@@ -119,6 +119,8 @@ public final class Losses {
     List<ServiceRow.State> states = ServiceSnapshots.states(databases);
     epoch = states.getFirst().epoch();
     OwnCluster.require(databases, broker);
+    // An earlier command may be frozen, and the service's role can't end its session.
+    databases.values().forEach(each -> FrozenSessions.tryToEnd(each, ignored -> {}));
 
     for (ServiceRow.State state : states) {
       if (state.isActive() && !OwnCluster.hasControlTopic(state, broker)) {

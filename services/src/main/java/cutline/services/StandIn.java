@@ -65,6 +65,8 @@ final class StandIn implements AutoCloseable {
         }
       } while (!released.await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS));
     } catch (Exception e) {
+      // An earlier backup may be frozen, and the service's role can't end its session.
+      FrozenSessions.endAfter(e, right.database(), ignored -> {});
       ready.completeExceptionally(e);
     }
   }

@@ -393,4 +393,12 @@ class ServiceTest extends ServiceFixture {
         null);
     awaitEffects(database, "10s");
   }
+
+  @Test
+  void aUtf8DatabaseIsNotAskedAboutEachCharacter() throws Exception {
+    Database database = new Database(database("unicode", "ENCODING UTF8"));
+    String stored = database.transaction(connection -> database.storable(connection, "é\0"));
+    assertThat(stored).isEqualTo("é?");
+    assertThat(database.hasNewCharacters("銀行")).isFalse();
+  }
 }

@@ -68,6 +68,33 @@ class TimeLimitsTest extends ServiceFixture {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"take", "accept-loss"})
+  void aCommandEndsTheTransactionOfAFrozenCommand(String command) throws Exception {
+    DataSource database = database(command);
+    try (Service _ = start(command, database)) {
+      send(database, command, "one");
+      awaitEffects(database, "one");
+    }
+    Map<String, DataSource> databases = Map.of(command, database);
+    Connection frozen = freeze(command, "SELECT FROM cutline.service FOR NO KEY UPDATE");
+    try (ServiceSnapshots snapshots = new ServiceSnapshots(Servers.KAFKA.settings(), databases)) {
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> {
+            if (command.equals("take")) {
+              snapshots.take(true);
+            } else {
+              Losses.between(Servers.KAFKA.settings(), databases);
+            }
+            return !read(database, "SELECT name FROM cutline.service FOR UPDATE SKIP LOCKED")
+                .isEmpty();
+          });
+    } finally {
+      frozen.abort(Runnable::run);
+    }
+  }
+
   @Test
   void aFrozenInstanceIsEndedAlthoughTheInstancesUseOtherRoles() throws Exception {
     database("roles");
