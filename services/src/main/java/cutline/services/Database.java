@@ -45,12 +45,16 @@ final class Database {
           + LOCK_TIMEOUT;
 
   /**
-   * The keepalives end a transaction whose machine went offline in the middle of a statement.
-   * {@link FrozenSessions} can't end those of other roles, such as a backup's.
+   * Together with {@code tcp_user_timeout}, ends a transaction whose machine went offline in the
+   * middle of a statement. {@link FrozenSessions} can't end those of other roles, such as a
+   * backup's.
    */
+  static final String TCP_KEEPALIVE =
+      "SET LOCAL tcp_keepalives_idle = 3; SET LOCAL tcp_keepalives_interval = 1; ";
+
   private static final String OWN =
       "SET LOCAL synchronous_commit = on; SET LOCAL statement_timeout = '25s'; "
-          + "SET LOCAL tcp_keepalives_idle = 3; SET LOCAL tcp_keepalives_interval = 1; "
+          + TCP_KEEPALIVE
           + LIMITS
           + "; SET TRANSACTION ISOLATION LEVEL READ COMMITTED";
 

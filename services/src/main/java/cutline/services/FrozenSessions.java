@@ -12,6 +12,9 @@ import java.util.function.Consumer;
  * although its idle timeout no longer runs. To spare an administrator's idle transaction, we
  * recognize our own by their {@code ROW SHARE} lock on {@code cutline.service} or {@code
  * cutline.hanging}.
+ *
+ * <p>If a statement seems to have begun in the future, the clock was set back. Its age is unknown,
+ * so we treat it as old.
  */
 final class FrozenSessions {
 
@@ -21,13 +24,15 @@ final class FrozenSessions {
       SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
       WHERE datname = current_database() AND (usename = session_user OR pg_has_role('pg_signal_backend', 'USAGE')
           AND usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))
-        AND state <> 'idle' AND wait_event = 'ClientRead' AND state_change < now() - interval '3 s'
+        AND state <> 'idle' AND wait_event = 'ClientRead'
+        AND state_change NOT BETWEEN now() - interval '3 s' AND clock_timestamp()
         AND pid IN (SELECT pid FROM pg_locks JOIN pg_class ON oid = relation
           WHERE relnamespace = 'cutline'::regnamespace AND relname = ANY (?::name[]) AND CASE
             WHEN state <> 'active' THEN relname IN ('service', 'hanging') AND mode = 'RowShareLock'
             -- Be more patient with the application's own transactions.
             WHEN relname IN ('outbox', 'inbox') THEN mode = 'RowExclusiveLock'
-              AND state_change < now() - interval '10 s' AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)
+              AND state_change NOT BETWEEN now() - interval '10 s' AND clock_timestamp()
+              AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)
             ELSE true END)
       """;
 
@@ -73,7 +78,8 @@ final class FrozenSessions {
         SET LOCAL ROLE NONE;
         SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
         WHERE datname = current_database() AND backend_xid = ?::text::xid8::xid AND wait_event = 'ClientRead'
-          AND state_change < now() - interval '10 s' AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)
+          AND state_change NOT BETWEEN now() - interval '10 s' AND clock_timestamp()
+          AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)
         """;
     return Database.number(connection, sql, transaction) > 0;
   }

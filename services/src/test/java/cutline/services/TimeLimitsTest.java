@@ -96,6 +96,21 @@ class TimeLimitsTest extends ServiceFixture {
   }
 
   @Test
+  void aFrozenInstanceIsEndedAlthoughTheClockOfTheDatabaseWasSetBack() throws Exception {
+    DataSource source = database("frozen-set-back");
+    Connection frozen = freeze("frozen-set-back", "SELECT FROM cutline.service FOR NO KEY UPDATE");
+    try {
+      setClock(source, "pg_catalog.clock_timestamp() - interval '1 hour'");
+      execute(source, "CREATE FUNCTION public.now() RETURNS timestamptz RETURN clock_timestamp()");
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> new Database(source).transaction(FrozenSessions::end) == 1);
+    } finally {
+      frozen.abort(Runnable::run);
+    }
+  }
+
+  @Test
   void aFrozenInstanceIsEndedAlthoughTheInstancesUseOtherRoles() throws Exception {
     database("roles");
     Servers.POSTGRES.execute("CREATE ROLE shared ROLE service");
