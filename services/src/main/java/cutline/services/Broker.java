@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,6 +28,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -51,6 +53,7 @@ final class Broker {
   private static final int HEARTBEAT_MILLIS = 500;
   private static final int LINGER_MILLIS = 1;
   private static final int IMPATIENT_MILLIS = 50;
+  private static final int PATIENT_MILLIS = 60_000;
   private static final int REQUEST_MILLIS = 5_000;
 
   /** A fetch must arrive within {@link #REQUEST_MILLIS}, even over a slow network. */
@@ -72,7 +75,7 @@ final class Broker {
    */
   static Broker patient(Map<String, ?> settings) {
     Map<String, Object> all = new HashMap<>();
-    all.put("default.api.timeout.ms", 60_000);
+    all.put("default.api.timeout.ms", PATIENT_MILLIS);
     all.putAll(settings);
     return new Broker(all);
   }
@@ -130,14 +133,19 @@ final class Broker {
     return Admin.create(with(Map.of(), Map.of()));
   }
 
-  private <T> T ask(Function<Admin, Future<T>> question) throws Exception {
+  <T> T ask(Function<Admin, Future<T>> question) throws Exception {
     return ask(Map.of(), question);
   }
 
   private <T> T ask(Map<String, ?> defaults, Function<Admin, Future<T>> question) throws Exception {
-    Admin admin = Admin.create(with(defaults, Map.of()));
-    try {
-      return question.apply(admin).get();
+    Map<String, Object> all = with(defaults, Map.of());
+    long millis =
+        Long.parseLong(("" + all.getOrDefault("default.api.timeout.ms", PATIENT_MILLIS)).strip());
+    Admin admin = Admin.create(all);
+    try { // The client's own timeout should come first, but it is late if the clock is set back.
+      return question.apply(admin).get(millis + shortTimeoutMillis(), TimeUnit.MILLISECONDS);
+    } catch (java.util.concurrent.TimeoutException e) {
+      throw new ExecutionException(new TimeoutException("Kafka did not answer in time"));
     } finally {
       admin.close(Duration.ZERO); // After an interrupt, don't wait for the answer.
     }

@@ -29,6 +29,9 @@ final class FrozenSessions {
         AND pid IN (SELECT pid FROM pg_locks JOIN pg_class ON oid = relation
           WHERE relnamespace = 'cutline'::regnamespace AND relname = ANY (?::name[]) AND CASE
             WHEN state <> 'active' THEN relname IN ('service', 'hanging') AND mode = 'RowShareLock'
+              -- If the clock was set back, the idle timeout is late, too.
+              OR relname IN ('service', 'sent', 'topic') AND mode IN ('RowShareLock', 'RowExclusiveLock')
+                AND state_change > clock_timestamp()
             -- Be more patient with the application's own transactions.
             WHEN relname IN ('outbox', 'inbox') THEN mode = 'RowExclusiveLock'
               AND state_change NOT BETWEEN now() - interval '10 s' AND clock_timestamp()
@@ -60,7 +63,8 @@ final class FrozenSessions {
 
   /** Ends the sessions for which the library may be waiting, and returns how many there were. */
   static long end(Connection connection) throws SQLException {
-    return Database.number(connection, END, "{service, hanging, received, set_aside, outbox}");
+    return Database.number(
+        connection, END, "{service, hanging, sent, topic, received, set_aside, outbox}");
   }
 
   /** Ends the sessions that hold a message from the inbox, and returns how many there were. */

@@ -10,6 +10,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -133,5 +136,13 @@ class OutageTest extends ServiceFixture {
     execute(database, "TRUNCATE cutline.received, cutline.topic, effect");
     send(database, name, next);
     awaitEffects(database, "Aa", next);
+  }
+
+  @Test
+  void aRequestToKafkaEndsEvenIfTheClientMissesItsTimeout() {
+    Map<String, Object> settings = new HashMap<>(Servers.KAFKA.settings());
+    settings.putAll(Map.of("request.timeout.ms", 100, "default.api.timeout.ms", 100));
+    assertThatThrownBy(() -> new Broker(settings).ask(_ -> new CompletableFuture<String>()))
+        .hasMessageContaining("Kafka did not answer in time");
   }
 }

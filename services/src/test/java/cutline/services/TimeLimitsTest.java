@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -98,13 +99,15 @@ class TimeLimitsTest extends ServiceFixture {
   @Test
   void aFrozenInstanceIsEndedAlthoughTheClockOfTheDatabaseWasSetBack() throws Exception {
     DataSource source = database("frozen-set-back");
+    AtomicLong ended = new AtomicLong();
     Connection frozen = freeze("frozen-set-back", "SELECT FROM cutline.service FOR NO KEY UPDATE");
-    try {
+    try (OpenTransaction idle = OpenTransaction.begin(source)) {
+      run(idle.connection(), "UPDATE cutline.sent SET deleted = number");
       setClock(source, "pg_catalog.clock_timestamp() - interval '1 hour'");
       execute(source, "CREATE FUNCTION public.now() RETURNS timestamptz RETURN clock_timestamp()");
       await()
           .atMost(TIMEOUT)
-          .until(() -> new Database(source).transaction(FrozenSessions::end) == 1);
+          .until(() -> ended.addAndGet(new Database(source).transaction(FrozenSessions::end)) >= 2);
     } finally {
       frozen.abort(Runnable::run);
     }
