@@ -46,10 +46,10 @@ final class Database {
 
   /**
    * Together with {@code tcp_user_timeout}, ends a transaction whose machine went offline in the
-   * middle of a statement. {@link FrozenSessions} can't end those of other roles, such as a
-   * backup's.
+   * middle of a statement. {@link FrozenSessions} can't end the sessions of other roles, such as
+   * the backup role.
    */
-  static final String TCP_KEEPALIVE =
+  private static final String TCP_KEEPALIVE =
       "SET LOCAL tcp_keepalives_idle = 3; SET LOCAL tcp_keepalives_interval = 1; ";
 
   private static final String OWN =

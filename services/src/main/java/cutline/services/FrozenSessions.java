@@ -13,8 +13,9 @@ import java.util.function.Consumer;
  * recognize our own by their {@code ROW SHARE} lock on {@code cutline.service} or {@code
  * cutline.hanging}.
  *
- * <p>If a statement seems to have begun in the future, the clock was set back. Its age is unknown,
- * so we treat it as old.
+ * <p>If a statement seems to have started in the future, the clock was set back. Its age is
+ * unknown, so we treat it as old. We then also end an administrator's idle transaction if it has
+ * changed the library's own state.
  */
 final class FrozenSessions {
 
@@ -46,14 +47,8 @@ final class FrozenSessions {
    * the caller can deal with {@code failure}.
    */
   static void endAfter(Throwable failure, Database database, Consumer<String> log) {
-    if (Errors.mayHaveWaitedForLock(failure)) {
-      tryToEnd(database, log);
-    }
-  }
-
-  static void tryToEnd(Database database, Consumer<String> log) {
     try {
-      if (database.transaction(FrozenSessions::end) > 0) {
+      if (Errors.mayHaveWaitedForLock(failure) && database.transaction(FrozenSessions::end) > 0) {
         log.accept("ended the transaction of a frozen instance");
       }
     } catch (Exception e) {

@@ -8,9 +8,10 @@ import java.util.Map;
 
 /**
  * The last message in each channel that a receiver has seen committed. If one of PostgreSQL's
- * processes crashes, the server recovers without a restart, and undoes the commits that weren't on
- * disk yet. The receiver must then read those messages again. It can't wait for their sender, which
- * has already deleted them if they were confirmed before a failover.
+ * processes crashes, the server undoes the commits that weren't on disk yet. It keeps its start
+ * time, so the database's id doesn't change. The receiver must then read those messages again. It
+ * can't wait for their sender, which has already deleted them if they were confirmed before a
+ * failover.
  */
 final class Handled {
 
@@ -25,7 +26,7 @@ final class Handled {
     numbers.clear();
   }
 
-  /** Remembers a channel's number in the database. Throws if it was higher before. */
+  /** Records the number that the database reports for a channel. Throws if it has gone down. */
   void check(ChannelName origin, long last) {
     if (numbers.merge(origin, last, Math::max) > last) {
       throw new IllegalStateException(

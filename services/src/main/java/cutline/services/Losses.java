@@ -5,6 +5,7 @@ import cutline.services.Received.Position;
 import cutline.services.ServiceRow.RelayRight;
 import cutline.services.TopicLog.Entry;
 import cutline.services.Transactions.Work;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -119,8 +120,6 @@ public final class Losses {
     List<ServiceRow.State> states = ServiceSnapshots.states(databases);
     epoch = states.getFirst().epoch();
     OwnCluster.require(databases, broker);
-    // An earlier command may be frozen, and the service's role can't end its session.
-    databases.values().forEach(each -> FrozenSessions.tryToEnd(each, ignored -> {}));
 
     for (ServiceRow.State state : states) {
       if (state.isActive() && !OwnCluster.hasControlTopic(state, broker)) {
@@ -333,14 +332,28 @@ public final class Losses {
     requireCompared(); // Checking the owners may have taken many seconds.
     long newest = newestSnapshot();
     for (Gap gap : gaps) {
-      database(gap.receiver()).transaction(gap::lock);
+      withLocks(gap.receiver(), gap::lock);
     }
     try {
       for (String service : databases.keySet()) {
-        database(service).transaction(connection -> repair(connection, service, newest));
+        withLocks(service, connection -> repair(connection, service, newest));
       }
     } catch (IllegalStateException e) { // It's too late to promise that nothing has changed.
       throw new SQLException(e.getMessage(), e);
+    }
+  }
+
+  /** An earlier command may be frozen, and the service's role can't end its session. */
+  private void withLocks(String service, Work<?> work) throws Exception {
+    try {
+      database(service).transaction(work);
+    } catch (SQLException e) {
+      if (!Errors.LOCK_TIMEOUT.equals(e.getSQLState())) {
+        throw e;
+      }
+      FrozenSessions.endAfter(
+          e, database(service), line -> Service.LOG.log(Level.WARNING, service + ": " + line));
+      database(service).transaction(work);
     }
   }
 

@@ -19,12 +19,11 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
       """
       ROLLBACK; BEGIN ISOLATION LEVEL REPEATABLE READ;
       SET LOCAL idle_in_transaction_session_timeout = '2min'; SET LOCAL lock_timeout = '10s';
-      %s SET LOCAL tcp_user_timeout = '2min';
+      SET LOCAL tcp_keepalives_idle = 20; SET LOCAL tcp_keepalives_interval = 10;
       SELECT CASE WHEN ? THEN pg_export_snapshot() END, lsn::text, ('x' || left(pg_walfile_name(lsn), 8))::bit(32)::int
       FROM pg_current_wal_insert_lsn() lsn;
       SAVEPOINT unlocked
-      """
-          .formatted(Database.TCP_KEEPALIVE);
+      """;
 
   /**
    * Pins the current state. The relay calls this between two commits of its own. So a recovery to

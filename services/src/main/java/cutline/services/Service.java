@@ -46,7 +46,7 @@ public final class Service implements AutoCloseable {
   private static final Duration CLOCK_INTERVAL = Duration.ofMillis(50);
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
-  private static final System.Logger LOG = System.getLogger(Service.class.getName());
+  static final System.Logger LOG = System.getLogger(Service.class.getName());
 
   /** Each loop has its own thread, which calls {@code run} again whenever it returns or throws. */
   interface Loop {

@@ -2,6 +2,7 @@ package cutline.services;
 
 import cutline.services.ServiceRow.RelayRight;
 import cutline.services.ServiceRow.State;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,8 @@ final class StandIn implements AutoCloseable {
       } while (!released.await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS));
     } catch (Exception e) {
       // An earlier backup may be frozen, and the service's role can't end its session.
-      FrozenSessions.endAfter(e, right.database(), ignored -> {});
+      FrozenSessions.endAfter(
+          e, right.database(), line -> Service.LOG.log(Level.WARNING, service + ": " + line));
       ready.completeExceptionally(e);
     }
   }

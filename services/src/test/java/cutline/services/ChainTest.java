@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.services.Delivery.Refused;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -124,6 +125,27 @@ class ChainTest extends ServiceFixture {
                 assertThat(Errors.state(refused)).isEqualTo(way.getValue());
               });
       assertOnlyTheFirstIsDone(database);
+    }
+  }
+
+  @Test
+  void anUndoneCommitIsNoticedInEachChannelOfAChainOrABatch() throws Exception {
+    DataSource database = database("chain-undone");
+    Service service = afterFirstMessages("chain-undone", database);
+    for (boolean isBatch : List.of(false, true)) {
+      Delivery delivery = delivery(service, database, ServiceFixture::store);
+      Chain chain = chain(database);
+      if (isBatch) {
+        assertThat(delivery.handle(new Batch(List.of(record(1, 2, 0)), 0), false)).isTrue();
+      } else {
+        delivery.handle(chain);
+      }
+      try (Connection connection = database.getConnection()) {
+        delivery.handled().checkAll(connection);
+        run(connection, "UPDATE cutline.received SET number = 1 WHERE partition = 1");
+        assertThatThrownBy(() -> delivery.handled().checkAll(connection))
+            .hasMessageContaining("lost its last commits");
+      }
     }
   }
 }

@@ -149,7 +149,7 @@ abstract class ServiceFixture {
             new Database(database),
             new Broker(Servers.KAFKA.settings()),
             ServiceFixture::store);
-    setClock(database, "timestamptz '2030-01-01'");
+    setClock(database, "timestamptz '2130-01-01'");
     execute(database, MAKE_RELAY);
     execute(
         database,

@@ -78,19 +78,15 @@ class TimeLimitsTest extends ServiceFixture {
       awaitEffects(database, "one");
     }
     Map<String, DataSource> databases = Map.of(command, database);
+    if (command.equals("accept-loss")) {
+      execute(database, "UPDATE cutline.service SET stopped = 'it has lost data'");
+    }
     Connection frozen = freeze(command, "SELECT FROM cutline.service FOR NO KEY UPDATE");
     try (ServiceSnapshots snapshots = new ServiceSnapshots(Servers.KAFKA.settings(), databases)) {
-      await()
-          .atMost(TIMEOUT)
-          .until(() -> {
-            if (command.equals("take")) {
-              snapshots.take(true);
-            } else {
-              Losses.between(Servers.KAFKA.settings(), databases);
-            }
-            return !read(database, "SELECT name FROM cutline.service FOR UPDATE SKIP LOCKED")
-                .isEmpty();
-          });
+      if (command.equals("accept-loss")) {
+        Losses.between(Servers.KAFKA.settings(), databases).accept();
+      }
+      await().atMost(TIMEOUT).until(() -> snapshots.take(true).reasons().isEmpty());
     } finally {
       frozen.abort(Runnable::run);
     }
