@@ -78,6 +78,11 @@ final class Cutter implements AutoCloseable {
     } finally {
       part = pinned.get(); // The pin must not be closed while it is being read.
     }
+    for (Kept kept : pins) {
+      if (kept.pin().lsn().equals(part.lsn()) && !kept.pin().isAlive()) {
+        part = ServicePart.failed(service, "it lost its database connection during the cut");
+      }
+    }
     release(kept -> kept.pin().exported() == null);
     for (Entry each :
         snapshots.subList(Math.max(0, snapshots.size() - MAX_PARTS), snapshots.size())) {

@@ -54,6 +54,14 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
     }
   }
 
+  /**
+   * Call this after the cut has committed. Until then, a crash can undo the log before the pinned
+   * position, and the cut would take its place. Every crash also ends this pin's session.
+   */
+  boolean isAlive() throws SQLException {
+    return transaction.connection().isValid(0);
+  }
+
   static ServicePart failed(String service, SQLException why) {
     String first = ("" + why.getMessage()).lines().findFirst().orElse("");
     return ServicePart.failed(service, "the state of the database could not be pinned: " + first);

@@ -84,6 +84,27 @@ class CutsTest extends ServiceFixture {
     }
   }
 
+  /** The trigger first gives the pin time to be read, because a failed read is refused anyway. */
+  @Test
+  void aLogPositionIsRefusedIfTheServerMayHaveCrashedDuringTheCut() throws Exception {
+    DataSource database = stopped("pin-crash");
+    execute(
+        database,
+        """
+        CREATE FUNCTION crash() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          PERFORM pg_sleep(0.3);
+          PERFORM pg_terminate_backend(pid, 10000) FROM pg_stat_activity
+          WHERE datname = current_database() AND usename = user AND backend_xmin IS NOT NULL AND pid <> pg_backend_pid();
+          RETURN NEW; END $$;
+        CREATE TRIGGER crash BEFORE UPDATE ON cutline.service
+          FOR EACH ROW WHEN (NEW.cut > OLD.cut) EXECUTE FUNCTION crash()
+        """);
+    try (ServiceSnapshots snapshots =
+        new ServiceSnapshots(Servers.KAFKA.settings(), Map.of("pin-crash", database))) {
+      assertThat(snapshots.take(false).reasons()).isNotEmpty();
+    }
+  }
+
   @Test
   void aLogPositionIncludesCommitsThatAreNotOnDiskYet() throws Exception {
     DataSource database = database("unflushed");
