@@ -98,6 +98,7 @@ abstract class ServiceFixture {
     }
     execute(database, "CREATE TABLE effect (what text UNIQUE)");
     setClock(database, "pg_catalog.clock_timestamp()");
+    execute(database, "GRANT EXECUTE ON FUNCTION public.clock_timestamp TO PUBLIC");
     return database;
   }
 
