@@ -17,11 +17,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Confirms received messages to their senders, and deletes messages that were confirmed. */
@@ -45,6 +47,7 @@ final class Confirmations {
   /** The newest snapshot that was announced when the positions were last read. */
   private long announced;
 
+  private final AtomicBoolean hasExpired = new AtomicBoolean();
   private long sendAt = System.nanoTime();
 
   Confirmations(Service service, Database database) {
@@ -115,7 +118,15 @@ final class Confirmations {
       String topic = Broker.topic(service.epoch(), origin.peer());
       ProducerRecord<String, byte[]> record = new ProducerRecord<>(topic, null, null);
       record.headers().add(Envelope.HEADER, envelope.bytes());
-      Callback report = (metadata, failure) -> report(origin.peer(), failure);
+      Thread caller = Thread.currentThread();
+      Callback report =
+          (metadata, failure) -> {
+            report(origin.peer(), failure);
+            // On the caller's thread, a timeout only means that the topic isn't known yet.
+            if (failure instanceof TimeoutException && !Thread.currentThread().equals(caller)) {
+              hasExpired.set(true);
+            }
+          };
       if (unreachable.contains(origin.peer())
           || producer.send(record, report).state() == Future.State.FAILED) {
         unreachable.add(origin.peer()); // Wait only once for a topic that may be missing.
@@ -124,6 +135,14 @@ final class Confirmations {
       stored.put(origin, last.number());
     }
     sendAt = System.nanoTime() + INTERVAL.toNanos();
+  }
+
+  /**
+   * Returns whether a confirmation has expired since the last call. After a topic has been created
+   * again, a producer may keep choosing a partition that it can no longer reach.
+   */
+  boolean needsNewProducer() {
+    return hasExpired.getAndSet(false);
   }
 
   /** Without confirmations, a sender soon stops sending new messages. */

@@ -85,11 +85,18 @@ final class Receiver implements Service.Loop {
     warnIfRestoredElsewhere();
     delivery.expectDatabase(state.id());
     String topic = Broker.topic(service.epoch(), service.name());
-    try (KafkaConsumer<String, byte[]> consumer = service.broker().consumer(topic);
-        KafkaProducer<String, byte[]> producer = service.broker().impatientProducer()) {
+    try (KafkaConsumer<String, byte[]> consumer = service.broker().consumer(topic)) {
       TopicPositions positions =
           new TopicPositions(database, state.id(), consumer, confirmations, delivery.handled());
       consumer.subscribe(List.of(topic), positions);
+      read(topic, consumer, positions);
+    }
+  }
+
+  private void read(String topic, KafkaConsumer<String, byte[]> consumer, TopicPositions positions)
+      throws Exception {
+    KafkaProducer<String, byte[]> producer = service.broker().impatientProducer();
+    try {
       while (isOpen()) {
         if (consumer.partitionsFor(topic).size() < Broker.PARTITIONS) {
           service.broker().create(service.epoch(), service.name());
@@ -107,7 +114,13 @@ final class Receiver implements Service.Loop {
         if (isOpen() && !positions.storeIfDue()) {
           return; // The next run starts at the positions in the new database.
         }
+        if (confirmations.needsNewProducer()) {
+          producer.close(Duration.ZERO);
+          producer = service.broker().impatientProducer();
+        }
       }
+    } finally {
+      producer.close();
     }
   }
 

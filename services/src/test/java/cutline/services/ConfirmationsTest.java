@@ -20,6 +20,7 @@ import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,18 @@ class ConfirmationsTest extends ServiceFixture {
       log.setFilter(null);
     }
     assertThat(lines).singleElement().asString().contains("for sender", "not authorized");
+    assertThat(confirmations.needsNewProducer()).isFalse();
+
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> {
+          confirmations.received(new ChannelName("sender", 0));
+          confirmations.sendIfDue(producer);
+          return producer.history().size() == 6;
+        });
+    Database.THREADS.submit(() -> producer.errorNext(new TimeoutException("expired"))).get();
+    assertThat(confirmations.needsNewProducer()).isTrue();
+    assertThat(confirmations.needsNewProducer()).isFalse();
   }
 
   @Test

@@ -492,7 +492,7 @@ class TimeLimitsTest extends ServiceFixture {
 
   @Test
   void aTimeoutIsReportedAlthoughFrozenSessionsCannotBeListed() throws Exception {
-    DataSource source = database("unlisted");
+    DataSource source = database("no-activity");
     execute(source, "CREATE TABLE pg_stat_activity ()"); // Hides the real view.
     execute(
         source, "INSERT INTO cutline.set_aside VALUES (DEFAULT, now(), 'a', '', '', '{}', '', '')");
