@@ -64,7 +64,7 @@ class ConfirmationsTest extends ServiceFixture {
   }
 
   @Test
-  void refusedConfirmationsAreLoggedOnce() throws Exception {
+  void refusedConfirmationsAreLoggedOnceAndOnlyExpiredOnesNeedANewProducer() throws Exception {
     DataSource database = database("unheard");
     Confirmations confirmations =
         new Confirmations(idle("unheard", database), new Database(database));
@@ -76,26 +76,21 @@ class ConfirmationsTest extends ServiceFixture {
         .until(() -> {
           confirmations.received(new ChannelName("sender", 0));
           confirmations.sendIfDue(producer);
-          return producer.history().size() == 5;
+          return producer.history().size() == 6;
         });
     List<String> lines = new ArrayList<>();
     Logger log = Logger.getLogger(Service.class.getName());
     log.setFilter(line -> !line.getMessage().startsWith("unheard") || lines.add(line.getMessage()));
     try {
-      while (producer.errorNext(new KafkaException("not authorized"))) {}
+      for (int i = 0; i < 5; i++) {
+        producer.errorNext(new KafkaException("not authorized"));
+      }
     } finally {
       log.setFilter(null);
     }
     assertThat(lines).singleElement().asString().contains("for sender", "not authorized");
     assertThat(confirmations.needsNewProducer()).isFalse();
 
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> {
-          confirmations.received(new ChannelName("sender", 0));
-          confirmations.sendIfDue(producer);
-          return producer.history().size() == 6;
-        });
     Database.THREADS.submit(() -> producer.errorNext(new TimeoutException("expired"))).get();
     assertThat(confirmations.needsNewProducer()).isTrue();
     assertThat(confirmations.needsNewProducer()).isFalse();

@@ -123,9 +123,9 @@ class OutageTest extends ServiceFixture {
     }
   }
 
-  /** "BB" is in the same partition as "Aa", and "other" isn't. */
+  /** "BB" is in the same partition as "Aa", and "Ab" isn't. */
   @ParameterizedTest
-  @ValueSource(strings = {"BB", "other"})
+  @ValueSource(strings = {"BB", "Ab"})
   void confirmedMessagesAreReadAgainIfTheirCommitsAreUndoneWithoutARestart(String next)
       throws Exception {
     String name = "undone-" + next;
