@@ -31,7 +31,7 @@ final class Chain {
   private final Database database;
   private final Retries retries;
   private final Queue<ConsumerRecord<String, byte[]>> records;
-  private final Duration maxTime;
+  private final long maxNanos;
   private final long began = System.nanoTime();
   private Incoming current;
 
@@ -48,7 +48,7 @@ final class Chain {
     this.database = database;
     this.retries = retries;
     this.records = records;
-    this.maxTime = maxTime;
+    maxNanos = maxTime.toNanos();
     current = Incoming.of(records.element());
   }
 
@@ -77,7 +77,7 @@ final class Chain {
       throw e;
     }
     // After a slow commit, the state is too old, and the next handler wouldn't get its full time.
-    boolean isLate = isOlderThan(maxTime.multipliedBy(2));
+    boolean isLate = System.nanoTime() - began > 2 * maxNanos;
     if (isLate || !after.isNext() || after.reason() != null || !mayContinue.getAsBoolean()) {
       connection.rollback();
       return null;
@@ -92,20 +92,18 @@ final class Chain {
   }
 
   private @Nullable Incoming next(ServiceRow.State state) {
-    var record = records.stream().skip(1).findFirst().orElse(null);
+    var waiting = records.iterator();
+    waiting.next();
+    var record = waiting.hasNext() ? waiting.next() : null;
     return record != null
             && !database.hasFramework()
-            && !isOlderThan(maxTime)
+            && System.nanoTime() - began <= maxNanos
             && Envelope.of(record) instanceof Numbered numbered
             && numbered.snapshot() <= state.cut()
             && !database.hasNewCharacters(record.key())
             && !retries.isSuspect(record.partition(), numbered.fingerprint())
         ? new Incoming(record, numbered)
         : null;
-  }
-
-  private boolean isOlderThan(Duration age) {
-    return System.nanoTime() - began > age.toNanos();
   }
 
   /**

@@ -365,7 +365,16 @@ final class Database {
 
   /** Returns whether {@link #storable} would have to ask the database. */
   boolean hasNewCharacters(@Nullable String text) {
-    return text != null && text.codePoints().anyMatch(this::isNew);
+    return text != null && !isAscii(text) && text.codePoints().anyMatch(this::isNew);
+  }
+
+  private static boolean isAscii(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > MAX_ASCII) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean isNew(int character) {
@@ -374,7 +383,9 @@ final class Database {
 
   /** Replaces the characters that this database can't store. */
   String storable(Connection connection, String text) throws SQLException {
-    if (hasNewCharacters(text)) {
+    if (isAscii(text)) {
+      return text.replace('\0', '?');
+    } else if (hasNewCharacters(text)) {
       isUtf8 = one(connection, row -> row.getString(1), "SHOW server_encoding").equals("UTF8");
     }
     StringBuilder stored = new StringBuilder();

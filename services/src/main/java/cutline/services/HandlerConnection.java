@@ -6,7 +6,6 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.Statement;
-import java.util.List;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.regex.Pattern;
@@ -42,10 +41,6 @@ final class HandlerConnection implements AutoCloseable {
   private static final String REFUSED_COMMIT = "2D000";
 
   private static final String MUST_NOT_END = "a message handler must not end its own transaction";
-
-  /** From objects of these types, a handler could get the unprotected connection. */
-  private static final List<Class<?>> WRAPPED =
-      List.of(Statement.class, ResultSet.class, DatabaseMetaData.class);
 
   private final Connection connection;
   private final boolean isBatch;
@@ -115,8 +110,7 @@ final class HandlerConnection implements AutoCloseable {
             }
             Object result = method.invoke(target, arguments);
             Class<?> returned = method.getReturnType();
-            return result != null
-                    && WRAPPED.stream().anyMatch(each -> each.isAssignableFrom(returned))
+            return result != null && leadsToConnection(returned)
                 ? proxy(returned, result, self)
                 : result;
           } catch (InvocationTargetException e) {
@@ -128,6 +122,12 @@ final class HandlerConnection implements AutoCloseable {
             running.readLock().unlock();
           }
         });
+  }
+
+  private static boolean leadsToConnection(Class<?> type) {
+    return Statement.class.isAssignableFrom(type)
+        || type == ResultSet.class
+        || type == DatabaseMetaData.class;
   }
 
   private void check(boolean isConnection, String method, Object @Nullable [] arguments) {

@@ -2,9 +2,11 @@ package cutline.services;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 final class StoredMessage {
 
@@ -23,8 +25,8 @@ final class StoredMessage {
   }
 
   static String[] headers(Message message) {
-    return message.headers().entrySet().stream()
-        .flatMap(header -> Stream.of(header.getKey(), header.getValue()))
-        .toArray(String[]::new);
+    List<String> pairs = new ArrayList<>();
+    message.headers().forEach((name, value) -> Collections.addAll(pairs, name, value));
+    return pairs.toArray(String[]::new);
   }
 }
