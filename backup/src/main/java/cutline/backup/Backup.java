@@ -80,15 +80,23 @@ public record Backup(Path directory) {
           && manifest().pins().equals(other.pins())
           && manifest().services().values().stream()
               .allMatch(service -> service.file() == null || Files.exists(file(service.file())))
-          && isSigned();
+          && whyUnsigned() == null;
     } catch (BackupException | IOException e) {
       return false;
     }
   }
 
-  private boolean isSigned() throws IOException {
+  /** Returns {@code null} if the signature is valid, or if the user has turned signatures off. */
+  private @Nullable String whyUnsigned() throws IOException {
     UserKey key = UserKey.ofThisUser();
-    return key == null || key.hasSigned(Files.readString(file(Manifest.FILE)).stripTrailing());
+    if (key == null) {
+      return null;
+    } else if (Files.notExists(key.file())) { // Checking the signature would create a new key.
+      return "can't be checked, because there is no key in " + key.file();
+    }
+    return key.hasSigned(Files.readString(file(Manifest.FILE)).stripTrailing())
+        ? null
+        : "was changed, or is not signed with the key in " + key.file();
   }
 
   /**
@@ -152,11 +160,14 @@ public record Backup(Path directory) {
   public Map<String, String> verify(boolean unsigned) throws BackupException, IOException {
     Manifest manifest = manifest();
     Map<String, String> reasons = Manifest.inconsistencies(manifest.services());
-    if (!unsigned && !isSigned()) {
+    String why = unsigned ? null : whyUnsigned();
+    if (why != null) {
       reasons.put(
           Manifest.FILE,
-          "is not signed with your key (see CUTLINE_KEY). A restore runs the SQL in the dumps, so"
-              + " add --unsigned only if you trust everyone who can write to the backup");
+          why
+              + ". Set CUTLINE_KEY to the key file with which the backup was taken. A restore runs"
+              + " the SQL in the dumps, so add --unsigned only if you trust everyone who can write"
+              + " to the backup");
     }
     for (Map.Entry<String, Manifest.Service> each : manifest.services().entrySet()) {
       String file = each.getValue().file();
@@ -185,8 +196,9 @@ public record Backup(Path directory) {
   public long restore(Services services, boolean unsigned, Progress progress) throws Exception {
     Map<String, String> reasons = verify(unsigned);
     if (!reasons.isEmpty()) {
-      throw new BackupException(
-          Kind.INCONSISTENT, "the backup can't be restored: %s".formatted(reasons));
+      StringBuilder text = new StringBuilder("the backup can't be restored:");
+      reasons.forEach((part, reason) -> text.append("\n  %s: %s".formatted(part, reason)));
+      throw new BackupException(Kind.INCONSISTENT, text.toString());
     }
     return new RestoreRun(this, manifest(), services, progress).run();
   }

@@ -1,6 +1,7 @@
 package cutline.backup;
 
 import cutline.backup.BackupException.Kind;
+import cutline.runtime.UserKey;
 import cutline.services.ServicePart;
 import cutline.services.ServiceSnapshots;
 import cutline.services.ServiceSnapshots.Taken;
@@ -50,6 +51,7 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
       throw notSaved(e);
     }
     checkServers();
+    prepareKey();
     Duration delay = RETRY_DELAY;
     for (int attempt = 1; ; attempt++) {
       try {
@@ -83,6 +85,25 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
       } catch (SQLException e) {
         throw Services.databaseFailed(each.getKey(), e);
       }
+    }
+  }
+
+  /** Uses the key once, so that a problem with it shows before any dumps are taken. */
+  private void prepareKey() throws BackupException {
+    UserKey key = UserKey.ofThisUser();
+    if (key == null) {
+      return;
+    }
+    try {
+      boolean isNew = Files.notExists(key.file());
+      key.sign(new byte[0]);
+      if (isNew) {
+        progress.say(
+            "Created the key %s. Keep a copy of it: you need it to verify and restore your backups."
+                .formatted(key.file()));
+      }
+    } catch (IOException e) {
+      throw new BackupException(Kind.CONFIGURATION, "" + e.getMessage(), e);
     }
   }
 

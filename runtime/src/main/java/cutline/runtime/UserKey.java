@@ -63,6 +63,11 @@ public final class UserKey {
     return chosen.equals("none") ? null : new UserKey(Path.of(chosen));
   }
 
+  /** Returns the key file. It doesn't exist until the key is first used. */
+  public Path file() throws IOException {
+    return chosen == null ? PrivateFiles.temporary("cutline-").resolve("key") : chosen;
+  }
+
   /**
    * Signs bytes with the key in the key file, which is created if it doesn't exist.
    *
@@ -100,7 +105,7 @@ public final class UserKey {
 
   /** Reads the key file for every signature, because the file may have been replaced. */
   private byte[] read() throws IOException {
-    Path file = chosen == null ? PrivateFiles.temporary("cutline-").resolve("key") : chosen;
+    Path file = file();
     Path directory = file.toAbsolutePath().resolveSibling("");
     try {
       if (chosen == null) {

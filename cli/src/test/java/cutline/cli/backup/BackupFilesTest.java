@@ -3,11 +3,14 @@ package cutline.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.command.ExitCode;
+import cutline.cli.testing.Program;
 import cutline.cli.testing.Said;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -52,6 +55,17 @@ class BackupFilesTest {
     assertThat(refused.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     assertThat(refused.out()).contains("--unsigned");
     assertThat(Said.by("backup", "verify", backup, "--unsigned").exitCode()).isEqualTo(ExitCode.OK);
+  }
+
+  @Test
+  void aMissingKeyIsReportedAndNotCreated() throws Exception {
+    Path key = directory.resolve("key");
+    List<String> verify = Program.command("backup", "verify", write("1.1"));
+    try (Program program = Program.start(directory, Map.of("CUTLINE_KEY", "" + key), verify)) {
+      assertThat(program.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
+      assertThat(program.out()).anyMatch(line -> line.contains("there is no key in " + key));
+    }
+    assertThat(key).doesNotExist();
   }
 
   @Test
