@@ -6,32 +6,24 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.util.List;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database connection that a message handler gets. It refuses most statements that would end
- * the transaction, and {@link Database#handling} detects the rest.
+ * The database connection that a message handler gets. It refuses statements that would end the
+ * transaction. {@link Database#handling} detects those that bypass this connection.
  */
 final class HandlerConnection implements AutoCloseable {
 
-  /** Matches spaces or a comment. */
-  private static final String GAP = "(?:\\s++|--[^\n\r]*+|/\\*(?:(?!\\*/).)*+\\*/)";
-
-  /** Matches the spaces, semicolons and comments before a statement. */
-  private static final String SKIP = "(?:;|" + GAP + ")*+";
-
+  // These three match what SqlText.beginnings returns.
   private static final Pattern ENDS =
-      pattern(
-          SKIP
-              + "(COMMIT|END|ABORT|PREPARE TRANSACTION|ROLLBACK(?! ((WORK|TRANSACTION) )?TO))\\b.*");
-
+      pattern("(COMMIT|END|ABORT|PREPARE TRANSACTION|ROLLBACK(?! ((WORK|TRANSACTION) )?TO))( .*)?");
   private static final Pattern SETS_SESSION =
-      pattern(SKIP + "(SET(?! (LOCAL|CONSTRAINTS|TRANSACTION)\\b)|RESET|DISCARD)\\b.*");
-
-  private static final Pattern CLOSES_ALL = pattern(SKIP + "CLOSE ALL\\b.*");
+      pattern("(SET(?! (LOCAL|CONSTRAINTS|TRANSACTION)( |$))|RESET|DISCARD)( .*)?");
+  private static final Pattern CLOSES_ALL = pattern("CLOSE ALL");
 
   /** A single statement of these kinds can't commit or undo what other messages have done. */
   private static final Pattern PLAIN =
@@ -58,10 +50,8 @@ final class HandlerConnection implements AutoCloseable {
     this.isBatch = isBatch;
   }
 
-  /** A space in {@code regex} stands for any spaces and comments between two words. */
   private static Pattern pattern(String regex) {
-    return Pattern.compile(
-        regex.replace(" ", GAP + "++"), Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    return Pattern.compile(regex, Pattern.CASE_INSENSITIVE);
   }
 
   /**
@@ -134,7 +124,8 @@ final class HandlerConnection implements AutoCloseable {
     boolean hasSql =
         method.startsWith("execute") || method.startsWith("prepare") || method.equals("addBatch");
     String sql = hasSql && arguments != null ? "" + arguments[0] : "";
-    if (ends(method, arguments) || (hasSql && ENDS.matcher(sql).matches())) {
+    List<String> statements = sql.isEmpty() ? List.of() : SqlText.beginnings(sql);
+    if (ends(method, arguments) || anyMatches(statements, ENDS)) {
       reason = MUST_NOT_END;
     } else if (isBatch && !isPlain(method, sql)) {
       reason =
@@ -143,17 +134,26 @@ final class HandlerConnection implements AutoCloseable {
     }
     if (reason != null && !method.equals("close")) {
       throw new IllegalStateException(reason);
-    } else if (hasSql && CLOSES_ALL.matcher(sql).matches()) {
+    } else if (anyMatches(statements, CLOSES_ALL)) {
       throw new IllegalStateException(
           "a message handler must close its cursors by name: CLOSE ALL would close Cutline's, too");
     } else if ((isConnection
             && method.startsWith("set")
             && !method.matches("setAutoCommit|setSavepoint"))
-        || (hasSql && SETS_SESSION.matcher(sql).matches())) {
+        || anyMatches(statements, SETS_SESSION)) {
       throw new IllegalStateException(
           "a message handler must use SET LOCAL, not SET:"
               + " other messages use the same connection");
     }
+  }
+
+  private static boolean anyMatches(List<String> statements, Pattern pattern) {
+    for (String each : statements) {
+      if (pattern.matcher(each).matches()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean ends(String method, Object @Nullable [] arguments) {

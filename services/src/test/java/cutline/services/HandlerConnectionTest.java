@@ -31,8 +31,16 @@ class HandlerConnectionTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"ROLLBACK /* x */ TO s", "rollback work -- x\n to s", "SET/**/LOCAL jit = off"})
-  void harmlessStatementsMayContainComments(String sql) throws SQLException {
+      strings = {
+        "ROLLBACK /* x */ TO s",
+        "rollback work -- x\n to s",
+        "SET/**/LOCAL jit = off",
+        "SELECT '; COMMIT', E'\\'; COMMIT', 1 AS \"; COMMIT\" -- ; COMMIT",
+        "SELECT 1 /* /* */ ; COMMIT */",
+        "DO $a$ BEGIN PERFORM $$;$$; END $a$",
+        "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END"
+      })
+  void harmlessStatementsMayLookLikeForbiddenOnes(String sql) throws SQLException {
     prepare(sql);
     assertThat(passedOn).containsExactly(sql);
   }
@@ -43,9 +51,15 @@ class HandlerConnectionTest {
         "ROLLBACK -- TO s",
         "CLOSE /* x */ ALL",
         "PREPARE/**/TRANSACTION 'x'",
-        "SET /* LOCAL */ jit = off"
+        "SET /* LOCAL */ jit = off",
+        "/* /* */ */ ROLLBACK",
+        "SELECT 1; CLOSE ALL",
+        "SELECT date'\\', 1 AS a$b$, $1; commit -- '$b$",
+        "SET LOCAL jit = off; SET search_path = x",
+        "SET local.tenant = 1",
+        "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT 1; END; END"
       })
-  void aCommentDoesNotHideAForbiddenStatement(String sql) {
+  void nothingHidesAForbiddenStatement(String sql) {
     assertThatThrownBy(() -> prepare(sql)).hasMessageContaining("a message handler must");
     assertThat(passedOn).isEmpty();
   }

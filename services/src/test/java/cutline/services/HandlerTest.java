@@ -54,11 +54,11 @@ class HandlerTest extends ServiceFixture {
         List.of(
             "ROLLBACK",
             "COMMIT",
-            "SELECT 1; COMMIT",
-            "SELECT 1; ROLLBACK",
+            "unwrap(), COMMIT",
+            "unwrap(), ROLLBACK",
+            "SELECT 1; CLOSE ALL; COMMIT",
             "commit()",
             "COMMIT twice",
-            "CLOSE ALL, then COMMIT",
             "setSchema()",
             "SET default_transaction_read_only = on");
     send(database, "ends", "one", "two");
@@ -80,10 +80,8 @@ class HandlerTest extends ServiceFixture {
             statement.execute("INSERT INTO effect VALUES ('second try'); COMMIT");
           }
         }
-        case "CLOSE ALL, then COMMIT" -> {
-          statement.execute("CLOSE ALL");
-          statement.execute("SELECT 1; COMMIT");
-        }
+        case "unwrap(), COMMIT" -> run(connection.unwrap(Connection.class), "COMMIT");
+        case "unwrap(), ROLLBACK" -> run(connection.unwrap(Connection.class), "ROLLBACK");
         default -> statement.execute(way);
       }
     }
