@@ -128,7 +128,7 @@ final class Database {
   String url() throws Exception {
     String known = url;
     if (known == null) {
-      known = read(connection -> "" + connection.getMetaData().getURL()).split("\\?", 2)[0];
+      known = run(connection -> "" + connection.getMetaData().getURL()).split("\\?", 2)[0];
       url = known;
     }
     return known;
@@ -165,14 +165,6 @@ final class Database {
       update(connection, OWN + "; " + BY_INDEX);
       return work.in(connection);
     });
-  }
-
-  /** Runs queries outside a transaction, which saves two round trips. */
-  <T> T read(Work<T> queries) throws Exception {
-    try (OpenTransaction none = open()) {
-      none.connection().setAutoCommit(true);
-      return queries.in(none.connection());
-    }
   }
 
   /** Runs a {@link #query} as a whole transaction, in a single round trip. */
@@ -220,12 +212,17 @@ final class Database {
 
   /**
    * Returns whether a transaction has ended. Ends it if it is waiting for the rest of a statement.
+   * If it is waiting for a lock, ends the sessions of frozen instances: its own lock timeout is
+   * late if the database's clock has been set back.
    */
   boolean isLost(long transaction, Consumer<String> log) throws Exception {
     if (transaction(other -> FrozenSessions.endOwn(other, transaction))) {
       log.accept(
           "ended a handler's transaction, because a statement took more than 10 seconds to transmit");
       return true;
+    }
+    if (transaction(other -> FrozenSessions.endIfWaiting(other, transaction))) {
+      log.accept(FrozenSessions.ENDED);
     }
     String locks = "SELECT count(*) FROM pg_locks WHERE transactionid = ?::text::xid8::xid";
     return transaction(other -> number(other, locks, transaction) == 0);
@@ -245,6 +242,7 @@ final class Database {
   }
 
   /** Calls a handler in a {@link #handling} transaction. Its statements may take minutes. */
+  @SuppressWarnings("try")
   void call(
       MessageHandler handler,
       Connection connection,
@@ -253,7 +251,8 @@ final class Database {
       boolean isBatch)
       throws Exception {
     connection.setNetworkTimeout(Runnable::run, 2 * (int) handlerTimeout.toMillis());
-    try (HandlerConnection own = new HandlerConnection(connection, isBatch)) {
+    try (AutoCloseable unused = () -> OpenCopy.refuse(connection);
+        HandlerConnection own = new HandlerConnection(connection, isBatch)) {
       handler.handle(own.connection(), sender, message);
     } catch (VirtualMachineError e) {
       connection.abort(Runnable::run); // The driver may have sent only half of a statement.
@@ -301,6 +300,25 @@ final class Database {
         && Errors.text(failure).contains("cutline_handling");
   }
 
+  /** Returns whether {@link #handled} or {@link #commitAndBegin} failed before its commit. */
+  static boolean hasSkippedCommit(Throwable failure) {
+    return hasEndedTransaction(failure)
+        || (failure instanceof SQLException e && Errors.ALREADY_ABORTED.equals(e.getSQLState()));
+  }
+
+  /**
+   * Rolls back the connection's current transaction, and returns whether the given one has
+   * committed. Returns false if that is unknown.
+   */
+  static boolean hasCommitted(Connection connection, long transaction) {
+    String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
+    try {
+      return number(connection, sql, transaction) > 0;
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
   private static void requireCursor(SQLException failure) {
     if (hasEndedTransaction(failure)) {
       throw new IllegalStateException("a message handler ended its own transaction", failure);
@@ -314,7 +332,7 @@ final class Database {
    */
   void requireCommitted(long transaction) throws Exception {
     String sql = "SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'aborted'";
-    if (framework != null && read(connection -> number(connection, sql, transaction)) > 0) {
+    if (framework != null && atOnce(row -> row.getLong(1), sql, transaction).getFirst() > 0) {
       throw new IllegalStateException(
           "the transaction was rolled back: a listener may have caught an SQL error during the commit");
     }

@@ -26,6 +26,9 @@ final class Delivery {
   private static final String SLOW =
       "a message handler or its commit has been running for more than 20 seconds";
 
+  private static final String SET_ASIDE =
+      "a message from %s will be set aside (see cutline.set_aside): %s";
+
   private record Running(ChannelName origin, Numbered message, long transaction) {}
 
   static final class Refused extends Exception {
@@ -162,9 +165,7 @@ final class Delivery {
     Incoming incoming = Incoming.of(record);
     Numbered numbered = incoming.numbered();
     String reason = retries.verdict(record.partition(), numbered.fingerprint());
-    String sentence =
-        "a message from %s will be set aside (see cutline.set_aside): %s"
-            .formatted(numbered.sender(), reason);
+    String sentence = SET_ASIDE.formatted(numbered.sender(), reason);
     Throwable trace = why instanceof SQLException ? null : why; // Its message says enough.
     service.log(Level.WARNING, sentence, trace);
     database.handling(connection -> take(connection, incoming, reason));
@@ -184,6 +185,9 @@ final class Delivery {
             chain.commit(
                 connection, arrival, () -> hasCalledHandler && service.isOpen() && !isReplaced);
       } catch (SQLException | IllegalStateException e) {
+        if (Database.hasSkippedCommit(e)) {
+          setAsideIfCommitted(connection, current, e);
+        }
         throw new Refused(isNext, e);
       }
       if (arrival == null) {
@@ -239,10 +243,29 @@ final class Delivery {
           SetAside.put(database, connection, origin, numbered.number(), incoming.message(), why);
         }
       } catch (Throwable e) {
+        setAsideIfCommitted(connection, incoming, e);
         throw new Refused(true, e);
       }
     }
     return isNext;
+  }
+
+  /**
+   * Call this if a handler has failed, and the library hasn't tried to commit. A handler can commit
+   * by itself if it bypasses its connection and closes the library's cursor. That also moves the
+   * channel, so the next attempt would skip the message without a trace.
+   */
+  private void setAsideIfCommitted(Connection connection, Incoming incoming, Throwable why)
+      throws SQLException {
+    Running failed = running;
+    if (failed != null && Database.hasCommitted(connection, failed.transaction())) {
+      String reason = "its handler committed some of its changes, then failed: " + Errors.text(why);
+      ChannelName origin = incoming.origin();
+      service.warn(SET_ASIDE.formatted(origin.peer(), reason));
+      long number = incoming.numbered().number();
+      SetAside.put(database, connection, origin, number, incoming.message(), reason);
+      Database.update(connection, "COMMIT");
+    }
   }
 
   private boolean takeBatch(Connection connection, Batch batch, boolean isDurable)

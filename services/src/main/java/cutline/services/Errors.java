@@ -12,7 +12,7 @@ final class Errors {
 
   static final String LOCK_TIMEOUT = "55P03";
   static final String CANCELED = "57014";
-  private static final String ALREADY_ABORTED = "25P02";
+  static final String ALREADY_ABORTED = "25P02";
 
   /** SQLSTATEs of errors that may be temporary, such as lost connections and lock timeouts. */
   static final String TEMPORARY = "(08|40|53|57|58)...|55P03|25P03|25P04";

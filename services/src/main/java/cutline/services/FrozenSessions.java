@@ -19,6 +19,8 @@ import java.util.function.Consumer;
  */
 final class FrozenSessions {
 
+  static final String ENDED = "ended the transaction of a frozen instance";
+
   private static final String END =
       """
       SET LOCAL ROLE NONE; -- Sessions belong to the role that has logged in.
@@ -49,7 +51,7 @@ final class FrozenSessions {
   static void endAfter(Throwable failure, Database database, Consumer<String> log) {
     try {
       if (Errors.mayHaveWaitedForLock(failure) && database.transaction(FrozenSessions::end) > 0) {
-        log.accept("ended the transaction of a frozen instance");
+        log.accept(ENDED);
       }
     } catch (Exception e) {
       log.accept("could not look for frozen instances: " + Errors.text(e));
@@ -60,6 +62,14 @@ final class FrozenSessions {
   static long end(Connection connection) throws SQLException {
     return Database.number(
         connection, END, "{service, hanging, sent, topic, received, set_aside, outbox}");
+  }
+
+  /** Calls {@link #end} if a transaction is waiting for a lock. Returns whether that ended any. */
+  static boolean endIfWaiting(Connection connection, long transaction) throws SQLException {
+    String sql =
+        "SELECT count(*) FROM pg_locks WHERE NOT granted AND pid IN"
+            + " (SELECT pid FROM pg_locks WHERE granted AND transactionid = ?::text::xid8::xid)";
+    return Database.number(connection, sql, transaction) > 0 && end(connection) > 0;
   }
 
   /** Ends the sessions that hold a message from the inbox, and returns how many there were. */

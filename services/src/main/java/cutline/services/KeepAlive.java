@@ -34,7 +34,7 @@ final class KeepAlive implements AutoCloseable {
   private final Runnable onTimeout;
   private final Callable<Boolean> isLost;
   private volatile @Nullable Connection connection;
-  private @Nullable Future<?> ping;
+  private volatile @Nullable Future<?> ping;
   private long ticks;
   private Runnable onStuck = () -> {};
 
@@ -127,5 +127,9 @@ final class KeepAlive implements AutoCloseable {
   public void close() {
     RUNNING.remove(this);
     connection = null;
+    Future<?> last = ping;
+    if (last != null) {
+      last.cancel(true); // It would wait forever for an open COPY.
+    }
   }
 }

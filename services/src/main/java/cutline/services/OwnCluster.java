@@ -21,8 +21,7 @@ final class OwnCluster {
   /** A new database matches any cluster. */
   static boolean matches(Database database, Broker broker) throws Exception {
     String sql = "SELECT coalesce(cluster, '') FROM cutline.service";
-    String own =
-        database.read(connection -> Database.one(connection, row -> row.getString(1), sql));
+    String own = database.atOnce(row -> row.getString(1), sql).getFirst();
     return broker.expectCluster(own);
   }
 

@@ -91,7 +91,9 @@ final class Retries {
         !state.matches(Errors.CONFLICT) && now.minus(last.since()).compareTo(MAX_RETRY_TIME) > 0;
     boolean mayRetry = (mayWait && !keepsCrashing) || attempts < MAX_ATTEMPTS;
     boolean isTooSlow =
-        spent.compareTo(MAX_RETRY_TIME) > 0 && (attempts > 1 || state.equals(Errors.CANCELED));
+        attempts > 1
+            ? spent.compareTo(MAX_RETRY_TIME) > 0
+            : state.equals(Errors.CANCELED) && attempt.compareTo(Database.HANDLER_TIMEOUT) >= 0;
     // A handler that has ended its transaction may have left changes, which a retry would repeat.
     boolean isLast = !mayRetry || isTooSlow || Database.hasEndedTransaction(why);
     if (isLast && isTemporary) {

@@ -305,7 +305,7 @@ public final class Service implements AutoCloseable {
     String sql =
         ServiceRow.State.and("current_setting('transaction_read_only')::boolean AS read_only");
     ServiceRow.State state =
-        database.read(connection ->
+        database.transaction(connection ->
             Database.one(
                 connection,
                 row -> {

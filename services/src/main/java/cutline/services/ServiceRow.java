@@ -124,7 +124,7 @@ final class ServiceRow {
   }
 
   static State state(Database database) throws Exception {
-    return database.read(ServiceRow::state);
+    return database.atOnce(State::of, State.QUERY).getFirst();
   }
 
   /**

@@ -176,7 +176,7 @@ public final class ServiceSnapshots implements AutoCloseable {
     if (!asDumps) { // A position in the log may include commits that were not visible at the cut.
       for (Map.Entry<String, Database> each : databases.entrySet()) {
         Work<ServicePart> now = own -> ServicePart.read(own, each.getKey(), null, "", 0);
-        saved.put(each.getKey(), each.getValue().read(now));
+        saved.put(each.getKey(), each.getValue().transaction(now));
       }
     }
     Map<String, Future<Boolean>> checks = new TreeMap<>();
@@ -187,7 +187,7 @@ public final class ServiceSnapshots implements AutoCloseable {
           connection ->
               Forgotten.unknown(connection, handled).isEmpty()
                   && ServiceRow.state(connection).accepted() == accepted;
-      checks.put(sender, Database.THREADS.submit(() -> database.read(isCurrent)));
+      checks.put(sender, Database.THREADS.submit(() -> database.transaction(isCurrent)));
     });
     try {
       for (Map.Entry<String, Future<Boolean>> check : checks.entrySet()) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.services.Delivery.Refused;
+import java.io.IOException;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,6 +16,8 @@ import java.util.Queue;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.postgresql.PGConnection;
 
 class ChainTest extends ServiceFixture {
 
@@ -115,7 +119,9 @@ class ChainTest extends ServiceFixture {
       MessageHandler handler =
           (connection, sender, message) -> {
             store(connection, sender, message);
-            run(connection, text(message).equals("1/2") ? way.getKey() : "SELECT 1");
+            run(
+                connection.unwrap(Connection.class),
+                text(message).equals("1/2") ? way.getKey() : "SELECT 1");
           };
       assertThatThrownBy(() -> delivery(service, database, handler).handle(chain(database)))
           .isInstanceOfSatisfying(
@@ -126,6 +132,52 @@ class ChainTest extends ServiceFixture {
               });
       assertOnlyTheFirstIsDone(database);
     }
+  }
+
+  @Test
+  void aMessageWhoseHandlerManagesToCommitIsSetAside() throws Exception {
+    DataSource database = database("chain-commits");
+    Service service = afterFirstMessages("chain-commits", database);
+    for (String then : List.of("returns", "throws", "hides an error")) {
+      MessageHandler handler =
+          (connection, _, _) -> {
+            run(connection.unwrap(Connection.class), "CLOSE ALL; COMMIT");
+            if (then.equals("throws")) {
+              throw new SQLException("conflict", "40001");
+            } else if (!then.equals("returns")) {
+              assertThatThrownBy(() -> run(connection, "SELECT 1 / 0"))
+                  .hasMessageContaining("zero");
+            }
+          };
+      assertThatThrownBy(() -> delivery(service, database, handler).handle(chain(database)))
+          .isInstanceOf(Refused.class);
+      assertThat(read(database, "DELETE FROM cutline.set_aside RETURNING key || reason"))
+          .as(then)
+          .singleElement()
+          .asString()
+          .startsWith("0/2its handler committed");
+    }
+  }
+
+  @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aHandlerThatLeavesACopyOpenFailsAtOnce() throws Exception {
+    DataSource database = database("chain-copy");
+    Service service = afterFirstMessages("chain-copy", database);
+    for (String reason : List.of("finish or cancel its COPY", "no more rows")) {
+      MessageHandler handler =
+          (connection, _, _) -> {
+            connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY effect FROM STDIN");
+            if (reason.equals("no more rows")) {
+              throw new IOException(reason);
+            }
+          };
+      assertThatThrownBy(() -> delivery(service, database, handler).handle(chain(database)))
+          .cause()
+          .hasMessageContaining(reason);
+    }
+    delivery(service, database, ServiceFixture::store).handle(chain(database));
+    assertThat(records).isEmpty();
   }
 
   @Test

@@ -139,7 +139,8 @@ class RetriesTest {
     SQLException timeout = new SQLException("statement timeout", "57014");
     SQLException frozen = new SQLException("idle in transaction", "25P03");
     assertThat(retries.fail(0, 1, frozen, Database.HANDLER_TIMEOUT, now)).isPositive();
-    assertThat(retries.fail(0, 1, timeout, Database.HANDLER_TIMEOUT, now)).isNull();
+    assertThat(retries.fail(1, 1, timeout, Duration.ofMinutes(4), now)).isPositive();
+    assertThat(retries.fail(2, 1, timeout, Database.HANDLER_TIMEOUT, now)).isNull();
   }
 
   /** Two instances take turns with the message. */

@@ -215,6 +215,31 @@ class TimeLimitsTest extends ServiceFixture {
     }
   }
 
+  /** If the database's clock is set back, running timeouts are late. Here, there are none. */
+  @Test
+  void aHandlerWaitsForAFrozenInstanceOnlyUntilTheNextCheck() throws Exception {
+    Database database = new Database(database("late-timeout"));
+    Connection frozen = freeze("late-timeout", "SELECT FROM cutline.service FOR UPDATE");
+    try (OpenTransaction handler = database.open()) {
+      long id = Database.number(handler.connection(), "SELECT pg_current_xact_id()");
+      var update = Database.THREADS.submit(() -> ServiceRow.set(handler.connection(), "cut = 1"));
+      await().atMost(TIMEOUT).until(() -> !database.isLost(id, _ -> {}) && update.isDone());
+      assertThat(update.get()).isOne();
+    } finally {
+      frozen.abort(Runnable::run);
+    }
+  }
+
+  /** If only the client gave up, its session would stay in the server for as long as the lock. */
+  @Test
+  void theDatabaseEndsAQueryThatWaitsForALock() throws Exception {
+    Database database = new Database(database("locked-state"));
+    try (OpenTransaction migration = database.open()) {
+      run(migration.connection(), "LOCK cutline.service");
+      assertThatThrownBy(() -> ServiceRow.state(database)).hasMessageContaining("lock timeout");
+    }
+  }
+
   /** An unfinished COPY leaves the server in the same state as half of a statement does. */
   private static Connection freeze(String database, String lock) throws SQLException {
     Connection frozen =
