@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -196,8 +197,8 @@ public record Backup(Path directory) {
   public long restore(Services services, boolean unsigned, Progress progress) throws Exception {
     Map<String, String> reasons = verify(unsigned);
     if (!reasons.isEmpty()) {
-      StringBuilder text = new StringBuilder("the backup can't be restored:");
-      reasons.forEach((part, reason) -> text.append("\n  %s: %s".formatted(part, reason)));
+      StringJoiner text = new StringJoiner("; ", "the backup can't be restored: ", "");
+      reasons.forEach((part, reason) -> text.add(part + ": " + reason));
       throw new BackupException(Kind.INCONSISTENT, text.toString());
     }
     return new RestoreRun(this, manifest(), services, progress).run();

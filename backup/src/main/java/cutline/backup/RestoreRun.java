@@ -63,7 +63,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
     if (!failures.isEmpty()) {
       throw new BackupException(
           failures.getFirst().kind(),
-          failures.stream().map(Throwable::getMessage).collect(Collectors.joining("\n")));
+          failures.stream().map(Throwable::getMessage).collect(Collectors.joining("; ")));
     }
     Map<String, String> inconsistencies = Manifest.inconsistencies(states);
     if (!inconsistencies.isEmpty()) {
