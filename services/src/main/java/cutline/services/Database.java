@@ -212,8 +212,8 @@ final class Database {
 
   /**
    * Returns whether a transaction has ended. Ends it if it is waiting for the rest of a statement.
-   * If it is waiting for a lock, ends the sessions of frozen instances: its own lock timeout is
-   * late if the database's clock has been set back.
+   * If it is waiting for a lock, ends the sessions of frozen instances. We can't rely on the lock
+   * timeout for that, because timeouts are late if the database's clock has been set back.
    */
   boolean isLost(long transaction, Consumer<String> log) throws Exception {
     if (transaction(other -> FrozenSessions.endOwn(other, transaction))) {
@@ -301,22 +301,9 @@ final class Database {
   }
 
   /** Returns whether {@link #handled} or {@link #commitAndBegin} failed before its commit. */
-  static boolean hasSkippedCommit(Throwable failure) {
+  static boolean hasSkippedCommit(@Nullable Throwable failure) {
     return hasEndedTransaction(failure)
         || (failure instanceof SQLException e && Errors.ALREADY_ABORTED.equals(e.getSQLState()));
-  }
-
-  /**
-   * Rolls back the connection's current transaction, and returns whether the given one has
-   * committed. Returns false if that is unknown.
-   */
-  static boolean hasCommitted(Connection connection, long transaction) {
-    String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
-    try {
-      return number(connection, sql, transaction) > 0;
-    } catch (SQLException e) {
-      return false;
-    }
   }
 
   private static void requireCursor(SQLException failure) {
@@ -336,6 +323,14 @@ final class Database {
       throw new IllegalStateException(
           "the transaction was rolled back: a listener may have caught an SQL error during the commit");
     }
+  }
+
+  /**
+   * Returns "in progress", "committed" or "aborted"; an empty string for a very old transaction.
+   */
+  static String status(Connection connection, long transaction) throws SQLException {
+    String sql = "SELECT concat(pg_xact_status(?::text::xid8))";
+    return one(connection, row -> row.getString(1), sql, transaction);
   }
 
   /** Returns the rows of the only statement in {@code sql} that has any. */

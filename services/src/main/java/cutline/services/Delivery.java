@@ -60,6 +60,9 @@ final class Delivery {
 
   private volatile @Nullable Running running;
 
+  /** Whether the last handler has returned, so that the library may have committed. */
+  private boolean hasReturned;
+
   /** The last handler that was still running at a check, after 20 seconds or more. */
   private volatile @Nullable Running slow;
 
@@ -134,6 +137,7 @@ final class Delivery {
       }
       chain.removeCurrent(isHandled.get());
     } catch (Refused e) {
+      setAsideIfCommitted(chain.current(), e);
       throw e;
     } catch (Throwable e) {
       // If there was a lock conflict before the handler was called, the message isn't to blame:
@@ -185,9 +189,6 @@ final class Delivery {
             chain.commit(
                 connection, arrival, () -> hasCalledHandler && service.isOpen() && !isReplaced);
       } catch (SQLException | IllegalStateException e) {
-        if (Database.hasSkippedCommit(e)) {
-          setAsideIfCommitted(connection, current, e);
-        }
         throw new Refused(isNext, e);
       }
       if (arrival == null) {
@@ -243,7 +244,6 @@ final class Delivery {
           SetAside.put(database, connection, origin, numbered.number(), incoming.message(), why);
         }
       } catch (Throwable e) {
-        setAsideIfCommitted(connection, incoming, e);
         throw new Refused(true, e);
       }
     }
@@ -251,20 +251,27 @@ final class Delivery {
   }
 
   /**
-   * Call this if a handler has failed, and the library hasn't tried to commit. A handler can commit
-   * by itself if it bypasses its connection and closes the library's cursor. That also moves the
-   * channel, so the next attempt would skip the message without a trace.
+   * A handler that bypasses its connection can close the library's cursor, and commit. That also
+   * moves the channel, so the next attempt would skip the message without a trace.
    */
-  private void setAsideIfCommitted(Connection connection, Incoming incoming, Throwable why)
-      throws SQLException {
+  private void setAsideIfCommitted(Incoming incoming, Refused failure) {
     Running failed = running;
-    if (failed != null && Database.hasCommitted(connection, failed.transaction())) {
-      String reason = "its handler committed some of its changes, then failed: " + Errors.text(why);
-      ChannelName origin = incoming.origin();
-      service.warn(SET_ASIDE.formatted(origin.peer(), reason));
-      long number = incoming.numbered().number();
-      SetAside.put(database, connection, origin, number, incoming.message(), reason);
-      Database.update(connection, "COMMIT");
+    if (failed == null || (hasReturned && !Database.hasSkippedCommit(failure.getCause()))) {
+      return;
+    }
+    ChannelName origin = failed.origin();
+    String reason = SetAside.COMMITTED + Errors.text(failure.getCause());
+    try {
+      database.transaction(connection -> {
+        if (Database.status(connection, failed.transaction()).equals("committed")) {
+          service.warn(SET_ASIDE.formatted(origin.peer(), reason));
+          long number = failed.message().number();
+          SetAside.put(database, connection, origin, number, incoming.message(), reason);
+        }
+        return null;
+      });
+    } catch (Exception e) {
+      failure.addSuppressed(e); // Most likely, the handler has failed because of the same outage.
     }
   }
 
@@ -297,10 +304,12 @@ final class Delivery {
       Connection connection, Incoming entry, Received.Arrival arrival, boolean isBatch)
       throws Exception {
     running = new Running(entry.origin(), entry.numbered(), arrival.transaction());
+    hasReturned = false;
     database.call(handler, connection, entry.origin().peer(), entry.message(), isBatch);
     if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
       throw new InterruptedException("the handler was interrupted");
     }
+    hasReturned = true;
   }
 
   private void afterHandler() {
@@ -356,8 +365,7 @@ final class Delivery {
 
   /** Spares a message that has committed, or whose transaction was lost in an outage. */
   private boolean markHanging(Connection connection, Running hanging) throws SQLException {
-    String sql = "SELECT concat(pg_xact_status(?::text::xid8))";
-    String status = Database.one(connection, row -> row.getString(1), sql, hanging.transaction());
+    String status = Database.status(connection, hanging.transaction());
     boolean isToBlame =
         status.equals("in progress") || (status.equals("aborted") && !hanging.equals(disconnected));
     return isToBlame

@@ -1,34 +1,51 @@
 package cutline.services;
 
-import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a {@code COPY} that a handler has neither finished nor canceled. PostgreSQL's driver
  * would make every later call on that connection wait for it, even a rollback, and without any
  * timeout.
+ *
+ * <p>There is no way to ask the driver. But its {@code getNotifications} first waits for the {@code
+ * COPY}, and that wait fails at once on an interrupted thread. In a transaction, the method doesn't
+ * use the network.
  */
 final class OpenCopy {
 
   /** The SQLSTATE with which the driver gives up waiting. */
   private static final String INTERRUPTED = "55000";
 
+  /** {@code null} if the application uses another driver. */
+  private static final @Nullable Method GET_NOTIFICATIONS = findMethod();
+
   private OpenCopy() {}
 
-  /**
-   * Aborts the connection and throws if a {@code COPY} is open. The driver has no method that
-   * tells. But {@code getNotifications} first waits for the {@code COPY}, which fails at once on an
-   * interrupted thread. In a transaction, it doesn't use the network.
-   */
+  private static @Nullable Method findMethod() {
+    try {
+      return Class.forName("org.postgresql.PGConnection").getMethod("getNotifications");
+    } catch (ReflectiveOperationException e) {
+      return null;
+    }
+  }
+
+  /** Aborts the connection and throws if a {@code COPY} is open. */
   static void refuse(Connection connection) throws SQLException {
-    Object driver = connection.unwrap(Connection.class);
+    if (GET_NOTIFICATIONS == null
+        || connection.isClosed()
+        || !connection.isWrapperFor(GET_NOTIFICATIONS.getDeclaringClass())) {
+      return;
+    }
+    Object driver = connection.unwrap(GET_NOTIFICATIONS.getDeclaringClass());
     boolean wasInterrupted = Thread.interrupted();
     Thread.currentThread().interrupt();
-    try { // The application brings its own driver.
-      driver.getClass().getMethod("getNotifications").invoke(driver);
+    try {
+      GET_NOTIFICATIONS.invoke(driver);
     } catch (ReflectiveOperationException e) {
-      if (e instanceof InvocationTargetException && Errors.state(e).equals(INTERRUPTED)) {
+      if (Errors.state(e).equals(INTERRUPTED)) {
         connection.abort(Runnable::run);
         throw new IllegalStateException("a message handler must finish or cancel its COPY");
       }

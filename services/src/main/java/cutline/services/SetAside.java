@@ -10,6 +10,8 @@ import java.sql.SQLException;
  */
 final class SetAside {
 
+  static final String COMMITTED = "its handler committed some of its changes, then failed: ";
+
   private SetAside() {}
 
   static int addHanging(Connection connection, ChannelName origin, long number)
@@ -46,5 +48,20 @@ final class SetAside {
         origin.peer(),
         origin.partition(),
         number);
+  }
+
+  /** Inserts a deleted row again. Its id keeps it ahead of later messages with the same key. */
+  static void putBack(Connection connection, long id, String sender, Message message)
+      throws SQLException {
+    Database.update(
+        connection,
+        "INSERT INTO cutline.set_aside (id, sender, %s, reason) OVERRIDING SYSTEM VALUE VALUES (?, ?, ?, ?, ?::text[], ?, '')"
+            .formatted(StoredMessage.COLUMNS),
+        id,
+        sender,
+        message.key(),
+        message.type(),
+        StoredMessage.headers(message),
+        message.payload());
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Passes the messages that were set aside to the handler again. */
 final class SetAsideRetry {
@@ -86,6 +87,9 @@ final class SetAsideRetry {
     private volatile boolean isLocked;
     private volatile boolean isAbandoned;
 
+    /** The message, unless the library may have committed its deletion. */
+    private volatile @Nullable Message unfinished;
+
     private Attempt(Waiting waiting) {
       this.waiting = waiting;
     }
@@ -123,9 +127,20 @@ final class SetAsideRetry {
         throw new ServerChanged();
       }
       for (Message message : messages) {
+        // The handler may change the payload.
+        unfinished =
+            new Message(
+                message.type(), message.key(), message.headers(), message.payload().clone());
         database.call(handler, connection, waiting.sender(), message, false);
       }
-      database.handled(connection, true);
+      Message handled = unfinished;
+      unfinished = null;
+      try {
+        database.handled(connection, true);
+      } catch (SQLException | IllegalStateException e) {
+        unfinished = Database.hasSkippedCommit(e) ? handled : null;
+        throw e;
+      }
       return messages.size();
     }
 
@@ -143,8 +158,15 @@ final class SetAsideRetry {
       }
       String sql = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
       try {
-        database.transaction(
-            own -> Database.update(own, sql, database.storable(own, why), waiting.id()));
+        database.transaction(own -> {
+          String reason = why;
+          Message message = unfinished;
+          if (message != null && Database.status(own, transaction).equals("committed")) {
+            SetAside.putBack(own, waiting.id(), waiting.sender(), message);
+            reason = SetAside.COMMITTED + why;
+          }
+          return Database.update(own, sql, database.storable(own, reason), waiting.id());
+        });
       } catch (SQLException e) {
         if (!Errors.LOCK_TIMEOUT.equals(e.getSQLState())) {
           throw e;

@@ -11,26 +11,39 @@ final class SqlText {
   /** Enough for {@code ROLLBACK TRANSACTION TO}. */
   private static final int MAX_WORDS = 3;
 
-  private static final Pattern TOKEN =
-      Pattern.compile(
-          """
-          (?sx) [eE]' (?: [^'\\\\]++ | \\\\. | '' )*+ ' | '[^']*+' | "[^"]*+" | --[^\\n\\r]*+ | /\\* | ;
-          | (\\$ (?!\\d) [\\w\\P{ASCII}]*+ \\$) .*? \\1
-          | (?<word> [\\w\\P{ASCII}] [\\w$.\\P{ASCII}]*+ )
-          """);
+  /** The parameter is the prefix of strings in which a backslash escapes the next character. */
+  private static final String TOKEN =
+      """
+      (?sx) %s' (?: [^'\\\\]++ | \\\\. | '' )*+ ' | '[^']*+' | --[^\\n\\r]*+ | /\\* | ;
+      | (\\$ (?!\\d) [\\w\\P{ASCII}]*+ \\$) .*? \\1
+      | (?<word> "[^"]*+" | [\\w\\P{ASCII}] [\\w$.\\P{ASCII}]*+ )
+      """;
+
+  private static final Pattern STANDARD = Pattern.compile(TOKEN.formatted("[eE]"));
+  private static final Pattern ESCAPING = Pattern.compile(TOKEN.formatted("[eE]?"));
 
   private static final Pattern COMMENT_MARK = Pattern.compile("/\\*|\\*/");
 
   private SqlText() {}
 
-  /** Returns the first words of each statement, separated by single spaces. */
+  /**
+   * Returns the first words of each statement, separated by single spaces. Whether {@code \'} ends
+   * a string can depend on {@code standard_conforming_strings}. To avoid mistaking text for a
+   * statement, this method chooses the reading with fewer statements.
+   */
   static List<String> beginnings(String sql) {
+    List<String> standard = beginnings(sql, STANDARD);
+    List<String> escaping = sql.contains("\\'") ? beginnings(sql, ESCAPING) : standard;
+    return escaping.size() < standard.size() ? escaping : standard;
+  }
+
+  private static List<String> beginnings(String sql, Pattern tokens) {
     boolean isSingle = sql.indexOf(';') < 0;
     List<String> found = new ArrayList<>();
     List<String> words = new ArrayList<>();
     String previous = "";
     boolean isInBody = false; // In a function's BEGIN ATOMIC ... END, semicolons end nothing.
-    Matcher token = TOKEN.matcher(sql);
+    Matcher token = tokens.matcher(sql);
     for (int at = 0; !(isSingle && words.size() == MAX_WORDS) && token.find(at); ) {
       at = sql.startsWith("/*", token.start()) ? commentEnd(sql, token.end()) : token.end();
       String word = token.group("word");
@@ -38,10 +51,11 @@ final class SqlText {
         if (words.size() < MAX_WORDS) {
           words.add(word);
         }
+        boolean isCreate = words.getFirst().equalsIgnoreCase("CREATE");
         isInBody =
             isInBody
                 ? !(previous.equals(";") && word.equalsIgnoreCase("END"))
-                : previous.equalsIgnoreCase("BEGIN") && word.equalsIgnoreCase("ATOMIC");
+                : isCreate && previous.equalsIgnoreCase("BEGIN") && word.equalsIgnoreCase("ATOMIC");
         previous = word;
       } else if (sql.charAt(token.start()) == ';') {
         previous = ";";

@@ -2,6 +2,7 @@ package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchException;
 
 import cutline.services.Delivery.Refused;
 import java.io.IOException;
@@ -138,24 +139,29 @@ class ChainTest extends ServiceFixture {
   void aMessageWhoseHandlerManagesToCommitIsSetAside() throws Exception {
     DataSource database = database("chain-commits");
     Service service = afterFirstMessages("chain-commits", database);
-    for (String then : List.of("returns", "throws", "hides an error")) {
+    String aside = "SELECT concat(id, ' ', key, ' ', reason) FROM cutline.set_aside";
+    for (String then : List.of("returns", "throws", "hides an error", "is disconnected")) {
       MessageHandler handler =
           (connection, _, _) -> {
-            run(connection.unwrap(Connection.class), "CLOSE ALL; COMMIT");
-            if (then.equals("throws")) {
-              throw new SQLException("conflict", "40001");
-            } else if (!then.equals("returns")) {
-              assertThatThrownBy(() -> run(connection, "SELECT 1 / 0"))
-                  .hasMessageContaining("zero");
+            Connection driver = connection.unwrap(Connection.class);
+            run(driver, "CLOSE ALL; COMMIT");
+            switch (then) {
+              case "throws" -> throw new SQLException("conflict", "40001");
+              case "hides an error" -> {
+                var _ = catchException(() -> run(driver, "SELECT 1 / 0"));
+              }
+              case "is disconnected" ->
+                  run(connection, "SELECT pg_terminate_backend(pg_backend_pid())");
+              default -> {}
             }
           };
+      execute(database, "DELETE FROM cutline.set_aside");
       assertThatThrownBy(() -> delivery(service, database, handler).handle(chain(database)))
           .isInstanceOf(Refused.class);
-      assertThat(read(database, "DELETE FROM cutline.set_aside RETURNING key || reason"))
-          .as(then)
-          .singleElement()
-          .asString()
-          .startsWith("0/2its handler committed");
+      List<String> rows = read(database, aside);
+      assertThat(rows).as(then).singleElement().asString().contains("0/2 " + SetAside.COMMITTED);
+      assertThat(new SetAsideRetry(new Database(database), handler, _ -> {}).run()).isZero();
+      assertThat(read(database, aside)).isEqualTo(rows);
     }
   }
 

@@ -37,6 +37,8 @@ class HandlerConnectionTest {
         "SET/**/LOCAL jit = off",
         "SELECT '; COMMIT', E'\\'; COMMIT', 1 AS \"; COMMIT\" -- ; COMMIT",
         "SELECT 1 /* /* */ ; COMMIT */",
+        "SELECT 'that\\'s all; end of order'",
+        "SELECT 'C:\\', '; end'",
         "DO $a$ BEGIN PERFORM $$;$$; END $a$",
         "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END"
       })
@@ -54,9 +56,11 @@ class HandlerConnectionTest {
         "SET /* LOCAL */ jit = off",
         "/* /* */ */ ROLLBACK",
         "SELECT 1; CLOSE ALL",
-        "SELECT date'\\', 1 AS a$b$, $1; commit -- '$b$",
+        "SELECT 'C:\\', 1 AS a$b$, $1; commit -- $b$",
         "SET LOCAL jit = off; SET search_path = x",
         "SET local.tenant = 1",
+        "SET \"search_path\" = local",
+        "SELECT begin, atomic FROM period; COMMIT",
         "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT 1; END; END"
       })
   void nothingHidesAForbiddenStatement(String sql) {
