@@ -71,7 +71,8 @@ final class Chain {
     try {
       after = Received.commitAndArrive(database, connection, next, arrival.state());
     } catch (SQLException e) {
-      if (!Database.hasSkippedCommit(e) && hasCommitted(connection, arrival.transaction())) {
+      if (!Database.hasSkippedCommit(e)
+          && Database.hasCommitted(connection, arrival.transaction())) {
         return null; // The error belongs to the next message, whose channel may be locked.
       }
       throw e;
@@ -104,18 +105,5 @@ final class Chain {
             && !retries.isSuspect(record.partition(), numbered.fingerprint())
         ? new Incoming(record, numbered)
         : null;
-  }
-
-  /**
-   * Returns false if that is unknown. Then the message is tried again, and skipped if it has
-   * committed after all.
-   */
-  private static boolean hasCommitted(Connection connection, long transaction) {
-    String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
-    try {
-      return Database.number(connection, sql, transaction) > 0;
-    } catch (SQLException e) {
-      return false;
-    }
   }
 }

@@ -301,9 +301,37 @@ final class Database {
   }
 
   /** Returns whether {@link #handled} or {@link #commitAndBegin} failed before its commit. */
-  static boolean hasSkippedCommit(@Nullable Throwable failure) {
+  static boolean hasSkippedCommit(Throwable failure) {
     return hasEndedTransaction(failure)
         || (failure instanceof SQLException e && Errors.ALREADY_ABORTED.equals(e.getSQLState()));
+  }
+
+  /**
+   * Rolls back the connection's current transaction, and returns whether an earlier one on the same
+   * connection has committed. Returns false if that is unknown. Never ask on another connection: a
+   * crash ends all connections, and afterwards PostgreSQL may give the id to a new transaction.
+   */
+  static boolean hasCommitted(Connection connection, long transaction) {
+    String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
+    try {
+      return number(connection, sql, transaction) > 0;
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Runs {@code repair} in a new transaction if a failed handler has committed by itself. It can do
+   * that if it bypasses its connection and closes the library's cursor. Call this only if the
+   * library hasn't tried to commit.
+   */
+  static void ifCommitted(Connection connection, long transaction, Work<?> repair)
+      throws Exception {
+    if (hasCommitted(connection, transaction)) {
+      update(connection, OWN);
+      repair.in(connection);
+      update(connection, "COMMIT");
+    }
   }
 
   private static void requireCursor(SQLException failure) {
@@ -323,14 +351,6 @@ final class Database {
       throw new IllegalStateException(
           "the transaction was rolled back: a listener may have caught an SQL error during the commit");
     }
-  }
-
-  /**
-   * Returns "in progress", "committed" or "aborted"; an empty string for a very old transaction.
-   */
-  static String status(Connection connection, long transaction) throws SQLException {
-    String sql = "SELECT concat(pg_xact_status(?::text::xid8))";
-    return one(connection, row -> row.getString(1), sql, transaction);
   }
 
   /** Returns the rows of the only statement in {@code sql} that has any. */

@@ -60,9 +60,6 @@ final class Delivery {
 
   private volatile @Nullable Running running;
 
-  /** Whether the last handler has returned, so that the library may have committed. */
-  private boolean hasReturned;
-
   /** The last handler that was still running at a check, after 20 seconds or more. */
   private volatile @Nullable Running slow;
 
@@ -137,7 +134,6 @@ final class Delivery {
       }
       chain.removeCurrent(isHandled.get());
     } catch (Refused e) {
-      setAsideIfCommitted(chain.current(), e);
       throw e;
     } catch (Throwable e) {
       // If there was a lock conflict before the handler was called, the message isn't to blame:
@@ -189,6 +185,9 @@ final class Delivery {
             chain.commit(
                 connection, arrival, () -> hasCalledHandler && service.isOpen() && !isReplaced);
       } catch (SQLException | IllegalStateException e) {
+        if (Database.hasSkippedCommit(e)) {
+          setAsideIfCommitted(connection, current, e);
+        }
         throw new Refused(isNext, e);
       }
       if (arrival == null) {
@@ -244,34 +243,28 @@ final class Delivery {
           SetAside.put(database, connection, origin, numbered.number(), incoming.message(), why);
         }
       } catch (Throwable e) {
+        setAsideIfCommitted(connection, incoming, e);
         throw new Refused(true, e);
       }
     }
     return isNext;
   }
 
-  /**
-   * A handler that bypasses its connection can close the library's cursor, and commit. That also
-   * moves the channel, so the next attempt would skip the message without a trace.
-   */
-  private void setAsideIfCommitted(Incoming incoming, Refused failure) {
+  /** A handler's commit also moves the channel, so the next attempt would skip the message. */
+  private void setAsideIfCommitted(Connection connection, Incoming incoming, Throwable why)
+      throws Exception {
     Running failed = running;
-    if (failed == null || (hasReturned && !Database.hasSkippedCommit(failure.getCause()))) {
-      return;
-    }
-    ChannelName origin = failed.origin();
-    String reason = SetAside.COMMITTED + Errors.text(failure.getCause());
-    try {
-      database.transaction(connection -> {
-        if (Database.status(connection, failed.transaction()).equals("committed")) {
-          service.warn(SET_ASIDE.formatted(origin.peer(), reason));
-          long number = failed.message().number();
-          SetAside.put(database, connection, origin, number, incoming.message(), reason);
-        }
-        return null;
-      });
-    } catch (Exception e) {
-      failure.addSuppressed(e); // Most likely, the handler has failed because of the same outage.
+    if (failed != null) {
+      Database.ifCommitted(
+          connection,
+          failed.transaction(),
+          own -> {
+            String reason = SetAside.COMMITTED + Errors.text(why);
+            service.warn(SET_ASIDE.formatted(failed.origin().peer(), reason));
+            long number = failed.message().number();
+            SetAside.put(database, own, failed.origin(), number, incoming.message(), reason);
+            return reason;
+          });
     }
   }
 
@@ -304,12 +297,10 @@ final class Delivery {
       Connection connection, Incoming entry, Received.Arrival arrival, boolean isBatch)
       throws Exception {
     running = new Running(entry.origin(), entry.numbered(), arrival.transaction());
-    hasReturned = false;
     database.call(handler, connection, entry.origin().peer(), entry.message(), isBatch);
     if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
       throw new InterruptedException("the handler was interrupted");
     }
-    hasReturned = true;
   }
 
   private void afterHandler() {
@@ -365,7 +356,8 @@ final class Delivery {
 
   /** Spares a message that has committed, or whose transaction was lost in an outage. */
   private boolean markHanging(Connection connection, Running hanging) throws SQLException {
-    String status = Database.status(connection, hanging.transaction());
+    String sql = "SELECT concat(pg_xact_status(?::text::xid8))";
+    String status = Database.one(connection, row -> row.getString(1), sql, hanging.transaction());
     boolean isToBlame =
         status.equals("in progress") || (status.equals("aborted") && !hanging.equals(disconnected));
     return isToBlame

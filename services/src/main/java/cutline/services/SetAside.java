@@ -51,17 +51,18 @@ final class SetAside {
   }
 
   /** Inserts a deleted row again. Its id keeps it ahead of later messages with the same key. */
-  static void putBack(Connection connection, long id, String sender, Message message)
+  static int putBack(Connection connection, long id, String sender, Message message)
       throws SQLException {
-    Database.update(
+    return Database.update(
         connection,
-        "INSERT INTO cutline.set_aside (id, sender, %s, reason) OVERRIDING SYSTEM VALUE VALUES (?, ?, ?, ?, ?::text[], ?, '')"
+        "INSERT INTO cutline.set_aside (id, sender, %s, reason) OVERRIDING SYSTEM VALUE VALUES (?, ?, ?, ?, ?::text[], ?, ?)"
             .formatted(StoredMessage.COLUMNS),
         id,
         sender,
         message.key(),
         message.type(),
         StoredMessage.headers(message),
-        message.payload());
+        message.payload(),
+        COMMITTED);
   }
 }

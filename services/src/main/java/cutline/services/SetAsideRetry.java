@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Passes the messages that were set aside to the handler again. */
 final class SetAsideRetry {
@@ -86,9 +85,7 @@ final class SetAsideRetry {
     private volatile long transaction;
     private volatile boolean isLocked;
     private volatile boolean isAbandoned;
-
-    /** The message, unless the library may have committed its deletion. */
-    private volatile @Nullable Message unfinished;
+    private volatile boolean isPutBack;
 
     private Attempt(Waiting waiting) {
       this.waiting = waiting;
@@ -126,22 +123,34 @@ final class SetAsideRetry {
       if (!ServiceRow.identity(connection).server().equals(waiting.server())) {
         throw new ServerChanged();
       }
-      for (Message message : messages) {
-        // The handler may change the payload.
-        unfinished =
-            new Message(
-                message.type(), message.key(), message.headers(), message.payload().clone());
-        database.call(handler, connection, waiting.sender(), message, false);
-      }
-      Message handled = unfinished;
-      unfinished = null;
-      try {
+      if (messages.isEmpty()) { // Another instance was faster.
         database.handled(connection, true);
-      } catch (SQLException | IllegalStateException e) {
-        unfinished = Database.hasSkippedCommit(e) ? handled : null;
-        throw e;
+      } else {
+        handle(connection, messages.getFirst());
       }
       return messages.size();
+    }
+
+    private void handle(Connection connection, Message message) throws Exception {
+      Message copy = // The handler may change the payload.
+          new Message(message.type(), message.key(), message.headers(), message.payload().clone());
+      boolean hasReturned = false;
+      try {
+        database.call(handler, connection, waiting.sender(), copy, false);
+        hasReturned = true;
+        database.handled(connection, true);
+      } catch (Throwable e) {
+        if (!hasReturned || Database.hasSkippedCommit(e)) {
+          Database.ifCommitted(
+              connection,
+              transaction,
+              own -> {
+                isPutBack = true;
+                return SetAside.putBack(own, waiting.id(), waiting.sender(), message);
+              });
+        }
+        throw e;
+      }
     }
 
     private void abandon() {
@@ -157,16 +166,10 @@ final class SetAsideRetry {
         return;
       }
       String sql = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
+      String reason = isPutBack ? SetAside.COMMITTED + why : why;
       try {
-        database.transaction(own -> {
-          String reason = why;
-          Message message = unfinished;
-          if (message != null && Database.status(own, transaction).equals("committed")) {
-            SetAside.putBack(own, waiting.id(), waiting.sender(), message);
-            reason = SetAside.COMMITTED + why;
-          }
-          return Database.update(own, sql, database.storable(own, reason), waiting.id());
-        });
+        database.transaction(
+            own -> Database.update(own, sql, database.storable(own, reason), waiting.id()));
       } catch (SQLException e) {
         if (!Errors.LOCK_TIMEOUT.equals(e.getSQLState())) {
           throw e;

@@ -140,7 +140,7 @@ class ChainTest extends ServiceFixture {
     DataSource database = database("chain-commits");
     Service service = afterFirstMessages("chain-commits", database);
     String aside = "SELECT concat(id, ' ', key, ' ', reason) FROM cutline.set_aside";
-    for (String then : List.of("returns", "throws", "hides an error", "is disconnected")) {
+    for (String then : List.of("returns", "throws", "hides an error")) {
       MessageHandler handler =
           (connection, _, _) -> {
             Connection driver = connection.unwrap(Connection.class);
@@ -150,8 +150,6 @@ class ChainTest extends ServiceFixture {
               case "hides an error" -> {
                 var _ = catchException(() -> run(driver, "SELECT 1 / 0"));
               }
-              case "is disconnected" ->
-                  run(connection, "SELECT pg_terminate_backend(pg_backend_pid())");
               default -> {}
             }
           };
@@ -163,6 +161,22 @@ class ChainTest extends ServiceFixture {
       assertThat(new SetAsideRetry(new Database(database), handler, _ -> {}).run()).isZero();
       assertThat(read(database, aside)).isEqualTo(rows);
     }
+  }
+
+  /** After a crash, another transaction may get the handler's id, and commit. */
+  @Test
+  void aHandlerThatLosesItsConnectionIsNeverTakenForOneThatCommitted() throws Exception {
+    DataSource database = database("chain-reused-id");
+    Service service = afterFirstMessages("chain-reused-id", database);
+    execute(
+        database,
+        "CREATE FUNCTION public.pg_xact_status(xid8) RETURNS text RETURN 'committed';"
+            + " GRANT EXECUTE ON FUNCTION public.pg_xact_status TO PUBLIC");
+    MessageHandler handler =
+        (connection, _, _) -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())");
+    assertThatThrownBy(() -> delivery(service, database, handler).handle(chain(database)))
+        .isInstanceOf(Refused.class);
+    assertThat(read(database, "SELECT reason FROM cutline.set_aside")).isEmpty();
   }
 
   @Test
