@@ -161,7 +161,12 @@ public record Backup(Path directory) {
   public Map<String, String> verify(boolean unsigned) throws BackupException, IOException {
     Manifest manifest = manifest();
     Map<String, String> reasons = Manifest.inconsistencies(manifest.services());
-    String why = unsigned ? null : whyUnsigned();
+    String why;
+    try {
+      why = unsigned ? null : whyUnsigned();
+    } catch (IOException e) { // For example, other users can read the key file.
+      throw new BackupException(Kind.CONFIGURATION, "" + e.getMessage(), e);
+    }
     if (why != null) {
       reasons.put(
           Manifest.FILE,

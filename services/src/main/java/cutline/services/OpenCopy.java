@@ -47,7 +47,7 @@ final class OpenCopy {
     } catch (ReflectiveOperationException e) {
       if (Errors.state(e).equals(INTERRUPTED)) {
         connection.abort(Runnable::run);
-        throw new IllegalStateException("a message handler must finish or cancel its COPY");
+        throw new IllegalStateException("a message handler must finish its COPY before it returns");
       }
     } finally {
       Thread.interrupted();

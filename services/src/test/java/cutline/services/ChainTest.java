@@ -184,7 +184,7 @@ class ChainTest extends ServiceFixture {
   void aHandlerThatLeavesACopyOpenFailsAtOnce() throws Exception {
     DataSource database = database("chain-copy");
     Service service = afterFirstMessages("chain-copy", database);
-    for (String reason : List.of("finish or cancel its COPY", "no more rows")) {
+    for (String reason : List.of("must finish its COPY", "no more rows")) {
       MessageHandler handler =
           (connection, _, _) -> {
             connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY effect FROM STDIN");

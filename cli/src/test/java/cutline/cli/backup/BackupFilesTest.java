@@ -31,9 +31,9 @@ class BackupFilesTest {
         id,
         """
         {'schema':'cutline.backup/1','id':'%s','status':'COMPLETE','reason':null,
-        'startedAt':'2026-01-01T00:00:00Z','durationMicros':1,'services':{},'inFlight':0}
+        'startedAt':'2026-01-01T00:00:00Z','durationMicros':1,'services':{},'inFlight':0,'hmac':'%s'}
         """
-            .formatted(id));
+            .formatted(id, "0".repeat(64)));
   }
 
   @Test
@@ -58,7 +58,7 @@ class BackupFilesTest {
   }
 
   @Test
-  void aMissingKeyIsReportedAndNotCreated() throws Exception {
+  void aMissingOrUnusableKeyIsReported() throws Exception {
     Path key = directory.resolve("key");
     List<String> verify = Program.command("backup", "verify", write("1.1"));
     try (Program program = Program.start(directory, Map.of("CUTLINE_KEY", "" + key), verify)) {
@@ -66,6 +66,12 @@ class BackupFilesTest {
       assertThat(program.out()).anyMatch(line -> line.contains("there is no key in " + key));
     }
     assertThat(key).doesNotExist();
+
+    Files.writeString(key, "too short");
+    try (Program program = Program.start(directory, Map.of("CUTLINE_KEY", "" + key), verify)) {
+      assertThat(program.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+      assertThat(program.err()).singleElement().asString().contains("the key file " + key);
+    }
   }
 
   @Test
