@@ -27,6 +27,9 @@ final class Receiver implements Service.Loop {
   /** No instance can take over a frozen one's partitions until all others have polled. */
   private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(500);
 
+  /** Apart from a handler, nothing that the receiver waits for should take this long. */
+  static final Duration STUCK_TIMEOUT = Duration.ofMinutes(2);
+
   /** How many records are handled one at a time after a batch has failed. */
   private static final int UNBATCHED_AFTER_FAILURE = 200;
 
@@ -37,6 +40,7 @@ final class Receiver implements Service.Loop {
   private final Confirmations confirmations;
   private final Retries retries;
   private final Delivery delivery;
+  private volatile Duration activeAt = now();
   private long polledAt;
   private boolean hasIgnored;
   private boolean hasCheckedEpoch;
@@ -57,6 +61,7 @@ final class Receiver implements Service.Loop {
 
   @Override
   public void run() throws Exception {
+    activeAt = now();
     try {
       receive();
     } catch (Throwable e) {
@@ -67,7 +72,7 @@ final class Receiver implements Service.Loop {
 
   private void receive() throws Exception {
     ServiceRow.State state = service.writableState();
-    boolean mayReceive = state.isActive() && isOpen();
+    boolean mayReceive = mayContinue() && state.isActive();
 
     if (!OwnCluster.matches(database, service.broker())
         || (mayReceive && !OwnCluster.hasControlTopic(state, service.broker()))) {
@@ -97,7 +102,7 @@ final class Receiver implements Service.Loop {
       throws Exception {
     KafkaProducer<String, byte[]> producer = service.broker().impatientProducer();
     try {
-      while (isOpen()) {
+      while (mayContinue()) {
         if (consumer.partitionsFor(topic).size() < Broker.PARTITIONS) {
           service.broker().create(service.epoch(), service.name());
           return; // The next run also subscribes to the new partitions.
@@ -111,7 +116,7 @@ final class Receiver implements Service.Loop {
         take(records, consumer, producer);
         retries.forgetOld(now());
         confirmations.sendIfDue(producer);
-        if (isOpen() && !positions.storeIfDue()) {
+        if (mayContinue() && !positions.storeIfDue()) {
           return; // The next run starts at the positions in the new database.
         }
         if (confirmations.needsNewProducer()) {
@@ -130,7 +135,7 @@ final class Receiver implements Service.Loop {
       KafkaProducer<String, byte[]> producer)
       throws Exception {
     polledAt = System.nanoTime();
-    while (!records.isEmpty() && isOpen()) {
+    while (!records.isEmpty() && mayContinue()) {
       ConsumerRecord<String, byte[]> record = records.element();
       Envelope envelope = Envelope.of(record);
       if (envelope != null && !cuts.awaitForMessage(envelope.snapshot())) {
@@ -239,7 +244,9 @@ final class Receiver implements Service.Loop {
     return Duration.ofNanos(System.nanoTime());
   }
 
-  private boolean isOpen() {
+  /** Every loop asks this before each step, which shows that the receiver isn't stuck. */
+  private boolean mayContinue() {
+    activeAt = now();
     return service.isOpen() && !delivery.isReplaced() && database.canHandle();
   }
 
@@ -274,7 +281,10 @@ final class Receiver implements Service.Loop {
     return true;
   }
 
-  @Nullable String blocked() {
-    return delivery.blocked();
+  @Nullable String blocked(Duration now) {
+    String reason = delivery.blocked();
+    return reason == null && now.minus(activeAt).compareTo(STUCK_TIMEOUT) > 0
+        ? "this instance's receiver has been stuck for minutes: take a thread dump, and restart the instance"
+        : reason;
   }
 }

@@ -246,7 +246,7 @@ public final class Service implements AutoCloseable {
   }
 
   public Status status() throws Exception {
-    return Status.of(database, receiver.blocked());
+    return Status.of(database, receiver.blocked(Receiver.now()));
   }
 
   /**
