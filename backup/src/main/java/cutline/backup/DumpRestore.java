@@ -72,11 +72,14 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
   }
 
   void content() throws Exception {
+    // The database's settings, which are already restored, may choose a role with fewer privileges.
+    String role = tool.run("psql", "-XAt", "--command=SELECT current_user");
     Process source = tool.start("pg_restore", "--single-transaction", "--file=-", "" + dump);
     try {
       run(
           database,
           out -> {
+            out.write("SET ROLE %s;\n".formatted(quoted(role)).getBytes(StandardCharsets.UTF_8));
             InputStream in = new BufferedInputStream(source.getInputStream());
             for (String line = line(in); !line.equals(EMPTY_SEARCH_PATH); line = line(in)) {
               out.write(line.getBytes(StandardCharsets.UTF_8));

@@ -111,6 +111,19 @@ class DumpRestoreTest {
   }
 
   @Test
+  void aDatabaseThatChoosesTheRoleForAllLoginsIsRestored() throws Exception {
+    Services.Database origin = database("one_role", "CREATE TABLE price ()");
+    Path dump = directory.resolve("one_role.dump");
+    server.execute("ALTER DATABASE one_role SET role = backup");
+    new PostgresTool(origin).run("pg_dump", "--format=custom", "--file=" + dump);
+    DumpRestore restore =
+        new DumpRestore(new PostgresTool(origin.maintenance()), "same_role", dump);
+    restore.database(true);
+    restore.content();
+    assertThat(sql(place(server, "same_role"), "same_role")).isEqualTo(sql(origin, "one_role"));
+  }
+
+  @Test
   @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aProgramWithMuchErrorOutputEndsWithItsError() {
     String warning = "--command=DO $$ BEGIN RAISE WARNING '%', repeat('x', 200000); END $$";
