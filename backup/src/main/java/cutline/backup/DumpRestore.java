@@ -73,13 +73,15 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
 
   void content() throws Exception {
     // The database's settings, which are already restored, may choose a role with fewer privileges.
-    String role = tool.run("psql", "-XAt", "--command=SELECT current_user");
+    String role = currentRole(MAINTENANCE);
+    if (!role.equals(currentRole(database))) {
+      tool.useRole(role);
+    }
     Process source = tool.start("pg_restore", "--single-transaction", "--file=-", "" + dump);
     try {
       run(
           database,
           out -> {
-            out.write("SET ROLE %s;\n".formatted(quoted(role)).getBytes(StandardCharsets.UTF_8));
             InputStream in = new BufferedInputStream(source.getInputStream());
             for (String line = line(in); !line.equals(EMPTY_SEARCH_PATH); line = line(in)) {
               out.write(line.getBytes(StandardCharsets.UTF_8));
@@ -93,6 +95,15 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
     } finally {
       source.destroy();
     }
+  }
+
+  private String currentRole(String where) throws Exception {
+    return tool.run("psql", "-XAt", "--command=SELECT current_user", connectTo(where));
+  }
+
+  private static String connectTo(String where) {
+    return "--dbname=%s dbname='%s'"
+        .formatted(PostgresTool.TIMEOUTS, where.replaceAll("[\\\\']", "\\\\$0"));
   }
 
   private static String line(InputStream in) throws IOException {
@@ -120,8 +131,7 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
             "--quiet",
             "--output=/dev/null",
             "--set=ON_ERROR_STOP=1",
-            "--dbname=%s dbname='%s'"
-                .formatted(PostgresTool.TIMEOUTS, where.replaceAll("[\\\\']", "\\\\$0")));
+            connectTo(where));
     FutureTask<String> errors = PostgresTool.errors(psql);
     String failure = "";
     try (OutputStream out = psql.getOutputStream()) {

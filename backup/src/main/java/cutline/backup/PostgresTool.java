@@ -52,6 +52,15 @@ final class PostgresTool {
     }
   }
 
+  /**
+   * Makes later programs use a role. Unlike {@code SET ROLE}, this outlasts a {@code RESET SESSION
+   * AUTHORIZATION} in a dump.
+   */
+  void useRole(String role) {
+    String option = " -c role=" + role.replaceAll("[\\s\\\\]", "\\\\$0");
+    environment.merge("PGOPTIONS", option, String::concat);
+  }
+
   Process start(String program, String... arguments) throws BackupException, InterruptedException {
     return started(command(program, arguments));
   }

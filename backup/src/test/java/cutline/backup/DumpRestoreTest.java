@@ -112,7 +112,14 @@ class DumpRestoreTest {
 
   @Test
   void aDatabaseThatChoosesTheRoleForAllLoginsIsRestored() throws Exception {
-    Services.Database origin = database("one_role", "CREATE TABLE price ()");
+    Services.Database origin =
+        database(
+            "one_role",
+            """
+            CREATE TABLE price (id integer); CREATE TABLE tax (id integer);
+            GRANT SELECT ON price TO migrator WITH GRANT OPTION; GRANT SELECT ON tax TO migrator;
+            SET ROLE migrator; GRANT SELECT ON price TO service
+            """);
     Path dump = directory.resolve("one_role.dump");
     server.execute("ALTER DATABASE one_role SET role = backup");
     new PostgresTool(origin).run("pg_dump", "--format=custom", "--file=" + dump);

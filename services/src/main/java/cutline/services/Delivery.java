@@ -68,6 +68,9 @@ final class Delivery {
 
   private volatile boolean isReplaced;
 
+  /** When the receiver last took a step, or a handler ended. */
+  private volatile Duration activeAt = Receiver.now();
+
   Delivery(
       Service service,
       Database database,
@@ -99,6 +102,14 @@ final class Delivery {
 
   boolean isReplaced() {
     return isReplaced;
+  }
+
+  void markActive() {
+    activeAt = Receiver.now();
+  }
+
+  Duration activeAt() {
+    return activeAt;
   }
 
   @Nullable String blocked() {
@@ -304,6 +315,7 @@ final class Delivery {
   }
 
   private void afterHandler() {
+    markActive();
     running = null;
     if (!isReplaced) {
       Thread.interrupted(); // A handler may set this flag, which would interrupt the next one.

@@ -40,7 +40,6 @@ final class Receiver implements Service.Loop {
   private final Confirmations confirmations;
   private final Retries retries;
   private final Delivery delivery;
-  private volatile Duration activeAt = now();
   private long polledAt;
   private boolean hasIgnored;
   private boolean hasCheckedEpoch;
@@ -61,7 +60,7 @@ final class Receiver implements Service.Loop {
 
   @Override
   public void run() throws Exception {
-    activeAt = now();
+    delivery.markActive();
     try {
       receive();
     } catch (Throwable e) {
@@ -246,7 +245,7 @@ final class Receiver implements Service.Loop {
 
   /** Every loop asks this before each step, which shows that the receiver isn't stuck. */
   private boolean mayContinue() {
-    activeAt = now();
+    delivery.markActive();
     return service.isOpen() && !delivery.isReplaced() && database.canHandle();
   }
 
@@ -283,7 +282,7 @@ final class Receiver implements Service.Loop {
 
   @Nullable String blocked(Duration now) {
     String reason = delivery.blocked();
-    return reason == null && now.minus(activeAt).compareTo(STUCK_TIMEOUT) > 0
+    return reason == null && now.minus(delivery.activeAt()).compareTo(STUCK_TIMEOUT) > 0
         ? "this instance's receiver has been stuck for minutes: take a thread dump, and restart the instance"
         : reason;
   }
