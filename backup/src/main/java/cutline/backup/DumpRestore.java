@@ -82,6 +82,8 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
       run(
           database,
           out -> {
+            // If the database turns this off, a NULL in an array would become the text 'NULL'.
+            out.write("SET array_nulls = on;\n".getBytes(StandardCharsets.UTF_8));
             InputStream in = new BufferedInputStream(source.getInputStream());
             for (String line = line(in); !line.equals(EMPTY_SEARCH_PATH); line = line(in)) {
               out.write(line.getBytes(StandardCharsets.UTF_8));

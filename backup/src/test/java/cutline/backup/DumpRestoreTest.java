@@ -111,17 +111,18 @@ class DumpRestoreTest {
   }
 
   @Test
-  void aDatabaseThatChoosesTheRoleForAllLoginsIsRestored() throws Exception {
+  void theSettingsOfADatabaseDoNotAffectItsRestore() throws Exception {
     Services.Database origin =
         database(
             "one_role",
             """
-            CREATE TABLE price (id integer); CREATE TABLE tax (id integer);
+            CREATE TABLE price AS SELECT ARRAY[NULL::text]; CREATE TABLE tax (id integer);
             GRANT SELECT ON price TO migrator WITH GRANT OPTION; GRANT SELECT ON tax TO migrator;
             SET ROLE migrator; GRANT SELECT ON price TO service
             """);
     Path dump = directory.resolve("one_role.dump");
     server.execute("ALTER DATABASE one_role SET role = backup");
+    server.execute("ALTER DATABASE one_role SET array_nulls = off");
     new PostgresTool(origin).run("pg_dump", "--format=custom", "--file=" + dump);
     DumpRestore restore =
         new DumpRestore(new PostgresTool(origin.maintenance()), "same_role", dump);
