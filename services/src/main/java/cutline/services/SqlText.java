@@ -29,12 +29,19 @@ final class SqlText {
   /**
    * Returns the first words of each statement, separated by single spaces. Whether {@code \'} ends
    * a string can depend on {@code standard_conforming_strings}. To avoid mistaking text for a
-   * statement, this method chooses the reading with fewer statements.
+   * statement, this method returns only statements whose first word begins one in both readings.
    */
   static List<String> beginnings(String sql) {
     List<String> standard = beginnings(sql, STANDARD);
-    List<String> escaping = sql.contains("\\'") ? beginnings(sql, ESCAPING) : standard;
-    return escaping.size() < standard.size() ? escaping : standard;
+    if (sql.contains("\\'")) {
+      List<String> others = beginnings(sql, ESCAPING).stream().map(SqlText::firstWord).toList();
+      standard.removeIf(each -> !others.contains(firstWord(each)));
+    }
+    return standard;
+  }
+
+  private static String firstWord(String words) {
+    return words.split(" ", 2)[0];
   }
 
   private static List<String> beginnings(String sql, Pattern tokens) {

@@ -39,6 +39,7 @@ class HandlerConnectionTest {
         "SELECT 1 /* /* */ ; COMMIT */",
         "SELECT 'that\\'s all; end of order'",
         "SELECT 'C:\\', '; end'",
+        "SELECT 'C:\\'; SELECT 1; SELECT 'x; end'",
         "DO $a$ BEGIN PERFORM $$;$$; END $a$",
         "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END"
       })
