@@ -325,9 +325,10 @@ final class Database {
    * that if it bypasses its connection and closes the library's cursor. Call this only if the
    * library hasn't tried to commit.
    */
-  static void ifCommitted(Connection connection, long transaction, Work<?> repair)
-      throws Exception {
-    if (hasCommitted(connection, transaction)) {
+  static void ifCommitted(
+      Connection connection, long transaction, Throwable failure, Work<?> repair) throws Exception {
+    // After a connection error, some drivers silently continue on another server.
+    if (!Errors.state(failure).startsWith("08") && hasCommitted(connection, transaction)) {
       update(connection, OWN);
       repair.in(connection);
       update(connection, "COMMIT");

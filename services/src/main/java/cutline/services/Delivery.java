@@ -269,6 +269,7 @@ final class Delivery {
       Database.ifCommitted(
           connection,
           failed.transaction(),
+          why,
           own -> {
             String reason = SetAside.COMMITTED + Errors.text(why);
             service.warn(SET_ASIDE.formatted(failed.origin().peer(), reason));

@@ -144,6 +144,7 @@ final class SetAsideRetry {
           Database.ifCommitted(
               connection,
               transaction,
+              e,
               own -> {
                 isPutBack = true;
                 return SetAside.putBack(own, waiting.id(), waiting.sender(), message);
