@@ -23,7 +23,8 @@ async function connect() {
   await db.query("LISTEN cutline_inbox");
   await db.query("SET idle_in_transaction_session_timeout = '10s'"); // In case this process freezes.
   await db.query("SET tcp_user_timeout = '10s'"); // In case it freezes while reading a large result.
-  await db.query("SET statement_timeout = '50s'"); // In case a lock is never released.
+  await db.query("SET lock_timeout = '10s'"); // In case it freezes while waiting for a lock.
+  await db.query("SET statement_timeout = '50s'"); // In case a statement never ends.
   return db;
 }
 

@@ -20,7 +20,8 @@ def connect():
         sql.execute("LISTEN cutline_inbox")
         sql.execute("SET idle_in_transaction_session_timeout = '10s'")  # In case this process freezes.
         sql.execute("SET tcp_user_timeout = '10s'")  # In case it freezes while reading a large result.
-        sql.execute("SET statement_timeout = '50s'")  # In case a lock is never released.
+        sql.execute("SET lock_timeout = '10s'")  # In case it freezes while waiting for a lock.
+        sql.execute("SET statement_timeout = '50s'")  # In case a statement never ends.
     return db
 
 
