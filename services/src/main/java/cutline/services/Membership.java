@@ -287,9 +287,14 @@ final class Membership {
   private void requireNoOtherIsActive() throws Exception {
     long claim = addClaim();
     long until = System.nanoTime() + OBJECTION_TIMEOUT.toNanos();
-    while (System.nanoTime() - until < 0) {
-      for (Entry entry : control.read(POLL_TIMEOUT)) {
-        stopIfObjection(entry, "" + claim);
+    for (boolean isLast = false; !isLast; ) {
+      // Sleep instead of polling, because a poll hangs if the clock is set back.
+      Thread.sleep(POLL_TIMEOUT);
+      isLast = System.nanoTime() - until >= 0; // Read once more, in case this process was paused.
+      for (long end = control.end(); control.isBefore(end); ) {
+        for (Entry entry : control.read(POLL_TIMEOUT)) {
+          stopIfObjection(entry, "" + claim);
+        }
       }
     }
   }
