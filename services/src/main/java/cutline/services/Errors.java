@@ -10,6 +10,9 @@ final class Errors {
 
   private static final int MAX_CAUSES = 20;
 
+  /** An error's message may quote a whole payload. */
+  private static final int MAX_LENGTH = 4_000;
+
   static final String LOCK_TIMEOUT = "55P03";
   static final String CANCELED = "57014";
   static final String ALREADY_ABORTED = "25P02";
@@ -47,11 +50,16 @@ final class Errors {
       for (int i = 0; i < MAX_CAUSES && cause != null && cause.getCause() != null; i++) {
         cause = cause.getCause();
       }
-      String text = "" + why;
-      return text.contains("" + cause) ? text : text + ", caused by " + cause;
+      String text = shorten(why);
+      return text.contains(shorten(cause)) ? text : text + ", caused by " + shorten(cause);
     } catch (RuntimeException | Error e) {
       return "" + (why == null ? null : why.getClass());
     }
+  }
+
+  private static String shorten(@Nullable Throwable error) {
+    String text = "" + error;
+    return text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text;
   }
 
   /** A handler's own query timeout may end its wait for a lock before the lock timeout does. */

@@ -51,6 +51,12 @@ class RetriesTest {
   }
 
   @Test
+  void aHugeErrorMessageIsShortenedButKeepsItsCause() {
+    attempts(1, new IllegalStateException("x".repeat(1_000_000), new SQLException("too long")));
+    assertThat(retries.verdict(0, 1)).hasSizeLessThan(10_000).endsWith("too long");
+  }
+
+  @Test
   void anErrorIsRetriedAFewTimes() {
     assertThat(attempts(1, new IllegalStateException())).isEqualTo(5);
     assertThat(attempts(2, new SQLException("duplicate", "23505"))).isEqualTo(5);
