@@ -68,6 +68,13 @@ final class Database {
   /** Runs deferred triggers before the commit, because no timeout applies to a commit. */
   private static final String HANDLED = "CLOSE cutline_handling; SET CONSTRAINTS ALL IMMEDIATE; ";
 
+  /**
+   * Selects the transaction's id, and notes it in the session for {@link #hasCommitted}. A rollback
+   * undoes the note.
+   */
+  static final String TRANSACTION =
+      "set_config('cutline.transaction', pg_current_xact_id()::text, false) AS xid";
+
   static final String NO_SUCH_CURSOR = "34000";
 
   /** How the SQLSTATEs of errors in the data begin. */
@@ -307,12 +314,14 @@ final class Database {
   }
 
   /**
-   * Rolls back the connection's current transaction, and returns whether an earlier one on the same
-   * connection has committed. Returns false if that is unknown. Never ask on another connection: a
-   * crash ends all connections, and afterwards PostgreSQL may give the id to a new transaction.
+   * Rolls back the connection's current transaction, and returns whether {@code transaction} was
+   * the last {@link #TRANSACTION} that committed in this session. Returns false if that is unknown.
+   * {@code pg_xact_status} can't tell us: after a crash or a failover, PostgreSQL may give the id
+   * to a new transaction, and some drivers reconnect by themselves.
    */
   static boolean hasCommitted(Connection connection, long transaction) {
-    String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
+    String sql =
+        "ROLLBACK; SELECT count(*) WHERE current_setting('cutline.transaction', true) = ?::text";
     try {
       return number(connection, sql, transaction) > 0;
     } catch (SQLException e) {
@@ -325,10 +334,9 @@ final class Database {
    * that if it bypasses its connection and closes the library's cursor. Call this only if the
    * library hasn't tried to commit.
    */
-  static void ifCommitted(
-      Connection connection, long transaction, Throwable failure, Work<?> repair) throws Exception {
-    // After a connection error, some drivers silently continue on another server.
-    if (!Errors.state(failure).startsWith("08") && hasCommitted(connection, transaction)) {
+  static void ifCommitted(Connection connection, long transaction, Work<?> repair)
+      throws Exception {
+    if (hasCommitted(connection, transaction)) {
       update(connection, OWN);
       repair.in(connection);
       update(connection, "COMMIT");

@@ -136,10 +136,7 @@ final class Delivery {
           connection -> isHandled.getAndSet(takeChain(connection, chain)),
           new KeepAlive(database.handlerTimeout(), this::abandonHandler, this::hasLostTransaction)
               .ifStuck(this::abandonConnection));
-      Running last = running;
-      if (last != null) {
-        database.requireCommitted(last.transaction());
-      }
+      requireCommitted();
       if (isHandled.get()) {
         handled.add(chain.current());
       }
@@ -155,6 +152,17 @@ final class Delivery {
       throw e;
     } finally {
       afterHandler();
+    }
+  }
+
+  private void requireCommitted() throws Exception {
+    Running last = running;
+    try {
+      if (last != null) {
+        database.requireCommitted(last.transaction());
+      }
+    } catch (SQLException e) {
+      throw new Refused(false, e); // Only the check has failed. The next attempt will find out.
     }
   }
 
@@ -269,7 +277,6 @@ final class Delivery {
       Database.ifCommitted(
           connection,
           failed.transaction(),
-          why,
           own -> {
             String reason = SetAside.COMMITTED + Errors.text(why);
             service.warn(SET_ASIDE.formatted(failed.origin().peer(), reason));
@@ -326,8 +333,7 @@ final class Delivery {
   private void requireActive(ServiceRow.State state, Envelope envelope) throws Exception {
     service.check(state);
     if (!state.hasJoined()) {
-      throw new IllegalStateException(
-          "this service has not joined the other services yet, or has stopped: see its status");
+      throw new IllegalStateException(Service.NOT_JOINED);
     }
     if (id != null && !id.equals(state.id())) {
       throw new IllegalStateException(
@@ -353,7 +359,7 @@ final class Delivery {
     try {
       if (database.transaction(connection -> markHanging(connection, hanging))) {
         service.warn(
-            "a message from %s will be set aside, because its handler did not return"
+            "a message from %s will be set aside if it arrives again, because its handler did not return"
                 .formatted(hanging.origin().peer()));
       }
       // An instance that is already waiting for the message's lock doesn't see the new row.
@@ -373,8 +379,11 @@ final class Delivery {
     String status = Database.one(connection, row -> row.getString(1), sql, hanging.transaction());
     boolean isToBlame =
         status.equals("in progress") || (status.equals("aborted") && !hanging.equals(disconnected));
+    long number = hanging.message().number();
     return isToBlame
-        && SetAside.addHanging(connection, hanging.origin(), hanging.message().number()) > 0;
+        && Received.last(connection, hanging.origin())
+            < number // Unless another instance has handled it.
+        && SetAside.addHanging(connection, hanging.origin(), number) > 0;
   }
 
   /**

@@ -70,8 +70,8 @@ final class Received {
   static final String SHORT_LOCK_TIMEOUT = "SET LOCAL lock_timeout = '100ms'";
 
   private static final String COLUMNS =
-      "cutline.move(?, ?, ?, ?, ?, ?) AS is_next, cutline.reason(?, ?, ?, ?) AS reason,"
-          + " pg_current_xact_id() AS xid";
+      "cutline.move(?, ?, ?, ?, ?, ?) AS is_next, cutline.reason(?, ?, ?, ?) AS reason, "
+          + Database.TRANSACTION;
 
   private static final String ARRIVE = ServiceRow.State.and(COLUMNS);
 

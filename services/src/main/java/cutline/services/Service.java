@@ -40,6 +40,9 @@ public final class Service implements AutoCloseable {
 
   private static final Pattern NUMBER = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})");
 
+  static final String NOT_JOINED =
+      "this service has not joined the other services yet, or has stopped: see its status";
+
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   /** Short, because a clock that has jumped ahead may be corrected a moment later. */
@@ -231,14 +234,19 @@ public final class Service implements AutoCloseable {
    * again gets a new reason and stays set aside. Later messages with the same key stay, too.
    *
    * @return how many messages succeeded
-   * @throws IllegalStateException if a framework's application is starting or stopping, or if the
-   *     database is restarted or replaced during the call
+   * @throws IllegalStateException if a framework's application is starting or stopping, if the
+   *     service has {@linkplain Status#stopped stopped}, or if the database fails during the call
+   *     or has just been restarted
    */
   public int retry() throws Exception {
     return new SetAsideRetry(
             database,
             (connection, sender, message) -> {
-              check(ServiceRow.state(connection));
+              ServiceRow.State state = ServiceRow.state(connection);
+              check(state);
+              if (!state.hasJoined()) { // The database may be a copy.
+                throw new SetAsideRetry.Aborted(NOT_JOINED);
+              }
               handler.handle(connection, sender, message);
             },
             this::warn)

@@ -16,14 +16,12 @@ final class SetAsideRetry {
   /** Messages with the same {@code order} must be handled in the order of their ids. */
   private record Waiting(long id, String sender, String order, String server) {}
 
-  /**
-   * A failover may have undone earlier attempts, so continuing could change the order of messages.
-   */
-  private static final class ServerChanged extends IllegalStateException {
+  /** Ends the whole retry, for a reason that has nothing to do with the current message. */
+  static final class Aborted extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    ServerChanged() {
-      super("the database was restarted or replaced during the retry: try again");
+    Aborted(String reason) {
+      super(reason);
     }
   }
 
@@ -64,8 +62,8 @@ final class SetAsideRetry {
         } catch (InterruptedException e) {
           throw e;
         } catch (Throwable e) {
-          if (e.getCause() instanceof ServerChanged changed) {
-            throw changed;
+          if (e.getCause() instanceof Aborted aborted) {
+            throw aborted;
           }
           database.requireReady(); // Otherwise, the message isn't to blame.
           refused.add(each.order());
@@ -97,8 +95,12 @@ final class SetAsideRetry {
               this::take,
               this::abandon,
               () -> transaction != 0 && database.isLost(transaction, log));
-      if (taken > 0) {
-        database.requireCommitted(transaction);
+      try {
+        if (taken > 0) {
+          database.requireCommitted(transaction);
+        }
+      } catch (SQLException e) {
+        throw new Aborted("could not check whether a retry has committed: " + Errors.text(e));
       }
       return taken;
     }
@@ -106,8 +108,8 @@ final class SetAsideRetry {
     private int take(Connection connection) throws Exception {
       String sql =
           "LOCK cutline.hanging IN ROW SHARE MODE; " // See FrozenSessions.
-              + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id(), "
-              + StoredMessage.COLUMNS;
+              + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING %s, %s"
+                  .formatted(Database.TRANSACTION, StoredMessage.COLUMNS);
       Database.Row<Message> stored =
           row -> {
             transaction = row.getLong(1);
@@ -121,7 +123,8 @@ final class SetAsideRetry {
         throw e;
       }
       if (!ServiceRow.identity(connection).server().equals(waiting.server())) {
-        throw new ServerChanged();
+        // A failover may have undone earlier attempts, so the order of messages could change.
+        throw new Aborted("the database was restarted or replaced during the retry: try again");
       }
       if (messages.isEmpty()) { // Another instance was faster.
         database.handled(connection, true);
@@ -144,7 +147,6 @@ final class SetAsideRetry {
           Database.ifCommitted(
               connection,
               transaction,
-              e,
               own -> {
                 isPutBack = true;
                 return SetAside.putBack(own, waiting.id(), waiting.sender(), message);

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.catchException;
 
 import cutline.services.Delivery.Refused;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -146,7 +148,7 @@ class ChainTest extends ServiceFixture {
             Connection driver = connection.unwrap(Connection.class);
             run(driver, "CLOSE ALL; COMMIT");
             switch (then) {
-              case "throws" -> throw new SQLException("conflict", "40001");
+              case "throws" -> throw new SQLTransientException("try again");
               case "hides an error" -> {
                 var _ = catchException(() -> run(driver, "SELECT 1 / 0"));
               }
@@ -173,10 +175,42 @@ class ChainTest extends ServiceFixture {
         "CREATE FUNCTION public.pg_xact_status(xid8) RETURNS text RETURN 'committed';"
             + " GRANT EXECUTE ON FUNCTION public.pg_xact_status TO PUBLIC");
     MessageHandler handler =
-        (connection, _, _) -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())");
-    assertThatThrownBy(() -> delivery(service, database, handler).handle(chain(database)))
-        .isInstanceOf(Refused.class);
-    assertThat(read(database, "SELECT reason FROM cutline.set_aside")).isEmpty();
+        (connection, _, _) -> {
+          var _ =
+              catchException(
+                  () -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())"));
+        };
+    for (DataSource source : List.of(database, reconnecting(database))) {
+      assertThatThrownBy(() -> delivery(service, source, handler).handle(chain(database)))
+          .isInstanceOf(Refused.class);
+      assertThat(read(database, "SELECT reason FROM cutline.set_aside")).isEmpty();
+    }
+  }
+
+  /** Imitates a driver that silently replaces a lost connection. */
+  private static DataSource reconnecting(DataSource database) {
+    ClassLoader loader = ChainTest.class.getClassLoader();
+    return (DataSource)
+        Proxy.newProxyInstance(
+            loader,
+            new Class<?>[] {DataSource.class},
+            (_, _, _) -> {
+              Connection[] current = {database.getConnection()};
+              return Proxy.newProxyInstance(
+                  loader,
+                  new Class<?>[] {Connection.class},
+                  (_, method, arguments) -> {
+                    if (current[0].isClosed()) {
+                      current[0] = database.getConnection();
+                      current[0].setAutoCommit(false);
+                    }
+                    try {
+                      return method.invoke(current[0], arguments);
+                    } catch (InvocationTargetException e) {
+                      throw e.getCause();
+                    }
+                  });
+            });
   }
 
   @Test

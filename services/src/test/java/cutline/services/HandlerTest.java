@@ -2,6 +2,7 @@ package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchException;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -9,6 +10,7 @@ import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -403,6 +405,67 @@ class HandlerTest extends ServiceFixture {
   }
 
   @Test
+  void aRetryIsRefusedInADatabaseThatMayBeACopy() throws Exception {
+    DataSource database = database("retried-copy");
+    Service service = idle("retried-copy", database);
+    execute(
+        database,
+        "INSERT INTO cutline.set_aside (sender, type, headers, payload, reason)"
+            + " VALUES ('other', '', '{}', '', 'a bug'); UPDATE cutline.service SET stopped = 'a copy'");
+    assertThatThrownBy(service::retry).hasMessage(Service.NOT_JOINED);
+    assertThat(read(database, "SELECT reason FROM cutline.set_aside")).containsExactly("a bug");
+    execute(database, "UPDATE cutline.service SET stopped = NULL");
+    assertThat(service.retry()).isOne();
+  }
+
+  @Test
+  void aMessageIsNotBlamedIfOnlyTheCheckOfItsCommitFails() throws Exception {
+    DataSource source = database("unchecked");
+    Service service = afterFirstMessages("unchecked", source);
+    execute(
+        source,
+        "CREATE FUNCTION public.pg_xact_status(xid8) RETURNS text LANGUAGE plpgsql AS 'BEGIN RAISE ''offline''; END';"
+            + " GRANT EXECUTE ON FUNCTION public.pg_xact_status TO PUBLIC;"
+            + " INSERT INTO cutline.set_aside (sender, type, headers, payload, reason) VALUES ('a', '', '{}', '', '')");
+    Database database = new Database(source, framework(source, _ -> null), TIMEOUT);
+    Retries retries = new Retries(_ -> {});
+    Delivery delivery =
+        new Delivery(
+            service,
+            database,
+            new Cuts(service, database),
+            ServiceFixture::store,
+            retries,
+            new Confirmations(service, database));
+    Chain chain = new Chain(database, retries, new ArrayDeque<>(List.of(record(0, 2, 0))), TIMEOUT);
+    assertThatThrownBy(() -> delivery.handle(chain))
+        .isInstanceOfSatisfying(
+            Delivery.Refused.class, refused -> assertThat(refused.isToBlame).isFalse());
+    assertThatThrownBy(new SetAsideRetry(database, ServiceFixture::store, _ -> {})::run)
+        .hasMessageContaining("could not check");
+  }
+
+  /** Imitates a framework that runs a listener just before each commit. */
+  private static Transactions framework(DataSource source, Transactions.Work<?> listener) {
+    return new Transactions() {
+      @Override
+      public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+        try (OpenTransaction own = OpenTransaction.begin(source)) {
+          T result = work.in(own.connection());
+          listener.in(own.connection());
+          own.connection().commit();
+          return result;
+        }
+      }
+
+      @Override
+      public boolean isReady() {
+        return true;
+      }
+    };
+  }
+
+  @Test
   @Tag("long")
   void aRetrySkipsAMessageThatAnotherInstanceIsRetrying() throws Exception {
     DataSource source = database("retried-twice");
@@ -480,25 +543,12 @@ class HandlerTest extends ServiceFixture {
     DataSource source = database("silent-commit");
     AtomicBoolean hasListener = new AtomicBoolean();
     Transactions framework =
-        new Transactions() {
-          @Override
-          public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
-            try (OpenTransaction own = OpenTransaction.begin(source)) {
-              T result = work.in(own.connection());
-              if (hasListener.getAndSet(false)) {
-                assertThatThrownBy(() -> execute(own.connection(), "SELECT 1 / 0"))
-                    .isInstanceOf(SQLException.class);
-              }
-              own.connection().commit();
-              return result;
-            }
-          }
-
-          @Override
-          public boolean isReady() {
-            return true;
-          }
-        };
+        framework(
+            source,
+            own ->
+                hasListener.getAndSet(false)
+                    ? catchException(() -> execute(own, "SELECT 1 / 0"))
+                    : null);
     MessageHandler handler =
         (connection, sender, message) -> {
           store(connection, sender, message);
