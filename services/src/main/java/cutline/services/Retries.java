@@ -65,6 +65,7 @@ final class Retries {
   /** Records a failed attempt. Returns the pause before the next; {@code null} to give up. */
   @Nullable Duration fail(
       int partition, long fingerprint, @Nullable Throwable why, Duration attempt, Duration now) {
+    postponed.remove(partition);
     Failure last = failures.get(partition);
     if (last == null || last.fingerprint() != fingerprint) {
       last = new Failure(fingerprint, now, 0, Duration.ZERO, null);
@@ -136,6 +137,10 @@ final class Retries {
     if (now.minus(blockedAt).compareTo(POSTPONED_REPORT_DELAY) > 0) {
       blocked = null;
     }
+    forgetOldPostponements(now);
+  }
+
+  void forgetOldPostponements(Duration now) {
     postponed
         .values()
         .removeIf(each -> now.minus(each.last()).compareTo(POSTPONED_REPORT_DELAY) > 0);
@@ -156,6 +161,9 @@ final class Retries {
    */
   void handled(int partition, long fingerprint) {
     postponed.remove(partition);
+    if (fingerprint != 0) { // A receiver that keeps failing still skips repeated messages.
+      postponed.remove(ALL_PARTITIONS);
+    }
     Failure last = failures.get(partition);
     if (last != null && last.fingerprint() == fingerprint) {
       failures.remove(partition);

@@ -51,6 +51,25 @@ class RetriesTest {
   }
 
   @Test
+  void anOutageIsReportedUntilAMessageHasBeenHandled() {
+    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now);
+    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now.plusSeconds(11));
+    retries.handled(0, 0);
+    assertThat(retries.blocked()).contains("outage");
+    retries.handled(0, 1);
+    assertThat(retries.blocked()).isNull();
+  }
+
+  @Test
+  void anOldOutageDoesNotHideAFailingMessage() {
+    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now);
+    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now.plusSeconds(11));
+    retries.fail(0, 1, conflict, Duration.ofSeconds(5), now.plusSeconds(16));
+    retries.forgetOldPostponements(now.plusSeconds(30));
+    assertThat(retries.blocked()).contains("conflict");
+  }
+
+  @Test
   void aHugeErrorMessageIsShortenedButKeepsItsCause() {
     attempts(1, new IllegalStateException("x".repeat(1_000_000), new SQLException("too long")));
     assertThat(retries.verdict(0, 1)).hasSizeLessThan(10_000).endsWith("too long");
