@@ -137,13 +137,15 @@ final class HandlerConnection implements AutoCloseable {
     } else if (anyMatches(statements, CLOSES_ALL)) {
       throw new IllegalStateException(
           "a message handler must close its cursors by name: CLOSE ALL would close Cutline's, too");
-    } else if ((isConnection
-            && method.startsWith("set")
-            && !method.matches("setAutoCommit|setSavepoint"))
-        || anyMatches(statements, SETS_SESSION)) {
+    } else if (isConnection
+        && method.startsWith("set")
+        && !method.matches("setAutoCommit|setSavepoint")) {
       throw new IllegalStateException(
-          "a message handler must use SET LOCAL, not SET:"
-              + " other messages use the same connection");
+          "a message handler must not call %s, because other messages use the same connection: configure the pool instead"
+              .formatted(method));
+    } else if (anyMatches(statements, SETS_SESSION)) {
+      throw new IllegalStateException(
+          "a message handler must not run SET, RESET or DISCARD, because other messages use the same connection. To change a setting, use SET LOCAL");
     }
   }
 
