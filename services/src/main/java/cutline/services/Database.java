@@ -68,13 +68,6 @@ final class Database {
   /** Runs deferred triggers before the commit, because no timeout applies to a commit. */
   private static final String HANDLED = "CLOSE cutline_handling; SET CONSTRAINTS ALL IMMEDIATE; ";
 
-  /**
-   * Selects the transaction's id, and notes it in the session for {@link #hasCommitted}. A rollback
-   * undoes the note.
-   */
-  static final String TRANSACTION =
-      "set_config('cutline.transaction', pg_current_xact_id()::text, false) AS xid";
-
   static final String NO_SUCH_CURSOR = "34000";
 
   /** How the SQLSTATEs of errors in the data begin. */
@@ -314,14 +307,12 @@ final class Database {
   }
 
   /**
-   * Rolls back the connection's current transaction, and returns whether {@code transaction} was
-   * the last {@link #TRANSACTION} that committed in this session. Returns false if that is unknown.
-   * {@code pg_xact_status} can't tell us: after a crash or a failover, PostgreSQL may give the id
-   * to a new transaction, and some drivers reconnect by themselves.
+   * Rolls back the connection's current transaction, and returns whether an earlier one on the same
+   * connection has committed. Returns false if that is unknown. After a crash, PostgreSQL may give
+   * the id to a new transaction, so never ask on another connection.
    */
   static boolean hasCommitted(Connection connection, long transaction) {
-    String sql =
-        "ROLLBACK; SELECT count(*) WHERE current_setting('cutline.transaction', true) = ?::text";
+    String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
     try {
       return number(connection, sql, transaction) > 0;
     } catch (SQLException e) {
@@ -332,7 +323,8 @@ final class Database {
   /**
    * Runs {@code repair} in a new transaction if a failed handler has committed by itself. It can do
    * that if it bypasses its connection and closes the library's cursor. Call this only if the
-   * library hasn't tried to commit.
+   * library hasn't tried to commit. Some drivers reconnect by themselves, so the id may belong to
+   * another transaction: {@code repair} must check that the library's own change has committed.
    */
   static void ifCommitted(Connection connection, long transaction, Work<?> repair)
       throws Exception {

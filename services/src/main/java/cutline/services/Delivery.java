@@ -278,11 +278,13 @@ final class Delivery {
           connection,
           failed.transaction(),
           own -> {
-            String reason = SetAside.COMMITTED + Errors.text(why);
-            service.warn(SET_ASIDE.formatted(failed.origin().peer(), reason));
             long number = failed.message().number();
-            SetAside.put(database, own, failed.origin(), number, incoming.message(), reason);
-            return reason;
+            if (Received.isMovedBy(own, failed.origin(), number, failed.transaction())) {
+              String reason = SetAside.COMMITTED + Errors.text(why);
+              service.warn(SET_ASIDE.formatted(failed.origin().peer(), reason));
+              SetAside.put(database, own, failed.origin(), number, incoming.message(), reason);
+            }
+            return null;
           });
     }
   }

@@ -70,8 +70,8 @@ final class Received {
   static final String SHORT_LOCK_TIMEOUT = "SET LOCAL lock_timeout = '100ms'";
 
   private static final String COLUMNS =
-      "cutline.move(?, ?, ?, ?, ?, ?) AS is_next, cutline.reason(?, ?, ?, ?) AS reason, "
-          + Database.TRANSACTION;
+      "cutline.move(?, ?, ?, ?, ?, ?) AS is_next, cutline.reason(?, ?, ?, ?) AS reason,"
+          + " pg_current_xact_id() AS xid";
 
   private static final String ARRIVE = ServiceRow.State.and(COLUMNS);
 
@@ -121,6 +121,15 @@ final class Received {
   /** Returns the number of the last message handled in a channel, or 0 if there is none. */
   static long last(Connection connection, ChannelName origin) throws SQLException {
     return positions(connection, List.of(origin)).getOrDefault(origin, Position.NONE).number();
+  }
+
+  /** Returns whether a channel is at a message because {@code transaction} has moved it there. */
+  static boolean isMovedBy(Connection connection, ChannelName origin, long number, long transaction)
+      throws SQLException {
+    String sql =
+        "SELECT count(*) FROM cutline.received WHERE (sender, partition, number) = (?, ?, ?) AND xmin = ?::text::xid8::xid";
+    return Database.number(connection, sql, origin.peer(), origin.partition(), number, transaction)
+        > 0;
   }
 
   /** Like {@link #last}, but keeps the channel at that message until the transaction ends. */

@@ -50,12 +50,15 @@ final class SetAside {
         number);
   }
 
-  /** Inserts a deleted row again. Its id keeps it ahead of later messages with the same key. */
+  /**
+   * Inserts a row again if it was deleted. Its id keeps it ahead of later messages with the same
+   * key.
+   */
   static int putBack(Connection connection, long id, String sender, Message message)
       throws SQLException {
     return Database.update(
         connection,
-        "INSERT INTO cutline.set_aside (id, sender, %s, reason) OVERRIDING SYSTEM VALUE VALUES (?, ?, ?, ?, ?::text[], ?, ?)"
+        "INSERT INTO cutline.set_aside (id, sender, %s, reason) OVERRIDING SYSTEM VALUE VALUES (?, ?, ?, ?, ?::text[], ?, ?) ON CONFLICT DO NOTHING"
             .formatted(StoredMessage.COLUMNS),
         id,
         sender,

@@ -108,8 +108,8 @@ final class SetAsideRetry {
     private int take(Connection connection) throws Exception {
       String sql =
           "LOCK cutline.hanging IN ROW SHARE MODE; " // See FrozenSessions.
-              + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING %s, %s"
-                  .formatted(Database.TRANSACTION, StoredMessage.COLUMNS);
+              + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id(), "
+              + StoredMessage.COLUMNS;
       Database.Row<Message> stored =
           row -> {
             transaction = row.getLong(1);
@@ -147,10 +147,8 @@ final class SetAsideRetry {
           Database.ifCommitted(
               connection,
               transaction,
-              own -> {
-                isPutBack = true;
-                return SetAside.putBack(own, waiting.id(), waiting.sender(), message);
-              });
+              own ->
+                  isPutBack = SetAside.putBack(own, waiting.id(), waiting.sender(), message) > 0);
         }
         throw e;
       }

@@ -146,7 +146,7 @@ class ChainTest extends ServiceFixture {
       MessageHandler handler =
           (connection, _, _) -> {
             Connection driver = connection.unwrap(Connection.class);
-            run(driver, "CLOSE ALL; COMMIT");
+            run(driver, "CLOSE ALL; COMMIT; RESET ALL"); // A pooler may switch sessions, too.
             switch (then) {
               case "throws" -> throw new SQLTransientException("try again");
               case "hides an error" -> {
@@ -185,6 +185,15 @@ class ChainTest extends ServiceFixture {
           .isInstanceOf(Refused.class);
       assertThat(read(database, "SELECT reason FROM cutline.set_aside")).isEmpty();
     }
+    execute(
+        database,
+        "INSERT INTO cutline.set_aside (sender, type, headers, payload, reason) VALUES ('a', '', '{}', '', '')");
+    assertThat(new SetAsideRetry(new Database(reconnecting(database)), handler, _ -> {}).run())
+        .isZero();
+    assertThat(read(database, "SELECT reason FROM cutline.set_aside"))
+        .singleElement()
+        .asString()
+        .doesNotContain(SetAside.COMMITTED);
   }
 
   /** Imitates a driver that silently replaces a lost connection. */
