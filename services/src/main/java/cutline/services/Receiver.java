@@ -180,7 +180,7 @@ final class Receiver implements Service.Loop {
         }
       }
       if (!pause.isZero() || System.nanoTime() - polledAt > MAX_POLL_INTERVAL.toNanos()) {
-        retries.forgetOldPostponements(now()); // A backlog can keep us in this loop for minutes.
+        retries.forgetOldOutage(now()); // A backlog can keep us in this loop for minutes.
         pollPaused(consumer, pause).forEach(records::add);
         // Keep a failing message, or its attempts would start again elsewhere.
         if (pause.isZero()) {

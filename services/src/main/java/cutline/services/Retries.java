@@ -43,6 +43,10 @@ final class Retries {
     boolean isLong() {
       return last.minus(since).compareTo(POSTPONED_REPORT_DELAY) > 0;
     }
+
+    boolean isOld(Duration now) {
+      return now.minus(last).compareTo(POSTPONED_REPORT_DELAY) > 0;
+    }
   }
 
   private final Map<Integer, Postponed> postponed = new ConcurrentHashMap<>();
@@ -137,13 +141,12 @@ final class Retries {
     if (now.minus(blockedAt).compareTo(POSTPONED_REPORT_DELAY) > 0) {
       blocked = null;
     }
-    forgetOldPostponements(now);
+    postponed.values().removeIf(each -> each.isOld(now));
   }
 
-  void forgetOldPostponements(Duration now) {
-    postponed
-        .values()
-        .removeIf(each -> now.minus(each.last()).compareTo(POSTPONED_REPORT_DELAY) > 0);
+  /** Forgets only that the whole receiver has failed, if it has been running for a while since. */
+  void forgetOldOutage(Duration now) {
+    postponed.computeIfPresent(ALL_PARTITIONS, (all, outage) -> outage.isOld(now) ? null : outage);
   }
 
   @Nullable String blocked() {
@@ -161,9 +164,6 @@ final class Retries {
    */
   void handled(int partition, long fingerprint) {
     postponed.remove(partition);
-    if (fingerprint != 0) { // A receiver that keeps failing still skips repeated messages.
-      postponed.remove(ALL_PARTITIONS);
-    }
     Failure last = failures.get(partition);
     if (last != null && last.fingerprint() == fingerprint) {
       failures.remove(partition);

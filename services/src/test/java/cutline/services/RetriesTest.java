@@ -51,13 +51,11 @@ class RetriesTest {
   }
 
   @Test
-  void anOutageIsReportedUntilAMessageHasBeenHandled() {
-    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now);
-    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now.plusSeconds(11));
-    retries.handled(0, 0);
-    assertThat(retries.blocked()).contains("outage");
-    retries.handled(0, 1);
-    assertThat(retries.blocked()).isNull();
+  void aPartitionThatHasNotBeenTriedAgainDuringABacklogIsStillReported() {
+    retries.postpone(0, conflict, now);
+    retries.postpone(0, conflict, now.plusSeconds(11));
+    retries.forgetOldOutage(now.plusSeconds(60));
+    assertThat(retries.blocked()).contains("conflict");
   }
 
   @Test
@@ -65,7 +63,7 @@ class RetriesTest {
     retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now);
     retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now.plusSeconds(11));
     retries.fail(0, 1, conflict, Duration.ofSeconds(5), now.plusSeconds(16));
-    retries.forgetOldPostponements(now.plusSeconds(30));
+    retries.forgetOldOutage(now.plusSeconds(30));
     assertThat(retries.blocked()).contains("conflict");
   }
 
