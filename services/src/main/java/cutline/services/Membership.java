@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -291,7 +292,12 @@ final class Membership {
       // Sleep instead of polling, because a poll hangs if the clock is set back.
       Thread.sleep(POLL_TIMEOUT);
       isLast = System.nanoTime() - until >= 0; // Read once more, in case this process was paused.
-      for (long end = control.end(); control.isBefore(end); ) {
+      long end = control.end();
+      if (end < claim) {
+        throw new KafkaException(
+            "Kafka has lost the question whether this database is a copy: try again");
+      }
+      while (control.isBefore(end)) {
         for (Entry entry : control.read(POLL_TIMEOUT)) {
           stopIfObjection(entry, "" + claim);
         }
