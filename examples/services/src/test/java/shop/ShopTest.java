@@ -167,7 +167,9 @@ class ShopTest {
       for (String url : List.of(withoutSpring, url(payments) + "/payments/0")) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).DELETE();
         assertThat(JdkHttp.call(orders.getBean(Service.class), caller, request).headers().map())
-            .containsEntry(Service.HEADER, List.of(number));
+            .hasEntrySatisfying(
+                Service.HEADER,
+                values -> assertThat(values).singleElement().asString().startsWith(number + "."));
       }
     } finally {
       server.stop(0);

@@ -88,8 +88,13 @@ final class Cuts implements AutoCloseable {
     return true;
   }
 
-  /** Waits for the cut that a header requires. Anybody may have chosen the header's number. */
-  void awaitForHeader(long number) throws Exception {
+  /**
+   * Waits for the cut that a header requires. If the header may be forged, asks Kafka whether that
+   * snapshot exists. A genuine header must not depend on the answer: a broker that is cut off from
+   * the others doesn't know the newest snapshots.
+   */
+  void awaitForHeader(Header header) throws Exception {
+    long number = header.snapshot();
     if (newest >= number) {
       return;
     }
@@ -97,10 +102,12 @@ final class Cuts implements AutoCloseable {
     if (state.stopped() != null) {
       return; // A stopped service makes no cuts.
     }
-    Answer topic = number > state.announced() ? ask(state.cut()) : null;
+    boolean isPlausible = number <= state.announced() + MAX_MISSED;
+    boolean isTrusted = number <= state.announced() || (isPlausible && header.isGenuine(state));
+    Answer topic = isTrusted ? null : ask(state.cut());
     if (topic != null) {
       await(topic.requiredCut(number));
-    } else if (number <= state.announced() + MAX_MISSED) {
+    } else if (isPlausible) {
       await(number);
     }
   }

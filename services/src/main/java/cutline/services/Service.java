@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +36,6 @@ public final class Service implements AutoCloseable {
   public static final String HEADER = "cutline-snapshot";
 
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-
-  private static final Pattern NUMBER = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})");
 
   static final String NOT_JOINED =
       "this service has not joined the other services yet, or has stopped: see its status";
@@ -235,8 +232,8 @@ public final class Service implements AutoCloseable {
    *
    * @return how many messages succeeded
    * @throws IllegalStateException if a framework's application is starting or stopping, if the
-   *     service has {@linkplain Status#stopped stopped}, or if the database fails during the call
-   *     or has just been restarted
+   *     database is restarted or replaced during the call, or if a message is waiting and the
+   *     service has {@linkplain Status#stopped stopped} or hasn't joined the others yet
    */
   public int retry() throws Exception {
     return new SetAsideRetry(
@@ -262,8 +259,7 @@ public final class Service implements AutoCloseable {
    * a transaction's changes, commit the transaction first.
    */
   public void inject(Map<String, String> headers) throws Exception {
-    ServiceRow.State state = ServiceRow.state(database);
-    headers.put(HEADER, "%s.%s".formatted(state.epoch(), state.announced()));
+    headers.put(HEADER, Header.of(ServiceRow.state(database)).value());
   }
 
   /**
@@ -271,12 +267,11 @@ public final class Service implements AutoCloseable {
    * request or reply, because this service may have to make a cut first.
    */
   public void extract(Map<String, String> headers) throws Exception {
-    for (Map.Entry<String, String> header : headers.entrySet()) {
-      Matcher number = NUMBER.matcher("" + header.getValue());
-      if (HEADER.equalsIgnoreCase(header.getKey())
-          && number.matches()
-          && number.group(1).equals("" + epoch)) {
-        cuts.awaitForHeader(Long.parseLong(number.group(2)));
+    for (Map.Entry<String, String> each : headers.entrySet()) {
+      Header header =
+          HEADER.equalsIgnoreCase(each.getKey()) ? Header.parse("" + each.getValue()) : null;
+      if (header != null && header.epoch() == epoch) {
+        cuts.awaitForHeader(header);
       }
     }
   }

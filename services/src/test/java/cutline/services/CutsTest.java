@@ -325,6 +325,31 @@ class CutsTest extends ServiceFixture {
     }
   }
 
+  /** A broker that is cut off from the others may not know a snapshot that the caller has seen. */
+  @Test
+  void aGenuineHeaderRequiresACutEvenIfKafkaDoesNotKnowItsSnapshot() throws Exception {
+    DataSource caller = database("caller");
+    DataSource called = database("called");
+    Service receiver = idle("called", called);
+    Service sender = idle("caller", caller);
+    long unknown;
+    try (ControlTopic control = control(receiver)) {
+      unknown = control.add(ControlTopic.ABORTED, "1") + 5;
+    }
+    execute(
+        called, "UPDATE cutline.service SET announced = %1$d, cut = %1$d".formatted(unknown - 5));
+    execute(caller, "UPDATE cutline.service SET announced = " + unknown);
+    Map<String, String> headers = new HashMap<>();
+    sender.inject(headers);
+
+    String forged =
+        ("" + headers.get(Service.HEADER)).replace("." + unknown + ".", "." + (unknown + 1) + ".");
+    receiver.extract(Map.of(Service.HEADER, forged));
+    assertThat(read(called, CUT)).containsExactly("" + (unknown - 5));
+    receiver.extract(headers);
+    assertThat(read(called, CUT)).containsExactly("" + unknown);
+  }
+
   @Test
   void aStoppedServiceDoesNotWaitForItsCut() throws Exception {
     DataSource database = database("halted");
