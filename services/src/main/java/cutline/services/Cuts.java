@@ -27,6 +27,9 @@ final class Cuts implements AutoCloseable {
    */
   private static final int MAX_MISSED = 1_000;
 
+  /** Limits the damage if the key for headers leaks: skipped numbers take up space in Kafka. */
+  private static final int MAX_MISSED_IF_SIGNED = 100_000;
+
   /**
    * What Kafka has said about the control topic.
    *
@@ -102,12 +105,12 @@ final class Cuts implements AutoCloseable {
     if (state.stopped() != null) {
       return; // A stopped service makes no cuts.
     }
-    boolean isPlausible = number <= state.announced() + MAX_MISSED;
-    boolean isTrusted = number <= state.announced() || (isPlausible && header.isGenuine(state));
+    long missed = number - state.announced();
+    boolean isTrusted = missed <= 0 || (missed <= MAX_MISSED_IF_SIGNED && header.isGenuine(state));
     Answer topic = isTrusted ? null : ask(state.cut());
     if (topic != null) {
       await(topic.requiredCut(number));
-    } else if (isPlausible) {
+    } else if (isTrusted || missed <= MAX_MISSED) {
       await(number);
     }
   }

@@ -37,8 +37,10 @@ record Header(long epoch, long snapshot, String signature) {
 
   /** Returns false for a real header, too, if only one of the services has joined a new topic. */
   boolean isGenuine(ServiceRow.State receiver) throws GeneralSecurityException {
-    return MessageDigest.isEqual(
-        signature.getBytes(UTF_8), sign(receiver, snapshot).getBytes(UTF_8));
+    boolean hasKey = receiver.control() != null && !receiver.control().equals("none");
+    return hasKey
+        && MessageDigest.isEqual(
+            signature.getBytes(UTF_8), sign(receiver, snapshot).getBytes(UTF_8));
   }
 
   private static String sign(ServiceRow.State state, long snapshot)
@@ -46,7 +48,8 @@ record Header(long epoch, long snapshot, String signature) {
     Mac mac = Mac.getInstance(ALGORITHM);
     mac.init(new SecretKeySpec(("cutline " + state.control()).getBytes(UTF_8), ALGORITHM));
     return HexFormat.of()
-        .formatHex(mac.doFinal(("" + snapshot).getBytes(UTF_8)), 0, SIGNATURE_BYTES);
+        .formatHex(
+            mac.doFinal((state.epoch() + "." + snapshot).getBytes(UTF_8)), 0, SIGNATURE_BYTES);
   }
 
   String value() {
