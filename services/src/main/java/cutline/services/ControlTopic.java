@@ -144,8 +144,22 @@ final class ControlTopic implements AutoCloseable {
       for (long i = 1; i < Math.min(MAX_FILLED, missing / 8 + 1); i++) {
         producer.send(empty.get());
       }
-      producer.send(empty.get()).get(); // Throws if Kafka refuses the entries.
+      requireEntry(producer.send(empty.get()).get().offset() + 1);
     }
+  }
+
+  /**
+   * Throws if the topic ends before an entry that Kafka has acknowledged. Otherwise, returns {@link
+   * #end}. A broker that is cut off from the others accepts no entries, but still answers readers.
+   */
+  long requireEntry(long number) {
+    long end = end();
+    if (end < number) {
+      throw new KafkaException(
+          "the newest entries in %s were lost, or its broker is cut off from the other brokers"
+              .formatted(partition.topic()));
+    }
+    return end;
   }
 
   /** Throws if the topic's broker can't be reached. {@link #read} would just return nothing. */

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,6 +191,7 @@ final class Membership {
     String text =
         words(identity.id(), identity.server(), id, isLost ? CHOSEN : claim, identity.address());
     long joined = control.add(ControlTopic.JOIN, text);
+    control.requireEntry(joined);
     if (before != null && !isChosen) {
       readUpTo(joined, claim);
     }
@@ -292,11 +292,7 @@ final class Membership {
       // Sleep instead of polling, because a poll hangs if the clock is set back.
       Thread.sleep(POLL_TIMEOUT);
       isLast = System.nanoTime() - until >= 0; // Read once more, in case this process was paused.
-      long end = control.end();
-      if (end < claim) {
-        throw new KafkaException(
-            "Kafka has lost the question whether this database is a copy: try again");
-      }
+      long end = control.requireEntry(claim);
       while (control.isBefore(end)) {
         for (Entry entry : control.read(POLL_TIMEOUT)) {
           stopIfObjection(entry, "" + claim);
@@ -384,6 +380,7 @@ final class Membership {
 
   private long addClaim() throws Exception {
     long claim = control.add(ControlTopic.CLAIM, words(identity.id(), identity.server()));
+    control.requireEntry(claim); // Otherwise, we couldn't read the objections.
     control.seekAfter(claim);
     return claim;
   }

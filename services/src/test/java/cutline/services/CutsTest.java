@@ -334,10 +334,11 @@ class CutsTest extends ServiceFixture {
     Service sender = idle("caller", caller);
     long unknown;
     try (ControlTopic control = control(receiver)) {
-      unknown = control.add(ControlTopic.ABORTED, "1") + 5;
+      unknown = control.add(ControlTopic.ABORTED, "1") + 5_000;
     }
     execute(
-        called, "UPDATE cutline.service SET announced = %1$d, cut = %1$d".formatted(unknown - 5));
+        called,
+        "UPDATE cutline.service SET announced = %1$d, cut = %1$d".formatted(unknown - 5_000));
     execute(caller, "UPDATE cutline.service SET announced = " + unknown);
     Map<String, String> headers = new HashMap<>();
     sender.inject(headers);
@@ -345,7 +346,7 @@ class CutsTest extends ServiceFixture {
     String forged =
         ("" + headers.get(Service.HEADER)).replace("." + unknown + ".", "." + (unknown + 1) + ".");
     receiver.extract(Map.of(Service.HEADER, forged));
-    assertThat(read(called, CUT)).containsExactly("" + (unknown - 5));
+    assertThat(read(called, CUT)).containsExactly("" + (unknown - 5_000));
     receiver.extract(headers);
     assertThat(read(called, CUT)).containsExactly("" + unknown);
   }
@@ -404,6 +405,16 @@ class CutsTest extends ServiceFixture {
     awaitEffects(database, others);
     assertThat(read(database, "SELECT max(cut)::text FROM cutline.service").getFirst())
         .hasSizeLessThan(5);
+  }
+
+  @Test
+  void aTopicThatEndsBeforeAnAcknowledgedEntryIsNotBelieved() throws Exception {
+    try (ControlTopic control =
+        new ControlTopic(new Broker(Servers.KAFKA.settings()), newEpoch())) {
+      long last = control.add(ControlTopic.ABORTED, "1");
+      assertThat(control.requireEntry(last)).isEqualTo(last);
+      assertThatThrownBy(() -> control.requireEntry(last + 1)).hasMessageContaining("cut off");
+    }
   }
 
   @Test
