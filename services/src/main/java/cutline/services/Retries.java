@@ -1,6 +1,7 @@
 package cutline.services;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -149,12 +150,14 @@ final class Retries {
     postponed.computeIfPresent(ALL_PARTITIONS, (all, outage) -> outage.isOld(now) ? null : outage);
   }
 
+  /** Returns the newest reason, because an older one may no longer be true. */
   @Nullable String blocked() {
+    String failing = blocked;
     return postponed.values().stream()
-        .filter(Postponed::isLong)
+        .filter(each -> each.isLong() && (failing == null || each.last().compareTo(blockedAt) > 0))
+        .max(Comparator.comparing(Postponed::last))
         .map(Postponed::reason)
-        .findAny()
-        .orElse(blocked);
+        .orElse(failing);
   }
 
   /**

@@ -59,11 +59,15 @@ class RetriesTest {
   }
 
   @Test
-  void anOldOutageDoesNotHideAFailingMessage() {
-    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now);
-    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now.plusSeconds(11));
+  void theNewestReasonIsReported() {
+    retries.postpone(1, new SQLException("locked"), now);
+    retries.postpone(1, new SQLException("locked"), now.plusSeconds(11));
     retries.fail(0, 1, conflict, Duration.ofSeconds(5), now.plusSeconds(16));
-    retries.forgetOldOutage(now.plusSeconds(30));
+    assertThat(retries.blocked()).contains("conflict");
+    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now.plusSeconds(17));
+    retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now.plusSeconds(28));
+    assertThat(retries.blocked()).contains("outage");
+    retries.forgetOldOutage(now.plusSeconds(39));
     assertThat(retries.blocked()).contains("conflict");
   }
 
