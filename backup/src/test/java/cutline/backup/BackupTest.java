@@ -161,6 +161,7 @@ class BackupTest {
   }
 
   @Test
+  @Tag("long")
   void aDumpGivesWayToStatementsThatWaitForIt() throws Exception {
     PostgresCluster server = server("");
     server.execute("CREATE ROLE reader IN ROLE pg_read_all_data ROLE backup");

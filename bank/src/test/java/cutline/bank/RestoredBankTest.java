@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -137,6 +138,7 @@ class RestoredBankTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"A", "B", "D"})
+  @Tag("long")
   void killsNeverLeaveAPartialRestore(String victim) throws Exception {
     BankSnapshot snapshot = snapshot();
     long epoch = 0;

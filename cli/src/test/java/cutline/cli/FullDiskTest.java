@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class FullDiskTest {
 
   private static final String STOPPED =
@@ -102,7 +103,6 @@ class FullDiskTest {
    * systems.
    */
   @Test
-  @Tag("long")
   void aReallyFullDiskStopsTheBranchWithoutLosses() throws Exception {
     Files.createDirectory(directory.resolve("disk"));
     String mount = "mount -t tmpfs -o size=4m none disk";

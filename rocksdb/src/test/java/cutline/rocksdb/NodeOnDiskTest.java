@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.rocksdb.CrashingStore.When;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -58,6 +59,7 @@ class NodeOnDiskTest {
    */
   @ParameterizedTest
   @FieldSource("VICTIMS")
+  @Tag("long")
   void nothingIsLostInACrashAtAnyWrite(String victim) throws Exception {
     int commits;
     try (DiskSystem system = history(victim, 0, When.BEFORE, "none")) {

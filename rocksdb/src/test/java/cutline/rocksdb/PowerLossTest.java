@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Statistics;
@@ -18,6 +19,7 @@ import org.rocksdb.TickerType;
  * Simulates a power cut that loses some or all unsynced data. The store must still contain every
  * acknowledged commit, and no partial commit.
  */
+@Tag("long")
 class PowerLossTest {
 
   private static final int STORES = 20;

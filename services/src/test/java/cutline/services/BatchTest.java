@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BatchTest extends ServiceFixture {
@@ -107,6 +108,7 @@ class BatchTest extends ServiceFixture {
   }
 
   @Test
+  @Tag("long")
   void aMessageThatHangsInABatchIsHandledAgainAndInOrder() throws Exception {
     DataSource database = database("hanging-batch");
     AtomicBoolean hasHung = new AtomicBoolean();

@@ -29,6 +29,7 @@ class CutsTest extends ServiceFixture {
 
   /** After a failover, another message may have the number of a message that was lost. */
   @Test
+  @Tag("long")
   void aSnapshotFailsIfASenderHasLostAMessageThatWasReceived() throws Exception {
     DataSource sender = database("loses");
     DataSource receiver = database("keeps");
@@ -64,6 +65,7 @@ class CutsTest extends ServiceFixture {
 
   /** A position in the log may include commits that the pinned state doesn't show yet. */
   @Test
+  @Tag("long")
   void aLogPositionIsRefusedIfALostMessageIsHandledDuringTheCut() throws Exception {
     DataSource sender = stopped("forgets");
     DataSource receiver = stopped("remembers");
@@ -145,6 +147,7 @@ class CutsTest extends ServiceFixture {
   private static final String CUT = "SELECT cut FROM cutline.service";
 
   @Test
+  @Tag("long")
   void anInterruptedBackupLetsStoppedServicesStart() throws Exception {
     DataSource idle = stopped("interrupted");
     DataSource frozen = stopped("frozen");
@@ -372,6 +375,7 @@ class CutsTest extends ServiceFixture {
   }
 
   @Test
+  @Tag("long")
   void messagesArriveAfterAnInstanceWithoutKafkaHasBelievedForgedHeaders() throws Exception {
     DataSource sender = database("believes");
     DataSource receiver = database("doubts");

@@ -349,6 +349,7 @@ class HandlerTest extends ServiceFixture {
   }
 
   @Test
+  @Tag("long")
   void theStatusSaysWhyMessagesAreWaiting() throws Exception {
     DataSource database = database("conflicts");
     AtomicBoolean isOver = new AtomicBoolean();

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 @EnabledIf("cutline.servers.PostgresCluster#isInstalled")
+@Tag("long")
 class RelayTest extends ServiceFixture {
 
   private long now;
@@ -109,7 +110,6 @@ class RelayTest extends ServiceFixture {
 
   /** Otherwise, the copies would fill a slow network, and confirmations would come even later. */
   @Test
-  @Tag("long")
   void largeMessagesAreSentAgainLaterThanSmallOnes() throws Exception {
     DataSource source = database("large");
     Service service = start("large", source);
@@ -135,7 +135,6 @@ class RelayTest extends ServiceFixture {
 
   /** Another instance may still reach Kafka, and must make the service's cuts. */
   @Test
-  @Tag("long")
   void anIdleInstanceThatCannotReachKafkaGivesUpTheRightToRelay() throws Exception {
     DataSource source = database("cut-off");
     Database database = new Database(source);
@@ -215,7 +214,6 @@ class RelayTest extends ServiceFixture {
 
   /** A service may have swapped the receiver and the key. */
   @Test
-  @Tag("long")
   void messagesToManyUnknownServicesDoNotHoldUpOthers() throws Exception {
     DataSource source = database("swapped");
     read(source, "SELECT cutline.send('key-' || i, '', '', '') FROM generate_series(1, 30) i");

@@ -140,6 +140,7 @@ class ServiceTest extends ServiceFixture {
   }
 
   @Test
+  @Tag("long")
   void anIdleServiceHardlyUsesItsDatabase() throws Exception {
     DataSource database = database("idle");
     start("idle", database);

@@ -13,6 +13,7 @@ import cutline.trace.Verdict;
 import cutline.trace.Verification;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EventTraceTest {
@@ -30,6 +31,7 @@ class EventTraceTest {
   }
 
   @Test
+  @Tag("long")
   void logProvesSnapshotsConsistentDespiteFaults() {
     int consistent = 0;
     int inFlight = 0;

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -173,6 +174,7 @@ class PlantedBugsTest {
   }
 
   @Test
+  @Tag("long")
   void mostLawsCatchABug() {
     Set<Law> broken = EnumSet.noneOf(Law.class);
     for (Bug bug : Bug.values()) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class HostedBranchesTest {
 
   @TempDir private Path directory;
@@ -136,7 +137,6 @@ class HostedBranchesTest {
    * A and B run in the same process, with copied data. If C refuses one of them, the whole process
    * must stop.
    */
-  @Tag("long")
   @Test
   void theProcessStopsWhenOneOfItsBranchesMustStop() throws Exception {
     Program host = host("A,B", 0, "data");
@@ -189,7 +189,6 @@ class HostedBranchesTest {
     }
   }
 
-  @Tag("long")
   @Test
   void sixtyFourBranchesOnFourHosts() throws Exception {
     List<String> lines = new ArrayList<>();

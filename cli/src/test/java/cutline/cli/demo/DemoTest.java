@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ class DemoTest {
   }
 
   @Test
+  @Tag("long")
   void everyTotalIsExactAndNoProcessIsLeft() throws Exception {
     try (Program demo =
         start(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -41,6 +42,7 @@ class StudentProgramTest {
           hello\\nbye                                      | bye
           \\033[31mbye                                     | .*\\[31mbye
           """)
+  @Tag("long")
   void theReasonIsTheLastError(String printed, String reason) throws IOException {
     try (StudentProgram program =
         new StudentProgram("branch1", "printf '%s'; exit 3".formatted(printed))) {

@@ -39,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -133,6 +134,7 @@ class CutCauseTest {
 
   @ParameterizedTest
   @EnumSource(ChannelOrder.class)
+  @Tag("long")
   void inLiveBanks(ChannelOrder order) throws Exception {
     Traffic busy =
         Traffic.irregular(

@@ -18,6 +18,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ class RunningBanksTest {
 
   /** Modification times can be wrong, so they must not decide which data is deleted. */
   @Test
+  @Tag("long")
   void keepsTheDataOfARunningProcess() throws Exception {
     String client = "{'clients': [{'id': 1, 'host': '127.0.0.1', 'port': %d}]}";
     Files.writeString(

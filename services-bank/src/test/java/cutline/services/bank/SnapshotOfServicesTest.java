@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 @EnabledIf("cutline.servers.PostgresCluster#isInstalled")
+@Tag("long")
 class SnapshotOfServicesTest {
 
   private static final int SNAPSHOTS = 20;

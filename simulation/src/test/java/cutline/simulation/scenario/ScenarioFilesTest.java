@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.bank.config.ConfigurationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,6 +121,7 @@ class ScenarioFilesTest {
   }
 
   @Test
+  @Tag("long")
   void tooManyMessagesAreRejected() throws Exception {
     String events = "snapshot A\n".repeat(1_000);
     StringBuilder top = new StringBuilder("60\n");
