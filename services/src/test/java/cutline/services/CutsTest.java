@@ -331,10 +331,10 @@ class CutsTest extends ServiceFixture {
   /** A broker that is cut off from the others may not know a snapshot that the caller has seen. */
   @Test
   void aGenuineHeaderRequiresACutEvenIfKafkaDoesNotKnowItsSnapshot() throws Exception {
-    DataSource caller = database("caller");
-    DataSource called = database("called");
-    Service receiver = idle("called", called);
-    Service sender = idle("caller", caller);
+    DataSource caller = database("signs");
+    DataSource called = database("verifies");
+    Service receiver = idle("verifies", called);
+    Service sender = idle("signs", caller);
     long unknown;
     try (ControlTopic control = control(receiver)) {
       unknown = control.add(ControlTopic.ABORTED, "1") + 5_000;
