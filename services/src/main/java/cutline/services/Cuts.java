@@ -195,12 +195,12 @@ final class Cuts implements AutoCloseable {
     return newest >= snapshot;
   }
 
-  /** Gives up a snapshot for which this service has not made its cut in time. */
+  /** Gives up a cut that this service has not made in time. It may be for a backup or a join. */
   void skip(long snapshot) throws Exception {
     int skipped = database.transaction(connection -> ServiceRow.skipCut(connection, snapshot));
     if (skipped > 0) {
       service.warn(
-          "snapshot %s is incomplete: this service did not record its state in time"
+          "this service did not record its state in time. If snapshot %s belongs to a backup, that attempt will fail"
               .formatted(snapshot));
     }
   }

@@ -462,6 +462,6 @@ class CutsTest extends ServiceFixture {
     } finally {
       log.setFilter(null);
     }
-    assertThat(lines).singleElement().asString().contains("snapshot 44 is incomplete");
+    assertThat(lines).singleElement().asString().contains("snapshot 44 ");
   }
 }
