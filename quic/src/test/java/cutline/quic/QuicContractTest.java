@@ -90,6 +90,7 @@ class QuicContractTest {
   }
 
   @Nested
+  @Tag("long")
   class Bad extends OverBadWire {
     Bad() {
       super(0.5, 5, Duration.ofMillis(1));
