@@ -131,12 +131,17 @@ final class Delivery {
 
   void handle(Chain chain) throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
+    boolean isChecking = false;
     try {
       database.handling(
           connection -> isHandled.getAndSet(takeChain(connection, chain)),
           new KeepAlive(database.handlerTimeout(), this::abandonHandler, this::hasLostTransaction)
               .ifStuck(this::abandonConnection));
-      requireCommitted();
+      isChecking = true;
+      Running last = running;
+      if (last != null) {
+        database.requireCommitted(last.transaction());
+      }
       if (isHandled.get()) {
         handled.add(chain.current());
       }
@@ -144,6 +149,9 @@ final class Delivery {
     } catch (Refused e) {
       throw e;
     } catch (Throwable e) {
+      if (isChecking && e instanceof SQLException) {
+        throw e; // Only the check has failed, for example because the pool is exhausted.
+      }
       // If there was a lock conflict before the handler was called, the message isn't to blame:
       // another instance is still handling the same partition.
       if (isHandled.get() || Errors.state(e).matches(Errors.CONFLICT)) {
@@ -152,17 +160,6 @@ final class Delivery {
       throw e;
     } finally {
       afterHandler();
-    }
-  }
-
-  private void requireCommitted() throws Exception {
-    Running last = running;
-    try {
-      if (last != null) {
-        database.requireCommitted(last.transaction());
-      }
-    } catch (SQLException e) {
-      throw new Refused(false, e); // Only the check has failed. The next attempt will find out.
     }
   }
 
@@ -335,7 +332,7 @@ final class Delivery {
   private void requireActive(ServiceRow.State state, Envelope envelope) throws Exception {
     service.check(state);
     if (!state.hasJoined()) {
-      throw new IllegalStateException(Service.NOT_JOINED);
+      throw new IllegalStateException(state.whyNotJoined());
     }
     if (id != null && !id.equals(state.id())) {
       throw new IllegalStateException(

@@ -37,9 +37,6 @@ public final class Service implements AutoCloseable {
 
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
-  static final String NOT_JOINED =
-      "this service has not joined the other services yet, or has stopped: see its status";
-
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   /** Short, because a clock that has jumped ahead may be corrected a moment later. */
@@ -241,8 +238,8 @@ public final class Service implements AutoCloseable {
             (connection, sender, message) -> {
               ServiceRow.State state = ServiceRow.state(connection);
               check(state);
-              if (!state.hasJoined()) { // The database may be a copy.
-                throw new SetAsideRetry.Aborted(NOT_JOINED);
+              if (!state.hasJoined()) {
+                throw new SetAsideRetry.Aborted(state.whyNotJoined());
               }
               handler.handle(connection, sender, message);
             },

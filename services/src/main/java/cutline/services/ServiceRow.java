@@ -73,6 +73,12 @@ final class ServiceRow {
       return hasJoined && isRelayed;
     }
 
+    String whyNotJoined() {
+      return stopped == null
+          ? "this service is still starting, or checking whether its database is a copy"
+          : "this service has stopped: " + stopped;
+    }
+
     /** Returns a query for the state and for more columns. */
     static String and(String more) {
       return "SELECT %s, %s FROM cutline.service".formatted(COLUMNS, more);

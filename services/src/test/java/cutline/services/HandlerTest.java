@@ -413,7 +413,7 @@ class HandlerTest extends ServiceFixture {
         database,
         "INSERT INTO cutline.set_aside (sender, type, headers, payload, reason)"
             + " VALUES ('other', '', '{}', '', 'a bug'); UPDATE cutline.service SET stopped = 'a copy'");
-    assertThatThrownBy(service::retry).hasMessage(Service.NOT_JOINED);
+    assertThatThrownBy(service::retry).hasMessage("this service has stopped: a copy");
     assertThat(read(database, "SELECT reason FROM cutline.set_aside")).containsExactly("a bug");
     execute(database, "UPDATE cutline.service SET stopped = NULL");
     assertThat(service.retry()).isOne();
@@ -439,9 +439,7 @@ class HandlerTest extends ServiceFixture {
             retries,
             new Confirmations(service, database));
     Chain chain = new Chain(database, retries, new ArrayDeque<>(List.of(record(0, 2, 0))), TIMEOUT);
-    assertThatThrownBy(() -> delivery.handle(chain))
-        .isInstanceOfSatisfying(
-            Delivery.Refused.class, refused -> assertThat(refused.isToBlame).isFalse());
+    assertThatThrownBy(() -> delivery.handle(chain)).isInstanceOf(SQLException.class);
     assertThatThrownBy(new SetAsideRetry(database, ServiceFixture::store, _ -> {})::run)
         .hasMessageContaining("could not check");
   }
