@@ -187,7 +187,8 @@ final class Membership {
     }
     String claim = before == null ? NEW : isChosen ? CHOSEN : "" + claim();
     String id = UUID.randomUUID().toString();
-    write(connection -> ServiceRow.set(connection, "joining = ?::uuid", id));
+    String url = database.url();
+    write(connection -> ServiceRow.beginJoin(connection, id, url));
     String text =
         words(identity.id(), identity.server(), id, isLost ? CHOSEN : claim, identity.address());
     long joined = control.add(ControlTopic.JOIN, text);

@@ -218,12 +218,20 @@ final class ServiceRow {
     return set(connection, change, url, url);
   }
 
-  /** A database that is new or was chosen forgets the URLs of the one from which it was copied. */
+  /**
+   * Notes the database's next id. A database that is new or was chosen forgets the URLs of the one
+   * from which it was copied. It stores its own now, in case its server crashes during the join.
+   */
+  static int beginJoin(Connection connection, String id, String url) throws SQLException {
+    String changes =
+        "joining = ?::uuid, urls = CASE WHEN joined <> 'chosen' THEN urls ELSE ARRAY[?::text] END";
+    return set(connection, changes, id, url);
+  }
+
   static int join(Connection connection, String id, String server, String control, long number)
       throws SQLException {
     String changes =
-        "id = ?::uuid, joining = NULL, joined = ?, relay_read = ?, control = ?, announced = greatest(announced, ?),"
-            + " urls = CASE WHEN joined <> 'chosen' THEN urls ELSE '{}' END";
+        "id = ?::uuid, joining = NULL, joined = ?, relay_read = ?, control = ?, announced = greatest(announced, ?)";
     return set(connection, changes, id, server, number, control, number);
   }
 

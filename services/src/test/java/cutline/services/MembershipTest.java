@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
@@ -297,6 +298,27 @@ class MembershipTest extends ServiceFixture {
     start("twice", database);
     send(database, "twice", "two");
     awaitEffects(database, "one", "two");
+  }
+
+  @Test
+  void aServiceKnowsItsUrlAfterItsServerHasCrashedDuringItsFirstJoin() throws Exception {
+    DataSource source = database("first-join");
+    Database database = new Database(source);
+    Broker broker = new Broker(Servers.KAFKA.settings());
+    long epoch = new Service("first-join", database, broker, ServiceFixture::store).epoch();
+    broker.createControl(epoch);
+    String id = UUID.randomUUID().toString();
+    String url = database.url();
+    database.transaction(connection -> ServiceRow.beginJoin(connection, id, url));
+    ServiceRow.Identity was = database.transaction(ServiceRow::identity);
+    String crashed = was.server() + "0"; // The same database, but another start time.
+    try (ControlTopic control = new ControlTopic(broker, epoch)) {
+      control.add(
+          ControlTopic.JOIN, "first-join %s %s %s new address".formatted(was.id(), crashed, id));
+    }
+    start("first-join", source);
+    send(source, "first-join", "one");
+    awaitEffects(source, "one");
   }
 
   @Test
