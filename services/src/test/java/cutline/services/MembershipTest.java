@@ -427,14 +427,14 @@ class MembershipTest extends ServiceFixture {
         ServiceRow.addUrl(connection, "url" + i);
       }
       ServiceRow.Identity identity = ServiceRow.identity(connection);
-      ServiceRow.join(connection, identity.id(), identity.server(), "topic", 1);
+      ServiceRow.beginJoin(connection, identity.id(), "own");
       assertThat(ServiceRow.identity(connection).urls())
           .hasSize(100)
           .startsWith("url100")
           .endsWith("url1");
       ServiceRow.set(connection, "joined = 'chosen'");
-      ServiceRow.join(connection, identity.id(), identity.server(), "topic", 2);
-      assertThat(ServiceRow.identity(connection).urls()).isEmpty();
+      ServiceRow.beginJoin(connection, identity.id(), "own");
+      assertThat(ServiceRow.identity(connection).urls()).containsExactly("own");
     }
   }
 
