@@ -372,7 +372,7 @@ final class Delivery {
     database.terminate(hanging.transaction(), service::warn);
   }
 
-  /** Spares a message that has committed, or whose transaction was lost in an outage. */
+  /** Spares a message that any instance has handled, or whose transaction was lost in an outage. */
   private boolean markHanging(Connection connection, Running hanging) throws SQLException {
     String sql = "SELECT concat(pg_xact_status(?::text::xid8))";
     String status = Database.one(connection, row -> row.getString(1), sql, hanging.transaction());
@@ -380,8 +380,7 @@ final class Delivery {
         status.equals("in progress") || (status.equals("aborted") && !hanging.equals(disconnected));
     long number = hanging.message().number();
     return isToBlame
-        && Received.last(connection, hanging.origin())
-            < number // Unless another instance has handled it.
+        && Received.last(connection, hanging.origin()) < number
         && SetAside.addHanging(connection, hanging.origin(), number) > 0;
   }
 
