@@ -52,9 +52,7 @@ class BatchTest extends ServiceFixture {
     execute(database, "INSERT INTO cutline.hanging VALUES ('a', 0, 3)");
     assertThat(handle(service, database, ServiceFixture::store)).isFalse();
     execute(database, "DELETE FROM cutline.hanging");
-    execute(
-        database,
-        "INSERT INTO cutline.set_aside VALUES (DEFAULT, now(), 'a', '1/2', '', '{}', '', '')");
+    setAside(database, "1/2", "one");
     assertThat(handle(service, database, ServiceFixture::store)).isFalse();
     awaitEffects(database);
     execute(database, "DELETE FROM cutline.set_aside");

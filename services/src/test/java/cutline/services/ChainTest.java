@@ -183,17 +183,12 @@ class ChainTest extends ServiceFixture {
     for (DataSource source : List.of(database, reconnecting(database))) {
       assertThatThrownBy(() -> delivery(service, source, handler).handle(chain(database)))
           .isInstanceOf(Refused.class);
-      assertThat(read(database, "SELECT reason FROM cutline.set_aside")).isEmpty();
+      assertThat(reasons(database)).isEmpty();
     }
-    execute(
-        database,
-        "INSERT INTO cutline.set_aside (sender, type, headers, payload, reason) VALUES ('a', '', '{}', '', '')");
+    setAside(database, null, "one");
     assertThat(new SetAsideRetry(new Database(reconnecting(database)), handler, _ -> {}).run())
         .isZero();
-    assertThat(read(database, "SELECT reason FROM cutline.set_aside"))
-        .singleElement()
-        .asString()
-        .doesNotContain(SetAside.COMMITTED);
+    assertThat(reasons(database)).singleElement().asString().doesNotContain(SetAside.COMMITTED);
   }
 
   /** Imitates a driver that silently replaces a lost connection. */

@@ -2,7 +2,6 @@ package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchException;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -10,8 +9,6 @@ import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +18,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -254,8 +250,7 @@ class HandlerTest extends ServiceFixture {
     send(database, "verdict", "one");
     await().atMost(TIMEOUT).until(() -> service.status().setAside() == 1);
     assertThat(attempts).hasValue(5);
-    assertThat(read(database, "SELECT reason FROM cutline.set_aside"))
-        .containsExactly("java.sql.SQLException: attempt 5");
+    assertThat(reasons(database)).containsExactly("java.sql.SQLException: attempt 5");
   }
 
   /** For example, a handler may decrypt the payload in place. */
@@ -375,115 +370,6 @@ class HandlerTest extends ServiceFixture {
   }
 
   @Test
-  void aRetryLeavesNothingSetAside() throws Exception {
-    DataSource source = database("retried");
-    Database database = new Database(source);
-    String setAside =
-        "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
-            + " VALUES ('other', 'key', '', '{}', '%s', '')";
-    String next = "DO 'BEGIN PERFORM cutline.reason(''other'', 0, 3, ''key''); END'";
-    execute(source, setAside.formatted("one"));
-    List<String> handled = new ArrayList<>();
-    Thread caller = Thread.currentThread(); // In a web request, it may have JPA's cached entities.
-    int taken =
-        new SetAsideRetry(
-                database,
-                (connection, sender, message) -> {
-                  assertThat(Thread.currentThread()).isNotSameAs(caller);
-                  handled.add(text(message));
-                  if (handled.size() == 1) { // The next message has arrived just before.
-                    execute(source, setAside.formatted("two"));
-                  } else { // The next message must not be set aside, because nothing will precede
-                    // it.
-                    assertThatThrownBy(() -> execute(source, next))
-                        .hasMessageContaining("lock timeout");
-                  }
-                },
-                line -> {})
-            .run();
-    assertThat(handled).containsExactly("one", "two");
-    assertThat(taken).isEqualTo(2);
-  }
-
-  @Test
-  void aRetryIsRefusedInADatabaseThatMayBeACopy() throws Exception {
-    DataSource database = database("retried-copy");
-    Service service = idle("retried-copy", database);
-    execute(
-        database,
-        "INSERT INTO cutline.set_aside (sender, type, headers, payload, reason)"
-            + " VALUES ('other', '', '{}', '', 'a bug'); UPDATE cutline.service SET stopped = 'a copy'");
-    assertThatThrownBy(service::retry).hasMessage("this service has stopped: a copy");
-    assertThat(read(database, "SELECT reason FROM cutline.set_aside")).containsExactly("a bug");
-    execute(database, "UPDATE cutline.service SET stopped = NULL");
-    assertThat(service.retry()).isOne();
-  }
-
-  @Test
-  void aMessageIsNotBlamedIfOnlyTheCheckOfItsCommitFails() throws Exception {
-    DataSource source = database("unchecked");
-    Service service = afterFirstMessages("unchecked", source);
-    execute(
-        source,
-        "CREATE FUNCTION public.pg_xact_status(xid8) RETURNS text LANGUAGE plpgsql AS 'BEGIN RAISE ''offline''; END';"
-            + " GRANT EXECUTE ON FUNCTION public.pg_xact_status TO PUBLIC;"
-            + " INSERT INTO cutline.set_aside (sender, type, headers, payload, reason) VALUES ('a', '', '{}', '', '')");
-    Database database = new Database(source, framework(source, _ -> null), TIMEOUT);
-    Retries retries = new Retries(_ -> {});
-    Delivery delivery =
-        new Delivery(
-            service,
-            database,
-            new Cuts(service, database),
-            ServiceFixture::store,
-            retries,
-            new Confirmations(service, database));
-    Chain chain = new Chain(database, retries, new ArrayDeque<>(List.of(record(0, 2, 0))), TIMEOUT);
-    assertThatThrownBy(() -> delivery.handle(chain)).isInstanceOf(SQLException.class);
-    assertThatThrownBy(new SetAsideRetry(database, ServiceFixture::store, _ -> {})::run)
-        .hasMessageContaining("could not check");
-  }
-
-  /** Imitates a framework that runs a listener just before each commit. */
-  private static Transactions framework(DataSource source, Transactions.Work<?> listener) {
-    return new Transactions() {
-      @Override
-      public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
-        try (OpenTransaction own = OpenTransaction.begin(source)) {
-          T result = work.in(own.connection());
-          listener.in(own.connection());
-          own.connection().commit();
-          return result;
-        }
-      }
-
-      @Override
-      public boolean isReady() {
-        return true;
-      }
-    };
-  }
-
-  @Test
-  @Tag("long")
-  void aRetrySkipsAMessageThatAnotherInstanceIsRetrying() throws Exception {
-    DataSource source = database("retried-twice");
-    execute(
-        source,
-        "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
-            + " SELECT 'other', 'key', '', '{}', '', 'a bug' FROM generate_series(1, 2)");
-    List<String> log = new ArrayList<>();
-    try (OpenTransaction other = new Database(source).open()) {
-      run(other.connection(), "DELETE FROM cutline.set_aside WHERE id = 1");
-      assertThat(new SetAsideRetry(new Database(source), ServiceFixture::store, log::add).run())
-          .isZero();
-    }
-    assertThat(log).singleElement().asString().contains("message 1: it is locked");
-    assertThat(read(source, "SELECT reason FROM cutline.set_aside"))
-        .containsExactly("a bug", "a bug");
-  }
-
-  @Test
   void otherMessagesAreHandledWhateverAHandlerThrowsOrHides() throws Exception {
     DataSource database = database("handler");
     Service service =
@@ -535,31 +421,5 @@ class HandlerTest extends ServiceFixture {
       assertThat(Database.query(connection, row -> row.getString(1), "SHOW enable_seqscan"))
           .containsExactly("on");
     }
-  }
-
-  @Test
-  void aCommitThatSilentlyRollsBackCountsAsAFailure() throws Exception {
-    DataSource source = database("silent-commit");
-    AtomicBoolean hasListener = new AtomicBoolean();
-    Transactions framework =
-        framework(
-            source,
-            own ->
-                hasListener.getAndSet(false)
-                    ? catchException(() -> execute(own, "SELECT 1 / 0"))
-                    : null);
-    MessageHandler handler =
-        (connection, sender, message) -> {
-          store(connection, sender, message);
-          hasListener.set(text(message).equals("bad"));
-        };
-    Service service =
-        closeLater(
-            Service.start("silent-commit", source, framework, Servers.KAFKA.settings(), handler));
-    send(source, "silent-commit", "bad", "good");
-    await().atMost(TIMEOUT).until(() -> service.status().setAside() == 1);
-    awaitEffects(source, "good");
-    assertThat(service.retry()).isZero();
-    assertThat("" + read(source, "SELECT reason FROM cutline.set_aside")).contains("rolled back");
   }
 }

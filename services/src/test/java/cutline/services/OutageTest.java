@@ -96,10 +96,7 @@ class OutageTest extends ServiceFixture {
   @Test
   void aFailoverDuringARetryDoesNotChangeTheOrder() throws Exception {
     DataSource primary = database("retry-failover");
-    execute(
-        primary,
-        "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
-            + " SELECT 'a', 'key', 'text', '{}', unnest('{one, two}'::bytea[]), ''");
+    setAside(primary, "key", "one", "two");
     AtomicReference<DataSource> current = new AtomicReference<>(primary);
     try (PostgresCluster server = Servers.POSTGRES.standby();
         HikariDataSource pool =

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -184,6 +185,19 @@ abstract class ServiceFixture {
           }
           return null;
         });
+  }
+
+  /** Sets messages from service {@code a} aside, with the reason "a bug". */
+  static void setAside(DataSource database, @Nullable String key, String... texts)
+      throws Exception {
+    String sql =
+        "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
+            + " SELECT 'a', ?, 'text', '{}', unnest(?::text[])::bytea, 'a bug'";
+    new Database(database).transaction(connection -> Database.update(connection, sql, key, texts));
+  }
+
+  static List<String> reasons(DataSource database) throws Exception {
+    return read(database, "SELECT reason FROM cutline.set_aside ORDER BY id");
   }
 
   static Message message(String key, String text) {

@@ -1,0 +1,69 @@
+package cutline.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Messages that were set aside can be handled later, once and in order. */
+class SetAsideRetryTest extends ServiceFixture {
+
+  @Test
+  void aRetryLeavesNothingSetAside() throws Exception {
+    DataSource source = database("retried");
+    Database database = new Database(source);
+    String next = "DO 'BEGIN PERFORM cutline.reason(''a'', 0, 3, ''key''); END'";
+    setAside(source, "key", "one");
+    List<String> handled = new ArrayList<>();
+    Thread caller = Thread.currentThread(); // In a web request, it may have JPA's cached entities.
+    int taken =
+        new SetAsideRetry(
+                database,
+                (connection, sender, message) -> {
+                  assertThat(Thread.currentThread()).isNotSameAs(caller);
+                  handled.add(text(message));
+                  if (handled.size() == 1) { // The next message has arrived just before.
+                    setAside(source, "key", "two");
+                  } else {
+                    // The next message must not be set aside, because nothing will precede it.
+                    assertThatThrownBy(() -> execute(source, next))
+                        .hasMessageContaining("lock timeout");
+                  }
+                },
+                line -> {})
+            .run();
+    assertThat(handled).containsExactly("one", "two");
+    assertThat(taken).isEqualTo(2);
+  }
+
+  @Test
+  void aRetryIsRefusedInADatabaseThatMayBeACopy() throws Exception {
+    DataSource database = database("retried-copy");
+    Service service = idle("retried-copy", database);
+    setAside(database, null, "one");
+    execute(database, "UPDATE cutline.service SET stopped = 'a copy'");
+    assertThatThrownBy(service::retry).hasMessage("this service has stopped: a copy");
+    assertThat(reasons(database)).containsExactly("a bug");
+    execute(database, "UPDATE cutline.service SET stopped = NULL");
+    assertThat(service.retry()).isOne();
+  }
+
+  @Test
+  @Tag("long")
+  void aRetrySkipsAMessageThatAnotherInstanceIsRetrying() throws Exception {
+    DataSource source = database("retried-twice");
+    setAside(source, "key", "one", "two");
+    List<String> log = new ArrayList<>();
+    try (OpenTransaction other = new Database(source).open()) {
+      run(other.connection(), "DELETE FROM cutline.set_aside WHERE id = 1");
+      assertThat(new SetAsideRetry(new Database(source), ServiceFixture::store, log::add).run())
+          .isZero();
+    }
+    assertThat(log).singleElement().asString().contains("message 1: it is locked");
+    assertThat(reasons(source)).containsExactly("a bug", "a bug");
+  }
+}
