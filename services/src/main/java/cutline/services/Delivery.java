@@ -330,10 +330,7 @@ final class Delivery {
   }
 
   private void requireActive(ServiceRow.State state, Envelope envelope) throws Exception {
-    service.check(state);
-    if (!state.hasJoined()) {
-      throw new IllegalStateException(state.whyNotJoined());
-    }
+    service.requireJoined(state);
     if (id != null && !id.equals(state.id())) {
       throw new IllegalStateException(
           "this service has joined again, so it has to read its messages again");

@@ -232,7 +232,7 @@ public final class Losses {
         ServiceRow.Identity identity = database(service).transaction(ServiceRow::identity);
         servers.putIfAbsent(service, identity.server());
         RelayRight none = new RelayRight(database(service), "none");
-        new Membership(service, none, control, identity).requireOwner();
+        new Membership(service, none, control, identity).requireOwner(broker.controlId(epoch));
       }
     }
   }

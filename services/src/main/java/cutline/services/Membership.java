@@ -4,7 +4,9 @@ import cutline.services.ControlTopic.Entry;
 import cutline.services.ServiceRow.Identity;
 import cutline.services.ServiceRow.RelayRight;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -106,9 +108,9 @@ final class Membership {
         || joined.split("/", 2)[0].equals(identity.server().split("/", 2)[0]);
   }
 
-  static void recordUrl(Database database) throws Exception {
+  static void recordUrl(Database database, boolean isBackup) throws Exception {
     String url = database.url();
-    database.transaction(connection -> ServiceRow.addUrl(connection, url));
+    database.transaction(connection -> ServiceRow.addUrl(connection, url, isBackup));
   }
 
   /** Refuses a physical copy, even if the original is unable to object. */
@@ -170,18 +172,20 @@ final class Membership {
       throw stopped(EMPTY_SCHEMA);
     }
     Join owner = owner(entries);
-    if (owner != null && owner.server().equals(identity.server()) && !isChosen) {
+    // Entries from before a choice don't count.
+    boolean mayFinish = owner != null && (!isChosen || owner.before().equals(identity.id()));
+    if (owner != null && mayFinish && owner.server().equals(identity.server())) {
       store(owner, topic); // An earlier run crashed before storing this entry.
       return;
     }
-    if (owner != null && owner.id().equals(identity.joining()) && !isChosen) {
+    if (owner != null && mayFinish && owner.id().equals(identity.joining())) {
       store(owner, topic); // The server crashed before this entry was stored.
       identity = database.transaction(ServiceRow::identity);
       join(topic);
       return;
     }
     boolean isOther = before != null && owner != null && !owner.id().equals(identity.id());
-    boolean isLost = isOther && owner != null && isOlder(owner) && isSameKafka;
+    boolean isLost = isOther && owner != null && isOlder(owner, topic);
     if (before == null ? isKnown : !isChosen && isOther && !isLost) {
       throw belongsToAnother(topic);
     }
@@ -227,8 +231,8 @@ final class Membership {
    * This database has read its own entry. If the topic has only older ones, Kafka has lost the
    * entry in a crash.
    */
-  private boolean isOlder(Join owner) {
-    return owner.number() <= identity.read();
+  private boolean isOlder(Join owner, String topic) {
+    return topic.equals(identity.control()) && owner.number() <= identity.read();
   }
 
   private Service.Stopped stopped(String reason) {
@@ -249,8 +253,12 @@ final class Membership {
             + WAY_OUT);
   }
 
-  /** Throws an {@link IllegalStateException} if the service uses another database. */
-  void requireOwner() throws Exception {
+  /**
+   * Throws an {@link IllegalStateException} if the service uses another database.
+   *
+   * @param topic the id of the control topic
+   */
+  void requireOwner(String topic) throws Exception {
     if (isChosenWithEmptySchema()) {
       throw new IllegalStateException(service + ": " + EMPTY_SCHEMA);
     }
@@ -264,7 +272,7 @@ final class Membership {
       return;
     }
     if (owner != null
-        && !isOlder(owner)
+        && !isOlder(owner, topic)
         && !owner.id().equals(identity.id())
         && !owner.id().equals(identity.joining())) {
       throw new IllegalStateException(
@@ -327,7 +335,7 @@ final class Membership {
     String url = database.url();
     write(connection -> {
       ServiceRow.join(connection, join.id(), join.server(), topic, join.number());
-      return ServiceRow.addUrl(connection, url);
+      return ServiceRow.addUrl(connection, url, false);
     });
   }
 
@@ -359,6 +367,7 @@ final class Membership {
    */
   private @Nullable Join owner(List<Entry> entries) {
     Join owner = null;
+    Set<String> choices = new HashSet<>(); // A frozen instance may repeat a choice much later.
     for (Entry entry : entries) {
       if (!entry.kind().equals(ControlTopic.JOIN)) {
         continue;
@@ -370,8 +379,9 @@ final class Membership {
                   objection.kind().equals(ControlTopic.OBJECTION)
                       && objection.number() < join.number()
                       && objection.text().startsWith(words(join.claim(), "")));
+      boolean isNewChoice = join.claim().equals(CHOSEN) && choices.add(join.before());
       if (owner == null
-          || join.claim().equals(CHOSEN)
+          || isNewChoice
           || (join.before().equals(owner.id()) && !join.claim().equals(NEW) && !isRefused)) {
         owner = join;
       }
@@ -390,7 +400,7 @@ final class Membership {
     long claim = addClaim();
     long until = System.nanoTime() + OBJECTION_TIMEOUT.toNanos();
     do {
-      react(control.read(POLL_TIMEOUT), "" + claim);
+      react(control.read(POLL_TIMEOUT), "" + claim, Long.MAX_VALUE);
       right.renew(); // Fails if this process was frozen for too long.
     } while (System.nanoTime() - until < 0);
     return claim;
@@ -398,13 +408,18 @@ final class Membership {
 
   private void readUpTo(long number, String claim) throws Exception {
     while (control.isBefore(number)) {
-      react(control.read(POLL_TIMEOUT), claim);
+      react(control.read(POLL_TIMEOUT), claim, number);
     }
   }
 
-  private void react(List<Entry> entries, String claim) throws Exception {
+  /**
+   * Like {@link #owner}, ignores objections after the join. Otherwise, both databases would stop.
+   */
+  private void react(List<Entry> entries, String claim, long joined) throws Exception {
     for (Entry entry : entries) {
-      stopIfObjection(entry, claim);
+      if (entry.number() <= joined) {
+        stopIfObjection(entry, claim);
+      }
       react(entry);
     }
   }

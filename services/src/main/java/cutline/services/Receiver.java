@@ -180,11 +180,12 @@ final class Receiver implements Service.Loop {
         }
       }
       if (!pause.isZero() || System.nanoTime() - polledAt > MAX_POLL_INTERVAL.toNanos()) {
-        retries.forgetOldOutage(now()); // A backlog can keep us in this loop for minutes.
         pollPaused(consumer, pause).forEach(records::add);
+        Set<TopicPartition> own = consumer.assignment();
+        // A backlog can keep us in this loop for minutes.
+        retries.forgetOld(now(), own.stream().mapToInt(TopicPartition::partition).toArray());
         // Keep a failing message, or its attempts would start again elsewhere.
         if (pause.isZero()) {
-          Set<TopicPartition> own = consumer.assignment();
           records.removeIf(
               each -> !own.contains(new TopicPartition(each.topic(), each.partition())));
         }

@@ -128,7 +128,7 @@ final class Relay implements Service.Loop {
       return;
     }
     if (state.hasJoined() && !state.id().equals(urlAddedTo)) {
-      Membership.recordUrl(database);
+      Membership.recordUrl(database, false);
       urlAddedTo = state.id();
     }
     state = state.isRelayed() || state.stopped() != null ? null : takeOver();
@@ -158,7 +158,8 @@ final class Relay implements Service.Loop {
     try (KafkaProducer<String, byte[]> producer = service.broker().batchProducer();
         Participant participant = new Participant(service.name(), service.broker(), right, state)) {
       announced = participant.start();
-      Membership.recordUrl(database); // Another instance may have joined since the first look.
+      // Another instance may have joined since the first look.
+      Membership.recordUrl(database, false);
       load();
       long dueAt = System.nanoTime();
       while (service.isOpen()) {

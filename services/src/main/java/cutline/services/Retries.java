@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,17 +138,19 @@ final class Retries {
     }
   }
 
-  /** Forgets why messages were waiting, for example in partitions that have been reassigned. */
-  void forgetOld(Duration now) {
+  /**
+   * Forgets why messages were waiting, for example in partitions that have been reassigned.
+   *
+   * @param untried partitions that keep their reasons, because a backlog has prevented new attempts
+   */
+  void forgetOld(Duration now, int... untried) {
     if (now.minus(blockedAt).compareTo(POSTPONED_REPORT_DELAY) > 0) {
       blocked = null;
     }
-    postponed.values().removeIf(each -> each.isOld(now));
-  }
-
-  /** Forgets only that the whole receiver has failed, if it has been running for a while since. */
-  void forgetOldOutage(Duration now) {
-    postponed.computeIfPresent(ALL_PARTITIONS, (all, outage) -> outage.isOld(now) ? null : outage);
+    postponed
+        .entrySet()
+        .removeIf(each ->
+            each.getValue().isOld(now) && IntStream.of(untried).noneMatch(each.getKey()::equals));
   }
 
   /** Returns the newest reason, because an older one may no longer be true. */

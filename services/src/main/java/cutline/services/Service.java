@@ -237,9 +237,10 @@ public final class Service implements AutoCloseable {
             database,
             (connection, sender, message) -> {
               ServiceRow.State state = ServiceRow.state(connection);
-              check(state);
-              if (!state.hasJoined()) {
-                throw new SetAsideRetry.Aborted(state.whyNotJoined());
+              try {
+                requireJoined(state);
+              } catch (IllegalStateException e) {
+                throw new SetAsideRetry.Aborted("" + e.getMessage());
               }
               handler.handle(connection, sender, message);
             },
@@ -262,6 +263,8 @@ public final class Service implements AutoCloseable {
   /**
    * Reads {@link #HEADER} from another service's request or reply. Call this before you process the
    * request or reply, because this service may have to make a cut first.
+   *
+   * @throws IllegalStateException if the database was restored while this instance was running
    */
   public void extract(Map<String, String> headers) throws Exception {
     for (Map.Entry<String, String> each : headers.entrySet()) {
@@ -269,6 +272,8 @@ public final class Service implements AutoCloseable {
           HEADER.equalsIgnoreCase(each.getKey()) ? Header.parse("" + each.getValue()) : null;
       if (header != null && header.epoch() == epoch) {
         cuts.awaitForHeader(header);
+      } else if (header != null) {
+        check(ServiceRow.state(database)); // This instance may have outlived a restore.
       }
     }
   }
@@ -331,6 +336,13 @@ public final class Service implements AutoCloseable {
     if (state.epoch() != epoch) {
       throw new IllegalStateException(
           "the database was restored while this instance was running; restart the instance");
+    }
+  }
+
+  void requireJoined(ServiceRow.State state) {
+    check(state);
+    if (!state.hasJoined()) {
+      throw new IllegalStateException(state.whyNotJoined());
     }
   }
 

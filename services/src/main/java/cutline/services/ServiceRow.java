@@ -209,12 +209,14 @@ final class ServiceRow {
   }
 
   /**
-   * Records a URL that leads to the database that has joined. Does nothing in any other database.
+   * Records a URL that leads to the database that has joined. Does nothing in any other database. A
+   * backup's URL never pushes an older one out of the list, because each backup may use a new
+   * tunnel.
    */
-  static int addUrl(Connection connection, String url) throws SQLException {
+  static int addUrl(Connection connection, String url, boolean isBackup) throws SQLException {
     String change =
-        "urls = (?::text || urls)[:%s] WHERE ? <> ALL (urls) AND %s"
-            .formatted(MAX_URLS, HAS_JOINED);
+        "urls = (%s)[:%s] WHERE ? <> ALL (urls) AND %s"
+            .formatted(isBackup ? "urls || ?::text" : "?::text || urls", MAX_URLS, HAS_JOINED);
     return set(connection, change, url, url);
   }
 

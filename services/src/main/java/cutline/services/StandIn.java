@@ -46,7 +46,7 @@ final class StandIn implements AutoCloseable {
   /** Keeps watching a running service, because its instances may crash before they make the cut. */
   private void run() {
     try {
-      Membership.recordUrl(right.database());
+      Membership.recordUrl(right.database(), true);
       do {
         State state = ServiceRow.state(right.database());
         if (state.isActive()) {

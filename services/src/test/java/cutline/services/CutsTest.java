@@ -354,6 +354,17 @@ class CutsTest extends ServiceFixture {
     assertThat(read(called, CUT)).containsExactly("" + unknown);
   }
 
+  /** Otherwise, it would ignore all headers, and backups would contain effects without causes. */
+  @Test
+  void anInstanceThatHasOutlivedARestoreRefusesCalls() throws Exception {
+    DataSource database = database("outlived");
+    Service service = idle("outlived", database);
+    Map<String, String> headers = Map.of(Service.HEADER, (service.epoch() + 1) + ".5");
+    service.extract(headers); // Only the caller has been restored, or the header is forged.
+    execute(database, "UPDATE cutline.service SET epoch = epoch + 1");
+    assertThatThrownBy(() -> service.extract(headers)).hasMessageContaining("restart the instance");
+  }
+
   @Test
   void aStoppedServiceDoesNotWaitForItsCut() throws Exception {
     DataSource database = database("halted");

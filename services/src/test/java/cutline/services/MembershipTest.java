@@ -6,13 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import cutline.servers.PostgresCluster;
-import cutline.services.ServiceRow.RelayRight;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
@@ -25,16 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class MembershipTest extends ServiceFixture {
 
-  /** Makes the database look as if its server had restarted after the service joined. */
-  private static final String FAKE_RESTART =
-      "UPDATE cutline.service SET relay = NULL, relay_until = '-infinity', joined = "
-          + "split_part(%s, '/', 1) || '/1'".formatted(ServiceRow.SERVER);
-
   private static final String URLS = "SELECT unnest(urls) FROM cutline.service";
-
-  private static void awaitJoined(DataSource database) {
-    await().atMost(TIMEOUT).until(() -> !read(database, JOINED).isEmpty());
-  }
 
   private static String awaitStopped(Service service) {
     await().atMost(TIMEOUT).until(() -> stopped(service) != null);
@@ -158,7 +147,7 @@ class MembershipTest extends ServiceFixture {
     assertThat(stopped(service)).isNull();
     Losses outdated = Losses.between(Servers.KAFKA.settings(), Map.of("primary", original));
     // Follow the advice in the error message, so that the copy replaces the original.
-    execute(standby, "UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL");
+    execute(standby, CHOOSE);
     assertThat(awaitStopped(service)).contains("has taken over");
     assertThatThrownBy(outdated::accept).hasMessageContaining("has taken over");
     send(standby, "primary", "one");
@@ -240,87 +229,6 @@ class MembershipTest extends ServiceFixture {
     assertThat(starts.stream().filter(CompletableFuture::isCompletedExceptionally)).hasSize(1);
   }
 
-  /** On a busy machine, an instance may lose the right to relay while it is joining. */
-  @Test
-  void severalInstancesCanJoinAtTheSameTime() throws Exception {
-    DataSource database = database("instances");
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    long epoch =
-        new Service("instances", new Database(database), broker, ServiceFixture::store).epoch();
-    String topic = broker.createControl(epoch);
-    List<CompletableFuture<Void>> joining = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
-      joining.add(
-          CompletableFuture.runAsync(
-              () -> {
-                try (ControlTopic control = new ControlTopic(broker, epoch)) {
-                  new Membership(
-                          "instances",
-                          new RelayRight(new Database(database), "test"),
-                          control,
-                          new Database(database).transaction(ServiceRow::identity))
-                      .join(topic);
-                } catch (Exception e) {
-                  throw new CompletionException(e);
-                }
-              },
-              command -> Thread.ofPlatform().start(command)));
-    }
-    joining.forEach(CompletableFuture::join);
-  }
-
-  @Test
-  void aServiceResumesAfterItsDatabaseServerRestarts() throws Exception {
-    DataSource database = database("restarted");
-    start("restarted", database);
-    awaitJoined(database);
-    execute(database, FAKE_RESTART);
-    send(database, "restarted", "one");
-    awaitEffects(database, "one");
-  }
-
-  @Test
-  void aServiceResumesAfterItsServerHasCrashedWhileItWasJoining() throws Exception {
-    DataSource database = database("twice");
-    Service service = start("twice", database);
-    send(database, "twice", "one");
-    awaitEffects(database, "one");
-    service.close();
-    execute(database, FAKE_RESTART + ", joining = gen_random_uuid()");
-    ServiceRow.Identity was = new Database(database).transaction(ServiceRow::identity);
-    try (ControlTopic control = new ControlTopic(service.broker(), service.epoch())) {
-      control.add(
-          ControlTopic.JOIN,
-          "twice %s %s %s 0 address".formatted(was.id(), was.joined(), was.joining()));
-    }
-    assertThat(Losses.between(Servers.KAFKA.settings(), Map.of("twice", database)).list())
-        .isEmpty();
-    start("twice", database);
-    send(database, "twice", "two");
-    awaitEffects(database, "one", "two");
-  }
-
-  @Test
-  void aServiceKnowsItsUrlAfterItsServerHasCrashedDuringItsFirstJoin() throws Exception {
-    DataSource source = database("first-join");
-    Database database = new Database(source);
-    Broker broker = new Broker(Servers.KAFKA.settings());
-    long epoch = new Service("first-join", database, broker, ServiceFixture::store).epoch();
-    broker.createControl(epoch);
-    String id = UUID.randomUUID().toString();
-    String url = database.url();
-    database.transaction(connection -> ServiceRow.beginJoin(connection, id, url));
-    ServiceRow.Identity was = database.transaction(ServiceRow::identity);
-    String crashed = was.server() + "0"; // The same database, but another start time.
-    try (ControlTopic control = new ControlTopic(broker, epoch)) {
-      control.add(
-          ControlTopic.JOIN, "first-join %s %s %s new address".formatted(was.id(), crashed, id));
-    }
-    start("first-join", source);
-    send(source, "first-join", "one");
-    awaitEffects(source, "one");
-  }
-
   @Test
   void aDatabaseRecoveredToARestorePointWaitsForTheRestoreCommand() throws Exception {
     DataSource database = database("recovered");
@@ -349,27 +257,6 @@ class MembershipTest extends ServiceFixture {
     start("crashed", database);
     send(database, "crashed", "one");
     awaitEffects(database, "one");
-  }
-
-  @Test
-  void aDatabaseDoesNotMistakeItsOwnEntryForAnotherDatabase() throws Exception {
-    DataSource source = database("reread");
-    Service service = start("reread", source);
-    awaitJoined(source);
-    service.close();
-    Database database = new Database(source);
-    try (ControlTopic control = new ControlTopic(service.broker(), service.epoch())) {
-      Membership membership =
-          new Membership(
-              "reread",
-              new ServiceRow.RelayRight(database, "test"),
-              control,
-              database.transaction(ServiceRow::identity));
-      List<ControlTopic.Entry> own =
-          control.find(0, control.end(), entry -> entry.text().startsWith("reread "));
-      assertThat(own).hasSize(1);
-      membership.react(own.getFirst()); // Must not stop the service.
-    }
   }
 
   @Test
@@ -424,8 +311,9 @@ class MembershipTest extends ServiceFixture {
     idle("many-urls", source);
     try (Connection connection = source.getConnection()) {
       for (int i = 0; i <= 100; i++) {
-        ServiceRow.addUrl(connection, "url" + i);
+        ServiceRow.addUrl(connection, "url" + i, false);
       }
+      ServiceRow.addUrl(connection, "backup", true);
       ServiceRow.Identity identity = ServiceRow.identity(connection);
       ServiceRow.beginJoin(connection, identity.id(), "own");
       assertThat(ServiceRow.identity(connection).urls())
@@ -440,17 +328,16 @@ class MembershipTest extends ServiceFixture {
 
   @Test
   void aCopyOfAChosenDatabaseDoesNotTakeOver() throws Exception {
-    String choose = "UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL";
     DataSource original = database("upgraded");
     execute(original, "UPDATE cutline.service SET control = 'earlier'"); // It has been used before.
-    execute(original, choose);
+    execute(original, CHOOSE);
     DataSource copy = copy(original, "upgraded-copy");
     Service service = start("upgraded", original);
     send(original, "upgraded", "one");
     awaitEffects(original, "one");
     assertThat(awaitStopped(start("upgraded", copy))).contains("copied after it was chosen");
     assertThat(stopped(service)).isNull();
-    execute(copy, choose);
+    execute(copy, CHOOSE);
     assertThat(awaitStopped(service)).contains("has taken over");
   }
 

@@ -54,8 +54,10 @@ class RetriesTest {
   void aPartitionThatHasNotBeenTriedAgainDuringABacklogIsStillReported() {
     retries.postpone(0, conflict, now);
     retries.postpone(0, conflict, now.plusSeconds(11));
-    retries.forgetOldOutage(now.plusSeconds(60));
+    retries.forgetOld(now.plusSeconds(60), 0, 1);
     assertThat(retries.blocked()).contains("conflict");
+    retries.forgetOld(now.plusSeconds(60), 1); // Another instance has taken the partition.
+    assertThat(retries.blocked()).isNull();
   }
 
   @Test
@@ -67,8 +69,8 @@ class RetriesTest {
     retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now.plusSeconds(17));
     retries.postpone(Retries.ALL_PARTITIONS, new SQLException("outage"), now.plusSeconds(28));
     assertThat(retries.blocked()).contains("outage");
-    retries.forgetOldOutage(now.plusSeconds(39));
-    assertThat(retries.blocked()).contains("conflict");
+    retries.forgetOld(now.plusSeconds(39), 0, 1);
+    assertThat(retries.blocked()).contains("locked");
   }
 
   @Test

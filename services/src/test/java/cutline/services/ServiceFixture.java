@@ -57,6 +57,14 @@ abstract class ServiceFixture {
   static final Duration TIMEOUT = Duration.ofMinutes(2);
   static final String JOINED = "SELECT name FROM cutline.service WHERE joined IS NOT NULL";
 
+  /** Makes the database look as if its server had restarted after the service joined. */
+  static final String FAKE_RESTART =
+      "UPDATE cutline.service SET relay = NULL, relay_until = '-infinity', joined = "
+          + "split_part(%s, '/', 1) || '/1'".formatted(ServiceRow.SERVER);
+
+  static final String CHOOSE =
+      "UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL";
+
   private static final String MAKE_RELAY =
       "UPDATE cutline.service SET relay = 'test', relay_until = clock_timestamp() + '3 s',"
           + " relay_ready = true, joined = "
@@ -202,6 +210,10 @@ abstract class ServiceFixture {
 
   static Message message(String key, String text) {
     return new Message("text", key, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  static void awaitJoined(DataSource database) {
+    await().atMost(TIMEOUT).until(() -> !read(database, JOINED).isEmpty());
   }
 
   static void awaitEffects(DataSource database, String... texts) {

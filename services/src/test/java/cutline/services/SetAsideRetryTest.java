@@ -41,14 +41,16 @@ class SetAsideRetryTest extends ServiceFixture {
   }
 
   @Test
-  void aRetryIsRefusedInADatabaseThatMayBeACopy() throws Exception {
+  void aRetryIsRefusedInADatabaseThatMayBeTheWrongOne() throws Exception {
     DataSource database = database("retried-copy");
     Service service = idle("retried-copy", database);
     setAside(database, null, "one");
     execute(database, "UPDATE cutline.service SET stopped = 'a copy'");
     assertThatThrownBy(service::retry).hasMessage("this service has stopped: a copy");
+    execute(database, "UPDATE cutline.service SET stopped = NULL, name = 'other'");
+    assertThatThrownBy(service::retry).hasMessageContaining("leads to the database of other");
     assertThat(reasons(database)).containsExactly("a bug");
-    execute(database, "UPDATE cutline.service SET stopped = NULL");
+    execute(database, "UPDATE cutline.service SET name = 'retried-copy'");
     assertThat(service.retry()).isOne();
   }
 

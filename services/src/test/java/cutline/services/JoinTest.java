@@ -1,0 +1,174 @@
+package cutline.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import cutline.services.ServiceRow.RelayRight;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A join may be interrupted at any step, and its entry in the control topic may arrive late. */
+@Tag("long")
+class JoinTest extends ServiceFixture {
+
+  /** A service whose threads don't run, so that a test can take their steps. */
+  private static final class Member implements AutoCloseable {
+    final Service service;
+    final Database database;
+    final ControlTopic control;
+    final String topic;
+
+    Member(String name, String changes) throws Exception {
+      DataSource source = database(name);
+      database = new Database(source);
+      service = idle(name, source);
+      topic = service.broker().controlId(service.epoch());
+      control = new ControlTopic(service.broker(), service.epoch());
+      execute(source, changes);
+    }
+
+    ServiceRow.Identity identity() throws Exception {
+      return database.transaction(ServiceRow::identity);
+    }
+
+    Membership membership(ControlTopic own) throws Exception {
+      return new Membership(service.name(), new RelayRight(database, "test"), own, identity());
+    }
+
+    void join() throws Exception {
+      try (ControlTopic own = new ControlTopic(service.broker(), service.epoch())) {
+        membership(own).join(topic);
+      }
+    }
+
+    /** Adds an entry for a chosen database, and returns that database's new id. */
+    String addChoice(String before, String server) throws Exception {
+      String id = UUID.randomUUID().toString();
+      control.add(
+          ControlTopic.JOIN,
+          "%s %s %s %s chosen address".formatted(service.name(), before, server, id));
+      return id;
+    }
+
+    List<ControlTopic.Entry> entries() {
+      return control.find(0, control.end(), entry -> entry.text().startsWith(service.name() + " "));
+    }
+
+    @Override
+    public void close() {
+      control.close();
+    }
+  }
+
+  /** On a busy machine, an instance may lose the right to relay while it is joining. */
+  @Test
+  void severalInstancesCanJoinAtTheSameTime() throws Exception {
+    try (Member member =
+        new Member("instances", "UPDATE cutline.service SET joined = NULL, control = NULL")) {
+      Callable<Boolean> join =
+          () -> {
+            member.join();
+            return true;
+          };
+      for (Future<Boolean> each : Database.THREADS.invokeAll(Collections.nCopies(4, join))) {
+        each.get();
+      }
+    }
+  }
+
+  /** After a second entry and a crash, the first entry would seem to be a copy's. */
+  @Test
+  void aChosenDatabaseFinishesAnInterruptedJoin() throws Exception {
+    try (Member member = new Member("chosen-once", CHOOSE)) {
+      String id = member.addChoice(member.identity().id(), member.identity().server());
+      member.join();
+      assertThat(member.identity().id()).isEqualTo(id);
+      assertThat(member.entries()).hasSize(1);
+    }
+  }
+
+  @Test
+  void aDatabaseIgnoresItsOwnEntryAndTheLateOneOfAFrozenInstance() throws Exception {
+    try (Member member = new Member("late-choice", CHOOSE)) {
+      ServiceRow.Identity was = member.identity();
+      member.join();
+      member.addChoice(was.id(), was.server() + "0"); // The server has restarted since.
+      assertThat(member.entries()).hasSize(2);
+      for (ControlTopic.Entry entry : member.entries()) {
+        member.membership(member.control).react(entry); // Must not stop the service.
+      }
+    }
+  }
+
+  /** Otherwise, accept-loss would list the messages of the current database as lost. */
+  @Test
+  void aReplacedDatabaseIsRefusedAlthoughItHasReadFurtherInAnOldControlTopic() throws Exception {
+    try (Member member =
+        new Member(
+            "replaced",
+            "UPDATE cutline.service SET control = 'deleted', relay_read = 1000000000")) {
+      member.addChoice("" + UUID.randomUUID(), "another/server");
+      assertThatThrownBy(() -> member.membership(member.control).requireOwner(member.topic))
+          .hasMessageContaining("has taken over");
+    }
+  }
+
+  @Test
+  void aServiceResumesAfterItsDatabaseServerRestarts() throws Exception {
+    DataSource database = database("restarted");
+    start("restarted", database);
+    awaitJoined(database);
+    execute(database, FAKE_RESTART);
+    send(database, "restarted", "one");
+    awaitEffects(database, "one");
+  }
+
+  @Test
+  void aServiceResumesAfterItsServerHasCrashedWhileItWasJoining() throws Exception {
+    DataSource database = database("twice");
+    Service service = start("twice", database);
+    send(database, "twice", "one");
+    awaitEffects(database, "one");
+    service.close();
+    execute(database, FAKE_RESTART + ", joining = gen_random_uuid()");
+    ServiceRow.Identity was = new Database(database).transaction(ServiceRow::identity);
+    try (ControlTopic control = new ControlTopic(service.broker(), service.epoch())) {
+      control.add(
+          ControlTopic.JOIN,
+          "twice %s %s %s 0 address".formatted(was.id(), was.joined(), was.joining()));
+    }
+    assertThat(Losses.between(Servers.KAFKA.settings(), Map.of("twice", database)).list())
+        .isEmpty();
+    start("twice", database);
+    send(database, "twice", "two");
+    awaitEffects(database, "one", "two");
+  }
+
+  @Test
+  void aServiceKnowsItsUrlAfterItsServerHasCrashedDuringItsFirstJoin() throws Exception {
+    DataSource source = database("first-join");
+    Database database = new Database(source);
+    Broker broker = new Broker(Servers.KAFKA.settings());
+    long epoch = new Service("first-join", database, broker, ServiceFixture::store).epoch();
+    broker.createControl(epoch);
+    String id = UUID.randomUUID().toString();
+    String url = database.url();
+    database.transaction(connection -> ServiceRow.beginJoin(connection, id, url));
+    ServiceRow.Identity was = database.transaction(ServiceRow::identity);
+    String crashed = was.server() + "0"; // The same database, but another start time.
+    try (ControlTopic control = new ControlTopic(broker, epoch)) {
+      control.add(
+          ControlTopic.JOIN, "first-join %s %s %s new address".formatted(was.id(), crashed, id));
+    }
+    start("first-join", source);
+    send(source, "first-join", "one");
+    awaitEffects(source, "one");
+  }
+}
