@@ -70,8 +70,12 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
       throw new BackupException(
           Kind.CONFIGURATION, "the databases don't match each other: " + inconsistencies);
     }
-    return services.connected(
-        kafka -> RestoredServices.restart(kafka, services.sources(), manifest.id()));
+    try {
+      return services.connected(
+          kafka -> RestoredServices.restart(kafka, services.sources(), manifest.id()));
+    } catch (IllegalStateException e) {
+      throw new BackupException(Kind.CONFIGURATION, "" + e.getMessage(), e);
+    }
   }
 
   private State restored(String name, Services.Database database) throws Exception {

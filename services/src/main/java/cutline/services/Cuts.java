@@ -117,6 +117,7 @@ final class Cuts implements AutoCloseable {
 
   private ServiceRow.State state() throws Exception {
     ServiceRow.State state = ServiceRow.state(database);
+    service.check(state);
     newest = state.cut();
     return state;
   }

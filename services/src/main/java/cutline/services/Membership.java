@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,7 +164,7 @@ final class Membership {
     }
     long read = control.end();
     List<Entry> entries = entries(0, read);
-    if (isChosen && isChoiceUsed(entries)) {
+    if (isChosen && !usesOfChoice(entries).allMatch(this::isOwn)) {
       throw stopped(
           "this database was copied after it was chosen, and the original or another copy started first"
               + WAY_OUT);
@@ -172,16 +173,13 @@ final class Membership {
       throw stopped(EMPTY_SCHEMA);
     }
     Join owner = owner(entries);
-    // Entries from before a choice don't count.
-    boolean mayFinish = owner != null && (!isChosen || owner.before().equals(identity.id()));
-    if (owner != null && mayFinish && owner.server().equals(identity.server())) {
-      store(owner, topic); // An earlier run crashed before storing this entry.
-      return;
-    }
-    if (owner != null && mayFinish && owner.id().equals(identity.joining())) {
-      store(owner, topic); // The server crashed before this entry was stored.
-      identity = database.transaction(ServiceRow::identity);
-      join(topic);
+    // A chosen database ignores its entries from before the choice.
+    if (owner != null && isOwn(owner) && (!isChosen || owner.before().equals(identity.id()))) {
+      store(owner, topic); // An earlier run, or the server, crashed before this entry was stored.
+      if (!owner.server().equals(identity.server())) {
+        identity = database.transaction(ServiceRow::identity);
+        join(topic);
+      }
       return;
     }
     boolean isOther = before != null && owner != null && !owner.id().equals(identity.id());
@@ -193,8 +191,8 @@ final class Membership {
     String id = UUID.randomUUID().toString();
     String url = database.url();
     write(connection -> ServiceRow.beginJoin(connection, id, url));
-    String text =
-        words(identity.id(), identity.server(), id, isLost ? CHOSEN : claim, identity.address());
+    String replaced = isLost && !isChosen && owner != null ? owner.id() : identity.id();
+    String text = words(replaced, identity.server(), id, claim, identity.address());
     long joined = control.add(ControlTopic.JOIN, text);
     control.requireEntry(joined);
     if (before != null && !isChosen) {
@@ -216,15 +214,15 @@ final class Membership {
   }
 
   /** Choosing a database gives it a new id. Only one database may use that choice. */
-  private boolean isChoiceUsed(List<Entry> entries) {
+  private Stream<Join> usesOfChoice(List<Entry> entries) {
     return entries.stream()
         .filter(entry -> entry.kind().equals(ControlTopic.JOIN))
         .map(Join::of)
-        .anyMatch(join ->
-            join.claim().equals(CHOSEN)
-                && join.before().equals(identity.id())
-                && !join.server().equals(identity.server())
-                && !join.id().equals(identity.joining()));
+        .filter(join -> join.claim().equals(CHOSEN) && join.before().equals(identity.id()));
+  }
+
+  private boolean isOwn(Join join) {
+    return join.server().equals(identity.server()) || join.id().equals(identity.joining());
   }
 
   /**
@@ -267,7 +265,7 @@ final class Membership {
     // Kafka may have lost the owner's entry.
     String joined = owner == null ? identity.joined() : owner.server();
     if (joined == null
-        || (CHOSEN.equals(identity.joined()) && !isChoiceUsed(entries))
+        || (CHOSEN.equals(identity.joined()) && usesOfChoice(entries).findAny().isEmpty())
         || joined.equals(identity.server())) {
       return;
     }
@@ -380,9 +378,9 @@ final class Membership {
                       && objection.number() < join.number()
                       && objection.text().startsWith(words(join.claim(), "")));
       boolean isNewChoice = join.claim().equals(CHOSEN) && choices.add(join.before());
-      if (owner == null
-          || isNewChoice
-          || (join.before().equals(owner.id()) && !join.claim().equals(NEW) && !isRefused)) {
+      boolean isNext =
+          owner == null || (join.before().equals(owner.id()) && !join.claim().equals(NEW));
+      if (isNewChoice || (isNext && !isRefused)) {
         owner = join;
       }
     }

@@ -71,6 +71,7 @@ final class Receiver implements Service.Loop {
 
   private void receive() throws Exception {
     ServiceRow.State state = service.writableState();
+    cuts.seen(state.cut()); // A restore with a new Kafka cluster may reuse the epoch.
     boolean mayReceive = mayContinue() && state.isActive();
 
     if (!OwnCluster.matches(database, service.broker())

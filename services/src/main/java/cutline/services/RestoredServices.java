@@ -45,17 +45,20 @@ public final class RestoredServices {
           }
           ServiceRow.State state = ServiceRow.state(connection);
           ServiceRow.Identity identity = ServiceRow.identity(connection);
-          boolean isRestarted = backup.equals(identity.restored());
           return new State(
               state.epoch(),
               state.announced(),
               state.cut(),
               ServicePart.read(connection, service, null, "", 0),
-              isRestarted,
-              isRestarted
-                  ? identity.joined() != null
-                  : identity.server().equals(identity.joined()));
+              backup.equals(identity.restored()),
+              isUsed(identity, backup));
         });
+  }
+
+  private static boolean isUsed(ServiceRow.Identity identity, String backup) {
+    return backup.equals(identity.restored())
+        ? identity.joined() != null
+        : identity.server().equals(identity.joined());
   }
 
   /**
@@ -65,6 +68,7 @@ public final class RestoredServices {
    *
    * @param backup the name of the backup from which the databases were restored
    * @return the number of the epoch, which is higher than that of all earlier epochs
+   * @throws IllegalStateException if a database is in use, or another restore has been faster
    */
   public static long restart(Map<String, ?> kafka, Map<String, DataSource> databases, String backup)
       throws Exception {
@@ -80,18 +84,25 @@ public final class RestoredServices {
       former = Math.max(former, epoch);
     }
     // If services were started too early, their topics contain messages that must not arrive.
-    boolean isUsed = broker.services(started).stream().anyMatch(databases::containsKey);
-    long epoch = started > 0 && !isUsed ? started : former + 1;
+    boolean mayContinue =
+        started > 0
+            && started >= broker.newestEpoch(true)
+            && broker.services(started).stream().noneMatch(databases::containsKey);
+    long epoch = mayContinue ? started : former + 1;
     broker.createControl(epoch);
     String cluster = broker.clusterId();
     for (Database database : all) {
       database.transaction(connection -> {
-        // Another restore of the same backup may have moved this database to an older epoch.
-        if (!backup.equals(ServiceRow.identity(connection).restored())
-            || ServiceRow.state(connection).epoch() < epoch) {
-          ServiceRow.restart(connection, epoch, backup);
+        ServiceRow.set(connection, "cluster = ?", cluster); // Also locks the row.
+        ServiceRow.Identity identity = ServiceRow.identity(connection);
+        long current = ServiceRow.state(connection).epoch();
+        if (current > epoch || isUsed(identity, backup)) { // This process may have been frozen.
+          throw new IllegalStateException(
+              "a service or another restore has used the databases in the meantime: check that nothing else is running, and try again");
         }
-        return ServiceRow.set(connection, "cluster = ?", cluster);
+        // Another restore of the same backup may have moved this database to an older epoch.
+        boolean isDone = backup.equals(identity.restored()) && current == epoch;
+        return isDone ? 0 : ServiceRow.restart(connection, epoch, backup);
       });
     }
     return epoch;

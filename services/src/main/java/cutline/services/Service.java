@@ -264,7 +264,7 @@ public final class Service implements AutoCloseable {
    * Reads {@link #HEADER} from another service's request or reply. Call this before you process the
    * request or reply, because this service may have to make a cut first.
    *
-   * @throws IllegalStateException if the database was restored while this instance was running
+   * @throws IllegalStateException if the header shows that this instance has outlived a restore
    */
   public void extract(Map<String, String> headers) throws Exception {
     for (Map.Entry<String, String> each : headers.entrySet()) {

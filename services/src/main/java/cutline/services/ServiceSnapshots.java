@@ -40,7 +40,7 @@ public final class ServiceSnapshots implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(40);
 
   private static final Duration CUT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   private static final String LOST =
       "it has lost its newest data: run \"cutline backup accept-loss\"";
@@ -147,7 +147,8 @@ public final class ServiceSnapshots implements AutoCloseable {
       control.seekAfter(number);
       long until = System.nanoTime() + CUT_TIMEOUT.toNanos();
       while (parts.size() < databases.size() && System.nanoTime() - until < 0) {
-        for (ControlTopic.Entry entry : control.read(POLL)) {
+        Thread.sleep(POLL_INTERVAL); // A poll that waits would hang if the clock is set back.
+        for (ControlTopic.Entry entry : control.read(Duration.ZERO)) {
           String[] text = entry.text().split("\n", 2);
           String[] head = text[0].split(" ", -1);
           if (entry.kind().equals(ControlTopic.PART)

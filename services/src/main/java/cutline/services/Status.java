@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param oldest how long the oldest unconfirmed message has been waiting; zero if there is none
  * @param setAside number of messages set aside because they, or earlier messages with the same key,
  *     could not be handled
- * @param lastBackup when the last complete backup of all services was taken, by Kafka's clock;
+ * @param lastBackup when the last complete backup of all services finished, by Kafka's clock;
  *     {@code null} if there is none. A backup that was taken while this service was stopped may not
  *     count
  * @param stopped why this service no longer sends or receives messages; {@code null} if it still

@@ -363,6 +363,8 @@ class CutsTest extends ServiceFixture {
     service.extract(headers); // Only the caller has been restored, or the header is forged.
     execute(database, "UPDATE cutline.service SET epoch = epoch + 1");
     assertThatThrownBy(() -> service.extract(headers)).hasMessageContaining("restart the instance");
+    assertThatThrownBy(() -> service.extract(Map.of(Service.HEADER, service.epoch() + ".5")))
+        .hasMessageContaining("restart the instance");
   }
 
   @Test

@@ -121,6 +121,26 @@ class JoinTest extends ServiceFixture {
   }
 
   @Test
+  void aChosenDatabaseIsRefusedAfterALaterChoice() throws Exception {
+    try (Member member = new Member("overruled", CHOOSE)) {
+      member.addChoice(member.identity().id(), member.identity().server());
+      member.addChoice("" + UUID.randomUUID(), "another/server");
+      assertThatThrownBy(() -> member.membership(member.control).requireOwner(member.topic))
+          .hasMessageContaining("has taken over");
+    }
+  }
+
+  /** The copy stops, so the original must not. */
+  @Test
+  void anObjectionCountsAlthoughKafkaHasLostTheOriginalsEntry() throws Exception {
+    try (Member member = new Member("objected", "UPDATE cutline.service SET id = DEFAULT")) {
+      member.control.add(ControlTopic.OBJECTION, "objected 7 address");
+      member.control.add(ControlTopic.JOIN, "objected before another/server id 7 address");
+      member.membership(member.control).react(member.entries().getLast());
+    }
+  }
+
+  @Test
   void aServiceResumesAfterItsDatabaseServerRestarts() throws Exception {
     DataSource database = database("restarted");
     start("restarted", database);

@@ -300,6 +300,20 @@ class ServiceTest extends ServiceFixture {
         .containsExactly(new Broker(kafka).clusterId());
     new Broker(kafka).create(epoch, "hasty");
     assertThat(RestoredServices.restart(kafka, databases, "1.17")).isGreaterThan(epoch);
+    long other = newEpoch(); // The administrator has tried another backup in other databases.
+    assertThat(RestoredServices.restart(kafka, databases, "1.17")).isGreaterThan(other);
+  }
+
+  @Test
+  void aRestoreThatWasFrozenLeavesRunningServicesAlone() throws Exception {
+    DataSource database = database("overtaken");
+    Service service = idle("overtaken", database);
+    assertThatThrownBy(() ->
+            RestoredServices.restart(
+                Servers.KAFKA.settings(), Map.of("overtaken", database), "1.17"))
+        .hasMessageContaining("in the meantime");
+    assertThat(read(database, "SELECT epoch FROM cutline.service"))
+        .containsExactly("" + service.epoch());
   }
 
   /** With the statements in docs/restore.md. */
