@@ -211,24 +211,24 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
   private Manifest save(
       Taken taken, Map<String, DatabaseDump> dumps, String id, String startedAt, long started)
       throws IOException, InterruptedException, BackupException {
-    try (UnfinishedBackup unfinished = new UnfinishedBackup(parent, id)) {
-      SortedMap<String, Manifest.Service> saved = new TreeMap<>();
-      List<String> reasons = taken.reasons();
-      if (reasons.isEmpty()) {
-        reasons = inconsistencies(taken);
-      }
-      if (reasons.isEmpty()) {
+    List<String> reasons = taken.reasons().isEmpty() ? inconsistencies(taken) : taken.reasons();
+    if (reasons.isEmpty()) { // Only now, because all attempts without a snapshot have the same id.
+      try (UnfinishedBackup unfinished = new UnfinishedBackup(parent, id)) {
+        SortedMap<String, Manifest.Service> saved = new TreeMap<>();
         reasons = save(taken.parts(), dumps, unfinished.backup(), saved);
+        if (reasons.isEmpty()) {
+          Manifest manifest = Manifest.complete(id, startedAt, microsSince(started), saved);
+          unfinished.finish(manifest);
+          return manifest;
+        }
       }
-      long micros = (System.nanoTime() - started) / 1_000;
-      if (!reasons.isEmpty()) {
-        throw new BackupException(
-            Manifest.aborted(id, startedAt, micros, String.join("; ", reasons)));
-      }
-      Manifest manifest = Manifest.complete(id, startedAt, micros, saved);
-      unfinished.finish(manifest);
-      return manifest;
     }
+    throw new BackupException(
+        Manifest.aborted(id, startedAt, microsSince(started), String.join("; ", reasons)));
+  }
+
+  private static long microsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1_000;
   }
 
   private static List<String> inconsistencies(Taken taken) {

@@ -177,7 +177,6 @@ final class Membership {
     if (owner != null && isOwn(owner) && (!isChosen || owner.before().equals(identity.id()))) {
       store(owner, topic); // An earlier run, or the server, crashed before this entry was stored.
       if (!owner.server().equals(identity.server())) {
-        identity = database.transaction(ServiceRow::identity);
         join(topic);
       }
       return;
@@ -237,8 +236,8 @@ final class Membership {
     return new Service.Stopped(identity, reason);
   }
 
-  private void write(Transactions.Work<Integer> change) throws Exception {
-    database.transaction(connection -> {
+  private <T> T write(Transactions.Work<T> change) throws Exception {
+    return database.transaction(connection -> {
       ServiceRow.requireServer(connection, identity.server());
       return change.in(connection);
     });
@@ -331,10 +330,12 @@ final class Membership {
 
   private void store(Join join, String topic) throws Exception {
     String url = database.url();
-    write(connection -> {
-      ServiceRow.join(connection, join.id(), join.server(), topic, join.number());
-      return ServiceRow.addUrl(connection, url, false);
-    });
+    identity =
+        write(connection -> {
+          ServiceRow.join(connection, join.id(), join.server(), topic, join.number());
+          ServiceRow.addUrl(connection, url, false);
+          return ServiceRow.identity(connection);
+        });
   }
 
   private Service.Stopped belongsToAnother(String topic) {

@@ -317,8 +317,8 @@ final class Relay implements Service.Loop {
         topics = participant.topics(); // A faulty service may send to thousands of names.
       }
       String reason =
-          "service %s has never been started"
-              + (topics == null ? "" : ", or Kafka's ACLs hide its topic");
+          "service %s has never been started, or its topic was lost"
+              + (topics == null ? "" : " or is hidden by Kafka's ACLs");
       try {
         exists =
             (topics == null || topics.contains(Broker.topic(service.epoch(), receiver)))

@@ -1,5 +1,7 @@
 package cutline.services;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -89,22 +91,32 @@ public final class RestoredServices {
             && started >= broker.newestEpoch(true)
             && broker.services(started).stream().noneMatch(databases::containsKey);
     long epoch = mayContinue ? started : former + 1;
+    for (Database database : all) { // Don't move only some of them.
+      database.transaction(connection -> mustMove(connection, backup, epoch));
+    }
     broker.createControl(epoch);
     String cluster = broker.clusterId();
     for (Database database : all) {
       database.transaction(connection -> {
         ServiceRow.set(connection, "cluster = ?", cluster); // Also locks the row.
-        ServiceRow.Identity identity = ServiceRow.identity(connection);
-        long current = ServiceRow.state(connection).epoch();
-        if (current > epoch || isUsed(identity, backup)) { // This process may have been frozen.
-          throw new IllegalStateException(
-              "a service or another restore has used the databases in the meantime: check that nothing else is running, and try again");
-        }
-        // Another restore of the same backup may have moved this database to an older epoch.
-        boolean isDone = backup.equals(identity.restored()) && current == epoch;
-        return isDone ? 0 : ServiceRow.restart(connection, epoch, backup);
+        return mustMove(connection, backup, epoch)
+            ? ServiceRow.restart(connection, epoch, backup)
+            : 0;
       });
     }
     return epoch;
+  }
+
+  /** Throws if the database has been used while this process was frozen. */
+  private static boolean mustMove(Connection connection, String backup, long epoch)
+      throws SQLException {
+    ServiceRow.Identity identity = ServiceRow.identity(connection);
+    long current = ServiceRow.state(connection).epoch();
+    if (current > epoch || isUsed(identity, backup)) {
+      throw new IllegalStateException(
+          "a service or another restore has used the databases while this restore was running");
+    }
+    // Another restore of the same backup may have moved this database to an older epoch.
+    return !backup.equals(identity.restored()) || current < epoch;
   }
 }

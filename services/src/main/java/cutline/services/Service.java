@@ -64,9 +64,9 @@ public final class Service implements AutoCloseable {
 
     int store(Connection connection) throws SQLException {
       ServiceRow.requireServer(connection, database.server());
-      // The administrator may have chosen this database since the loop looked at it.
-      String change = "stopped = ? WHERE joined IS DISTINCT FROM 'chosen' OR id = ?::uuid";
-      return ServiceRow.set(connection, change, "" + getMessage(), database.id());
+      // The administrator may have removed the cause since the loop looked at the database.
+      String change = "stopped = ? WHERE %s = ?".formatted(ServiceRow.REVISION);
+      return ServiceRow.set(connection, change, "" + getMessage(), database.revision());
     }
   }
 
@@ -195,8 +195,9 @@ public final class Service implements AutoCloseable {
     try {
       loop.run();
     } catch (Stopped e) { // Store the reason now that the loop has released its locks.
-      database.transaction(e::store);
-      throw e;
+      if (database.transaction(e::store) > 0) {
+        throw e;
+      }
     } catch (SQLException e) {
       FrozenSessions.endAfter(e, database, this::warn);
       throw e;
@@ -328,6 +329,10 @@ public final class Service implements AutoCloseable {
 
   /** Checks that a connection still leads to the database with which this instance started. */
   void check(ServiceRow.State state) {
+    if (state.name() == null) {
+      throw new IllegalStateException(
+          "Cutline's tables are new: check the database's address, or restart the instance");
+    }
     if (!name.equals(state.name())) {
       throw new IllegalStateException(
           "a connection leads to the database of %s: check the address of %s's database"

@@ -29,6 +29,9 @@ final class ServiceRow {
   static final String SERVER =
       "(SELECT concat(system_identifier, '.', %s) FROM pg_control_system())".formatted(PROCESS);
 
+  /** An SQL expression that changes with each join, choice, restore and accepted loss. */
+  static final String REVISION = "concat_ws(' ', id, epoch, accepted)";
+
   private static final String HAS_JOINED = "stopped IS NULL AND joined LIKE '%.' || " + PROCESS;
 
   /** An expiry time that is too far in the future was set while the server's clock was wrong. */
@@ -110,6 +113,7 @@ final class ServiceRow {
    * @param joining the next id, while this database is joining
    * @param restored the backup with which this epoch started, if there is one
    * @param urls the JDBC URLs that instances and backups have used
+   * @param revision the {@link #REVISION} value
    */
   record Identity(
       String id,
@@ -121,7 +125,8 @@ final class ServiceRow {
       @Nullable String control,
       @Nullable String joining,
       @Nullable String restored,
-      List<String> urls) {}
+      List<String> urls,
+      String revision) {}
 
   private ServiceRow() {}
 
@@ -185,11 +190,14 @@ final class ServiceRow {
                 row.getString(7),
                 row.getString(8),
                 row.getString(9),
-                List.of((String[]) row.getArray(10).getArray())),
+                List.of((String[]) row.getArray(10).getArray()),
+                row.getString(11)),
         "SELECT id, joined, "
             + SERVER
             + ", concat(host(inet_server_addr()), ':', inet_server_port(), '/',"
-            + " replace(current_database(), ' ', '_')), relay_read, cut, control, joining, restored, urls FROM cutline.service");
+            + " replace(current_database(), ' ', '_')), relay_read, cut, control, joining, restored, urls, "
+            + REVISION
+            + " FROM cutline.service");
   }
 
   /** Throws if a connection leads to another server than an earlier one did, such as a copy. */

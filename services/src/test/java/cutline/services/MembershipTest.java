@@ -296,13 +296,15 @@ class MembershipTest extends ServiceFixture {
 
   /** The database's address may lead to the original and to a copy in turns. */
   @Test
-  void aCopysReasonDoesNotStopTheOriginal() throws Exception {
+  void aReasonDoesNotStopAnotherDatabaseOrOneThatHasBeenRepaired() throws Exception {
     Database original = new Database(database("balanced1"));
     Database copy = new Database(database("balanced2"));
     Service.Stopped stopped = copy.transaction(connection -> Service.outdated(connection, "old"));
     assertThatThrownBy(() -> original.transaction(stopped::store))
         .hasMessageContaining("server has changed");
     assertThat(copy.transaction(stopped::store)).isOne();
+    copy.transaction(connection -> ServiceRow.resume(connection, 0)); // As accept-loss does.
+    assertThat(copy.transaction(stopped::store)).isZero();
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -306,14 +307,13 @@ class ServiceTest extends ServiceFixture {
 
   @Test
   void aRestoreThatWasFrozenLeavesRunningServicesAlone() throws Exception {
-    DataSource database = database("overtaken");
-    Service service = idle("overtaken", database);
-    assertThatThrownBy(() ->
-            RestoredServices.restart(
-                Servers.KAFKA.settings(), Map.of("overtaken", database), "1.17"))
-        .hasMessageContaining("in the meantime");
-    assertThat(read(database, "SELECT epoch FROM cutline.service"))
-        .containsExactly("" + service.epoch());
+    DataSource running = database("overtaken");
+    DataSource waiting = database("not-yet-started");
+    idle("overtaken", running);
+    Map<String, DataSource> databases = new TreeMap<>(Map.of("a", waiting, "b", running));
+    assertThatThrownBy(() -> RestoredServices.restart(Servers.KAFKA.settings(), databases, "1.17"))
+        .hasMessageContaining("while this restore was running");
+    assertThat(read(waiting, "SELECT restored FROM cutline.service")).containsOnlyNulls();
   }
 
   /** With the statements in docs/restore.md. */
