@@ -28,6 +28,10 @@ final class LockWatch implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final String GAVE_WAY = "CL001";
 
+  /** Turns off a limit that exists only in PostgreSQL 17 and later, as {@code pg_dump} does. */
+  static final String NO_TRANSACTION_TIMEOUT =
+      "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'";
+
   /** Runs as long as another of this program's connections is in a transaction. */
   private static final String WATCH =
       """
@@ -36,16 +40,20 @@ final class LockWatch implements AutoCloseable {
       DO $$ -- lock watch
       DECLARE
         own text := current_setting('application_name');
+        blockers integer[];
         waiting text;
         waits integer := 0;
       BEGIN
         WHILE EXISTS (SELECT FROM pg_stat_activity WHERE application_name = own AND datname = current_database()
             AND state <> 'idle' AND pid <> pg_backend_pid() AND query NOT LIKE '%-- lock watch%') LOOP
+          blockers := ARRAY(SELECT pid FROM pg_stat_activity WHERE application_name = own);
+          -- CREATE INDEX CONCURRENTLY waits for the dump, and other statements may wait for the index.
+          blockers := blockers || ARRAY(SELECT pid FROM pg_locks WHERE NOT granted AND pg_blocking_pids(pid) && blockers);
           SELECT concat(CASE WHEN a.query = '' OR a.query LIKE '<insufficient%'
               THEN 'a statement on ' || relation::regclass ELSE left(a.query, 100) END, ' by ', a.usename)
             INTO waiting FROM pg_locks JOIN pg_stat_activity a USING (pid)
             WHERE NOT granted AND locktype = 'relation' AND a.datname = current_database()
-              AND pg_blocking_pids(pg_locks.pid) && ARRAY(SELECT pid FROM pg_stat_activity WHERE application_name = own);
+              AND pg_blocking_pids(pg_locks.pid) && blockers;
           waits := CASE WHEN FOUND THEN waits + 1 ELSE 0 END;
           IF waits > 20 THEN
             PERFORM pg_terminate_backend(pid) FROM pg_stat_activity
@@ -88,6 +96,7 @@ final class LockWatch implements AutoCloseable {
     try (connection;
         Statement statement = connection.createStatement()) {
       connection.setNetworkTimeout(Runnable::run, 0);
+      statement.execute(NO_TRANSACTION_TIMEOUT);
       connection.setAutoCommit(false);
       statement.setQueryTimeout(0);
       running = statement;

@@ -120,7 +120,8 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
           variables.put(variable, option.value);
         } else if (option.name.equals("ssl") && ("" + option.value).matches("|true")) {
           variables.putIfAbsent("PGSSLMODE", "verify-full");
-        } else if (option.name.equals("targetServerType") && "primary".equals(option.value)) {
+        } else if (option.name.equals("targetServerType")
+            && ("" + option.value).matches("primary|master|preferPrimary")) {
           variables.put("PGTARGETSESSIONATTRS", "read-write");
         }
       }

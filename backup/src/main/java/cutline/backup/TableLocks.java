@@ -45,6 +45,7 @@ record TableLocks(Connection connection, LockWatch watch) implements AutoCloseab
       // Look for tables before the transaction, because the transaction must not have a snapshot
       // yet.
       String tables = text(connection, TABLES);
+      statement.execute(LockWatch.NO_TRANSACTION_TIMEOUT);
       connection.setAutoCommit(false);
       statement.execute(
           "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = '5s';"

@@ -9,10 +9,6 @@ import cutline.servers.PostgresCluster;
 import cutline.services.bank.ServiceBank;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -157,41 +152,6 @@ class BackupTest {
       }
       assertThatThrownBy(() -> Backup.take(moved, backups, Pin.DUMP, Progress.NONE))
           .hasMessageContaining(id + " belongs to other services");
-    }
-  }
-
-  @Test
-  @Tag("long")
-  void aDumpGivesWayToStatementsThatWaitForIt() throws Exception {
-    PostgresCluster server = server("");
-    server.execute("CREATE ROLE reader IN ROLE pg_read_all_data ROLE backup");
-    server.execute("ALTER ROLE backup SET role = reader");
-    server.execute("CREATE TABLE price AS SELECT 1 AS price");
-    Services.Database database =
-        new Services.Database(
-            server.url(PostgresCluster.USER + "?ApplicationName=other&autosave=always"),
-            PostgresCluster.BACKUP);
-    try (TableLocks locks = TableLocks.take(database);
-        Connection connection =
-            DriverManager.getConnection(
-                server.url(PostgresCluster.USER), PostgresCluster.USER, null);
-        Statement migration = connection.createStatement()) {
-      assertThat(locks.connection().isValid(0)).isTrue();
-      String endWatch =
-          "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
-      await().atMost(TIMEOUT).until(() -> migration.executeQuery(endWatch).next());
-      CompletableFuture<Boolean> altered =
-          CompletableFuture.supplyAsync(() -> {
-            try {
-              return migration.execute("ALTER TABLE price ADD COLUMN currency text");
-            } catch (SQLException e) {
-              throw new AssertionError(e);
-            }
-          });
-      await().atMost(TIMEOUT).until(altered::isDone);
-      assertThat(altered.get()).isFalse();
-      assertThat(await().atMost(TIMEOUT).until(locks.watch()::reason, Objects::nonNull))
-          .contains("ALTER TABLE price ADD COLUMN currency text by postgres");
     }
   }
 

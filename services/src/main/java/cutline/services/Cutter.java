@@ -59,8 +59,10 @@ final class Cutter implements AutoCloseable {
         release(kept -> entry.text().equals("" + kept.snapshot()));
       }
       if (isComplete) {
-        String change = "backed_up = to_timestamp(? / 1000.0)";
-        right.database().transaction(own -> ServiceRow.set(own, change, entry.atMillis()));
+        String change = "backed_up = to_timestamp(? / 1000.0) WHERE relay = ?";
+        right
+            .database()
+            .transaction(own -> ServiceRow.set(own, change, entry.atMillis(), right.instance()));
       }
     }
     return newest;

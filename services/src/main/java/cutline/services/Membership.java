@@ -236,9 +236,17 @@ final class Membership {
     return new Service.Stopped(identity, reason);
   }
 
+  /** Throws if another instance or the administrator has acted while this process was frozen. */
   private <T> T write(Transactions.Work<T> change) throws Exception {
     return database.transaction(connection -> {
       ServiceRow.requireServer(connection, identity.server());
+      if (ServiceRow.set(
+              connection,
+              "id = id WHERE %s = ?".formatted(ServiceRow.REVISION),
+              identity.revision())
+          == 0) {
+        throw new RelayRight.Lost();
+      }
       return change.in(connection);
     });
   }
@@ -459,6 +467,9 @@ final class Membership {
       Join join = Join.of(entry);
       if (!join.server().equals(identity.server())
           && join.equals(owner(entries(0, control.end())))) {
+        if (isOwn(join)) { // The next run will store this entry.
+          throw new IllegalStateException("a frozen instance has finished an earlier join");
+        }
         throw stopped(
             "another database has taken over service %s: %s".formatted(service, join.address())
                 + WAY_OUT);

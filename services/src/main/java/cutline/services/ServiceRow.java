@@ -289,7 +289,7 @@ final class ServiceRow {
     static final class Lost extends Exception {
       private static final long serialVersionUID = 1;
 
-      private Lost() {
+      Lost() {
         super("this instance has lost the right to send the service's messages");
       }
     }

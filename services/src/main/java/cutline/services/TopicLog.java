@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 
@@ -152,7 +154,12 @@ final class TopicLog implements AutoCloseable {
     consumer.assign(List.of(place));
     consumer.seek(place, from <= end ? from : 0); // The topic may have been created again.
     while (consumer.position(place) < end) {
-      for (ConsumerRecord<String, byte[]> record : consumer.poll(POLL_TIMEOUT)) {
+      ConsumerRecords<String, byte[]> records = consumer.poll(POLL_TIMEOUT);
+      if (records.isEmpty() && end(place) < end) { // Also throws if Kafka doesn't answer.
+        throw new KafkaException(
+            "the newest messages in %s were just lost: try again".formatted(place.topic()));
+      }
+      for (ConsumerRecord<String, byte[]> record : records) {
         if (Envelope.of(record) instanceof Numbered message) {
           each.accept(record, message);
         }

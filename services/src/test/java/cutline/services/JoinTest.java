@@ -74,12 +74,17 @@ class JoinTest extends ServiceFixture {
         new Member("instances", "UPDATE cutline.service SET joined = NULL, control = NULL")) {
       Callable<Boolean> join =
           () -> {
-            member.join();
-            return true;
+            try {
+              member.join();
+              return true;
+            } catch (RelayRight.Lost e) {
+              return false; // Another instance was faster.
+            }
           };
       for (Future<Boolean> each : Database.THREADS.invokeAll(Collections.nCopies(4, join))) {
         each.get();
       }
+      assertThat(ServiceRow.state(member.database).hasJoined()).isTrue();
     }
   }
 
@@ -117,6 +122,30 @@ class JoinTest extends ServiceFixture {
       member.addChoice("" + UUID.randomUUID(), "another/server");
       assertThatThrownBy(() -> member.membership(member.control).requireOwner(member.topic))
           .hasMessageContaining("has taken over");
+    }
+  }
+
+  @Test
+  void aFrozenInstanceDoesNotUndoALaterChoice() throws Exception {
+    try (Member member = new Member("thawed", CHOOSE)) {
+      member.addChoice(member.identity().id(), member.identity().server());
+      Membership frozen = member.membership(member.control);
+      member.database.transaction(connection -> Database.update(connection, CHOOSE));
+      assertThatThrownBy(() -> frozen.join(member.topic)).isInstanceOf(RelayRight.Lost.class);
+      assertThat(member.identity().joined()).isEqualTo("chosen");
+    }
+  }
+
+  @Test
+  void aDatabaseDoesNotStopForItsOwnEntryFromBeforeARestart() throws Exception {
+    try (Member member =
+        new Member("belated", "UPDATE cutline.service SET joining = gen_random_uuid()")) {
+      ServiceRow.Identity own = member.identity();
+      member.control.add(
+          ControlTopic.JOIN,
+          "belated %s earlier/server %s 7 address".formatted(own.id(), own.joining()));
+      assertThatThrownBy(() -> member.membership(member.control).react(member.entries().getLast()))
+          .hasMessageContaining("earlier join");
     }
   }
 
