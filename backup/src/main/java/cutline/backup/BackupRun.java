@@ -212,7 +212,8 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
       Taken taken, Map<String, DatabaseDump> dumps, String id, String startedAt, long started)
       throws IOException, InterruptedException, BackupException {
     List<String> reasons = taken.reasons().isEmpty() ? inconsistencies(taken) : taken.reasons();
-    if (reasons.isEmpty()) { // Only now, because all attempts without a snapshot have the same id.
+    // Create no directory for an attempt without a snapshot, because all of them have the same id.
+    if (reasons.isEmpty()) {
       try (UnfinishedBackup unfinished = new UnfinishedBackup(parent, id)) {
         SortedMap<String, Manifest.Service> saved = new TreeMap<>();
         reasons = save(taken.parts(), dumps, unfinished.backup(), saved);

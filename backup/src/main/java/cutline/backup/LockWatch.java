@@ -47,7 +47,7 @@ final class LockWatch implements AutoCloseable {
         WHILE EXISTS (SELECT FROM pg_stat_activity WHERE application_name = own AND datname = current_database()
             AND state <> 'idle' AND pid <> pg_backend_pid() AND query NOT LIKE '%-- lock watch%') LOOP
           blockers := ARRAY(SELECT pid FROM pg_stat_activity WHERE application_name = own);
-          -- CREATE INDEX CONCURRENTLY waits for the dump, and other statements may wait for the index.
+          -- Statements may also wait for CREATE INDEX CONCURRENTLY, which waits for the dump.
           blockers := blockers || ARRAY(SELECT pid FROM pg_locks WHERE NOT granted AND pg_blocking_pids(pid) && blockers);
           SELECT concat(CASE WHEN a.query = '' OR a.query LIKE '<insufficient%'
               THEN 'a statement on ' || relation::regclass ELSE left(a.query, 100) END, ' by ', a.usename)

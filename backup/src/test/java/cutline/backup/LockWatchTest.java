@@ -9,6 +9,7 @@ import java.sql.DriverManager;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -21,7 +22,7 @@ class LockWatchTest {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** {@code CREATE INDEX} waits only for the other index, which waits for the dump. */
+  /** {@code CREATE INDEX} waits for {@code CREATE INDEX CONCURRENTLY}, not for the dump itself. */
   @ParameterizedTest
   @ValueSource(
       strings = {"ALTER TABLE price ADD COLUMN currency text", "CREATE INDEX ON price (price)"})
@@ -43,11 +44,11 @@ class LockWatchTest {
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
         await().atMost(TIMEOUT).until(() -> administrator.executeQuery(endWatch).next());
         if (change.contains("INDEX")) {
-          start(server, "CREATE INDEX CONCURRENTLY ON price (price)");
+          var _ = start(server, "CREATE INDEX CONCURRENTLY ON price (price)");
           String waiting = "SELECT FROM pg_locks WHERE NOT granted";
           await().atMost(TIMEOUT).until(() -> administrator.executeQuery(waiting).next());
         }
-        start(server, change);
+        assertThat(start(server, change)).succeedsWithin(TIMEOUT);
         assertThat(await().atMost(TIMEOUT).until(locks.watch()::reason, Objects::nonNull))
             .contains(change + " by postgres");
         assertThat(locks.connection().isValid(0)).isFalse();
@@ -55,13 +56,13 @@ class LockWatchTest {
     }
   }
 
-  private static void start(PostgresCluster server, String sql) {
-    Thread.ofPlatform()
-        .daemon()
-        .start(
-            new FutureTask<>(() -> {
-              server.execute(sql);
-              return true;
-            }));
+  private static Future<Boolean> start(PostgresCluster server, String sql) {
+    FutureTask<Boolean> task =
+        new FutureTask<>(() -> {
+          server.execute(sql);
+          return true;
+        });
+    Thread.ofPlatform().daemon().start(task);
+    return task;
   }
 }

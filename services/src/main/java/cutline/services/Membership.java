@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,6 +199,9 @@ final class Membership {
       readUpTo(joined, claim);
     }
     entries.addAll(entries(read, joined));
+    if (entries.stream().noneMatch(entry -> entry.text().equals(text))) {
+      throw new KafkaException("the control topic lost entries while this service was joining");
+    }
     owner = owner(entries);
     // On a busy machine, another instance may have joined with the same database in the meantime.
     if (owner == null || !owner.server().equals(identity.server())) {
@@ -236,7 +240,7 @@ final class Membership {
     return new Service.Stopped(identity, reason);
   }
 
-  /** Throws if another instance or the administrator has acted while this process was frozen. */
+  /** Throws if there has been a join, choice, restore or accepted loss since the last look. */
   private <T> T write(Transactions.Work<T> change) throws Exception {
     return database.transaction(connection -> {
       ServiceRow.requireServer(connection, identity.server());
@@ -468,6 +472,8 @@ final class Membership {
       if (!join.server().equals(identity.server())
           && join.equals(owner(entries(0, control.end())))) {
         if (isOwn(join)) { // The next run will store this entry.
+          String url = database.url();
+          write(connection -> ServiceRow.beginJoin(connection, join.id(), url));
           throw new IllegalStateException("a frozen instance has finished an earlier join");
         }
         throw stopped(

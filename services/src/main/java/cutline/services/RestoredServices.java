@@ -70,7 +70,7 @@ public final class RestoredServices {
    *
    * @param backup the name of the backup from which the databases were restored
    * @return the number of the epoch, which is higher than that of all earlier epochs
-   * @throws IllegalStateException if a database is in use, or another restore has been faster
+   * @throws IllegalStateException if a database is in use, or another restore has finished first
    */
   public static long restart(Map<String, ?> kafka, Map<String, DataSource> databases, String backup)
       throws Exception {
@@ -91,7 +91,8 @@ public final class RestoredServices {
             && started >= broker.newestEpoch(true)
             && broker.services(started).stream().noneMatch(databases::containsKey);
     long epoch = mayContinue ? started : former + 1;
-    for (Database database : all) { // Don't move only some of them.
+    // Check all databases first, so that a refusal leaves them all unchanged.
+    for (Database database : all) {
       database.transaction(connection -> mustMove(connection, backup, epoch));
     }
     broker.createControl(epoch);

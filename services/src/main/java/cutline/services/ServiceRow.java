@@ -285,7 +285,9 @@ final class ServiceRow {
     private static final String IS_KEPT = "AND %s AND %s".formatted(HAS_JOINED, IS_VALID);
     private static final String LOCK = State.QUERY + " WHERE relay = ? " + IS_KEPT;
 
-    /** Thrown if another instance may be relaying now, or if the database server has changed. */
+    /**
+     * Thrown if another instance may be relaying now, or if the database or its server has changed.
+     */
     static final class Lost extends Exception {
       private static final long serialVersionUID = 1;
 
