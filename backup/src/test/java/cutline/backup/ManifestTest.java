@@ -153,5 +153,7 @@ class ManifestTest {
         .containsEntry("PGDATABASE", "a b")
         .containsEntry("PGUSER", "me")
         .containsEntry("PGPASSWORD", "top secret");
+    assertThat(new Services.Database(url + "&targetServerType=master", null).environment())
+        .containsEntry("PGTARGETSESSIONATTRS", "read-write");
   }
 }

@@ -186,6 +186,19 @@ class CutsTest extends ServiceFixture {
   }
 
   @Test
+  void onlyTheCurrentRelayRecordsWhenABackupFinished() throws Exception {
+    DataSource database = database("last-backup");
+    Service service = idle("last-backup", database);
+    try (ControlTopic control = control(service);
+        Cutter cutter = cutter(service, database, control)) {
+      cutter.cutIfStarted(List.of(new ControlTopic.Entry(9, ControlTopic.COMPLETE, "7", 2_000)));
+      execute(database, "UPDATE cutline.service SET relay = 'another'");
+      cutter.cutIfStarted(List.of(new ControlTopic.Entry(3, ControlTopic.COMPLETE, "1", 1_000)));
+    }
+    assertThat(service.status().lastBackup()).isEqualTo("1970-01-01T00:00:02Z");
+  }
+
+  @Test
   void aSkippedSnapshotIsNeverTaken() throws Exception {
     DataSource database = database("skips");
     Service service = idle("skips", database);

@@ -2,8 +2,11 @@ package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import cutline.services.ServiceRow.RelayRight;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +14,11 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** A join may be interrupted at any step, and its entry in the control topic may arrive late. */
 @Tag("long")
@@ -144,8 +150,48 @@ class JoinTest extends ServiceFixture {
       member.control.add(
           ControlTopic.JOIN,
           "belated %s earlier/server %s 7 address".formatted(own.id(), own.joining()));
-      assertThatThrownBy(() -> member.membership(member.control).react(member.entries().getLast()))
+      Membership membership = member.membership(member.control);
+      // Meanwhile, this instance has begun its own join.
+      member.database.transaction(
+          connection -> ServiceRow.beginJoin(connection, "" + UUID.randomUUID(), "url"));
+      assertThatThrownBy(() -> membership.react(member.entries().getLast()))
           .hasMessageContaining("earlier join");
+      assertThat(member.identity().joining()).isEqualTo(own.joining());
+    }
+  }
+
+  @Test
+  void aJoinStartsAgainIfTheControlTopicIsDeletedJustBeforeItsEntry() throws Exception {
+    long epoch = newEpoch();
+    try (Member member = new Member("cut-short", CHOOSE);
+        Admin admin = member.service.broker().admin()) {
+      member.addChoice("an-earlier-choice", "an/earlier-server");
+      DataSource deleting =
+          new PGSimpleDataSource() {
+            private boolean hasDeleted;
+
+            @Override
+            public Connection getConnection() throws SQLException {
+              if (!hasDeleted) { // A chosen database is first used when the topic has been read.
+                hasDeleted = true;
+                admin
+                    .deleteTopics(List.of(Broker.controlTopic(epoch)))
+                    .all()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join();
+                await()
+                    .atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(
+                        () -> !member.service.broker().createControl(epoch).equals(member.topic));
+              }
+              return Servers.POSTGRES.database("cut-short").getConnection();
+            }
+          };
+      RelayRight right = new RelayRight(new Database(deleting), "test");
+      Membership membership = new Membership("cut-short", right, member.control, member.identity());
+      assertThatThrownBy(() -> membership.join(member.topic)).isInstanceOf(KafkaException.class);
     }
   }
 
