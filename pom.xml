@@ -584,7 +584,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- Test libraries and static checks, which users who only run Cutline need not download. -->
+      <!-- Test libraries, which users who only run Cutline need not download. -->
       <id>tests</id>
       <activation>
         <property>
@@ -608,6 +608,10 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <!-- Static checks, which make compiling five times slower; .ci/run runs them. -->
+      <id>lint</id>
       <build>
         <pluginManagement>
           <plugins>
