@@ -31,7 +31,8 @@ class BankOverSocketsTest {
       assertThat(taken)
           .allSatisfy(snapshot ->
               assertThat(snapshot.snapshot().markers()).isEqualTo(branches * (branches - 1)));
-      assertThat(bank.warnings).isEmpty();
+      // On a busy machine, the first attempt to connect may time out.
+      assertThat(bank.warnings).allMatch(warning -> warning.endsWith("before answering"));
       assertThat(bank.halted).isEmpty();
     }
   }

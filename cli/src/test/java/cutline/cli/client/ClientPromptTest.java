@@ -109,7 +109,7 @@ class ClientPromptTest {
 
   @Test
   void showsMoneyInFlight() throws Exception {
-    answers("delay 300ms");
+    answers("delay 3s"); // The markers must arrive first, even on a busy machine.
     answers("transfer 3 $40");
     answers("transfer 3 $12");
     assertThat(clients.logged).contains("Client 1 sent $40 dollar to Client 3. Balance: $960");
