@@ -41,12 +41,13 @@ final class OwnCluster {
     }
   }
 
-  /** Call this before joining. Throws if the database belongs to another cluster. */
-  static void record(Database database, Broker broker) throws Exception {
+  /** Call this before joining. Returns the cluster's id. Throws if the database has another one. */
+  static String record(Database database, Broker broker) throws Exception {
     String id = broker.clusterId();
     String change = "cluster = ? WHERE cluster IS NULL OR cluster = ?";
     if (database.transaction(connection -> ServiceRow.set(connection, change, id, id)) == 0) {
       throw new IllegalStateException(MISMATCH);
     }
+    return id;
   }
 }

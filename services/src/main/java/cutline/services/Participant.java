@@ -22,6 +22,7 @@ final class Participant implements AutoCloseable {
   private final Cutter cutter;
   private final Membership membership;
   private final State state;
+  private String cluster = "";
   private long renewAt = System.nanoTime();
 
   /** {@code state} is the service's state when this instance took the right to relay. */
@@ -53,7 +54,7 @@ final class Participant implements AutoCloseable {
     // A slow start may take longer than the right lasts.
     Thread renewing = Thread.ofPlatform().daemon().start(this::renew);
     try {
-      OwnCluster.record(right.database(), broker);
+      cluster = OwnCluster.record(right.database(), broker);
       String topic = broker.createControl(state.epoch());
       if (!state.hasJoined() || !topic.equals(state.control())) {
         membership.join(topic);
@@ -94,6 +95,9 @@ final class Participant implements AutoCloseable {
     }
     control.requireBroker(); // A relay that can't read claims couldn't object to a copy.
     State current = right.database().transaction(right::keep);
+    if (!cluster.equals(current.cluster())) { // The administrator has moved the service.
+      throw new IllegalStateException(OwnCluster.MISMATCH);
+    }
     watch.require(current.control());
     long announced = current.announced();
     if (announced > control.lastRead()) {

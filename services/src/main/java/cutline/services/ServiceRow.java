@@ -52,6 +52,7 @@ final class ServiceRow {
    * @param name the name of the service; {@code null} if no service has used the database yet
    * @param stopped why the service has stopped; {@code null} if it hasn't
    * @param accepted how many times a loss of data has been accepted
+   * @param cluster the id of the service's Kafka cluster; {@code null} if it has none yet
    */
   record State(
       String id,
@@ -63,10 +64,11 @@ final class ServiceRow {
       @Nullable String control,
       @Nullable String name,
       @Nullable String stopped,
-      long accepted) {
+      long accepted,
+      @Nullable String cluster) {
 
     private static final String COLUMNS =
-        "id::text, epoch, announced, cut, %s, relay_ready AND %s, control, name, stopped, accepted"
+        "id::text, epoch, announced, cut, %s, relay_ready AND %s, control, name, stopped, accepted, cluster"
             .formatted(HAS_JOINED, IS_VALID);
 
     private static final String QUERY = "SELECT " + COLUMNS + " FROM cutline.service";
@@ -98,7 +100,8 @@ final class ServiceRow {
           row.getString(7),
           row.getString(8),
           row.getString(9),
-          row.getLong(10));
+          row.getLong(10),
+          row.getString(11));
     }
   }
 

@@ -386,6 +386,18 @@ class MembershipTest extends ServiceFixture {
     assertThat(service.broker().controlId(Long.MAX_VALUE)).isEmpty();
   }
 
+  /** Otherwise, the instances that use the new cluster could never take over. */
+  @Test
+  void anInstanceStopsSendingIfItsServiceHasMovedToAnotherCluster() throws Exception {
+    DataSource database = database("left-behind");
+    start("left-behind", database);
+    send(database, "left-behind", "one");
+    awaitEffects(database, "one");
+    execute(database, "UPDATE cutline.service SET cluster = 'new'");
+    String released = "SELECT name FROM cutline.service WHERE relay_until = '-infinity'";
+    await().atMost(TIMEOUT).until(() -> !read(database, released).isEmpty());
+  }
+
   @Test
   void aServiceMovesToAnotherClusterOnlyIfItIsToldTo() throws Exception {
     DataSource database = database("moving");
