@@ -31,8 +31,9 @@ class BankOverSocketsTest {
       assertThat(taken)
           .allSatisfy(snapshot ->
               assertThat(snapshot.snapshot().markers()).isEqualTo(branches * (branches - 1)));
-      // On a busy machine, the first attempt to connect may time out.
-      assertThat(bank.warnings).allMatch(warning -> warning.endsWith("before answering"));
+      // On a busy machine, the first attempt to connect may fail.
+      assertThat(bank.warnings)
+          .allMatch(warning -> warning.matches(".*(before answering|did not answer within).*"));
       assertThat(bank.halted).isEmpty();
     }
   }

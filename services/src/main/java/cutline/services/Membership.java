@@ -240,7 +240,10 @@ final class Membership {
     return new Service.Stopped(identity, reason);
   }
 
-  /** Throws if there has been a join, choice, restore or accepted loss since the last look. */
+  /**
+   * Throws if there has been a join, choice, restore or accepted loss since {@link #identity} was
+   * read.
+   */
   private <T> T write(Transactions.Work<T> change) throws Exception {
     return database.transaction(connection -> {
       ServiceRow.requireServer(connection, identity.server());

@@ -41,7 +41,10 @@ final class OwnCluster {
     }
   }
 
-  /** Call this before joining. Returns the cluster's id. Throws if the database has another one. */
+  /**
+   * Call this before joining. Returns the cluster's id. Throws if the database belongs to a
+   * different cluster.
+   */
   static String record(Database database, Broker broker) throws Exception {
     String id = broker.clusterId();
     String change = "cluster = ? WHERE cluster IS NULL OR cluster = ?";

@@ -161,7 +161,7 @@ class JoinTest extends ServiceFixture {
   }
 
   @Test
-  void aJoinStartsAgainIfTheControlTopicIsDeletedJustBeforeItsEntry() throws Exception {
+  void aServiceDoesNotStopIfTheControlTopicIsDeletedJustBeforeItJoins() throws Exception {
     long epoch = newEpoch();
     try (Member member = new Member("cut-short", CHOOSE);
         Admin admin = member.service.broker().admin()) {
