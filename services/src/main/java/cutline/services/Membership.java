@@ -247,11 +247,8 @@ final class Membership {
   private <T> T write(Transactions.Work<T> change) throws Exception {
     return database.transaction(connection -> {
       ServiceRow.requireServer(connection, identity.server());
-      if (ServiceRow.set(
-              connection,
-              "id = id WHERE %s = ?".formatted(ServiceRow.REVISION),
-              identity.revision())
-          == 0) {
+      String lock = "id = id WHERE %s = ?".formatted(ServiceRow.REVISION);
+      if (ServiceRow.set(connection, lock, identity.revision()) == 0) {
         throw new RelayRight.Lost();
       }
       return change.in(connection);

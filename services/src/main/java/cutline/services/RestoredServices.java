@@ -115,7 +115,7 @@ public final class RestoredServices {
     long current = ServiceRow.state(connection).epoch();
     if (current > epoch || isUsed(identity, backup)) {
       throw new IllegalStateException(
-          "a service or another restore has used the databases while this restore was running");
+          "a service or another restore has used the databases while this restore was running. Repeat the restore to check them again");
     }
     // Another restore of the same backup may have moved this database to an older epoch.
     return !backup.equals(identity.restored()) || current < epoch;
