@@ -21,25 +21,37 @@ final class ArchivedLog {
 
   static void await(Services.Database database, ServicePart part)
       throws SQLException, InterruptedException, BackupException {
-    long until = System.nanoTime() + ARCHIVE_TIMEOUT.toNanos();
     try (Connection connection = database.connect();
         Statement statement = connection.createStatement()) {
       // If the log has just been switched, the position is the start of an unfinished segment.
       String segment = text(statement, "SELECT pg_walfile_name(pg_switch_wal() - 1)");
-      if (Integer.parseInt(segment.substring(0, 8), 16) != part.timeline()) {
-        throw new BackupException(
-            Kind.INCOMPLETE, "another server has taken over, so the pinned position may be lost");
-      }
-      while (text(statement, "SELECT coalesce(last_archived_wal, '') FROM pg_stat_archiver")
-              .compareTo(segment)
-          < 0) {
-        if (System.nanoTime() - until > 0) {
+      String archived = lastArchived(statement, part.timeline());
+      long archivedAt = System.nanoTime();
+      while (archived.compareTo(segment) < 0) {
+        if (System.nanoTime() - archivedAt > ARCHIVE_TIMEOUT.toNanos()) {
           throw new BackupException(
-              Kind.INCOMPLETE, "the database's log was not archived: check archive_command");
+              Kind.INCOMPLETE,
+              "the server has archived none of its log for a minute: check archive_command");
         }
         Thread.sleep(POLL_INTERVAL);
+        String before = archived;
+        archived = lastArchived(statement, part.timeline());
+        archivedAt = archived.equals(before) ? archivedAt : System.nanoTime();
       }
     }
+  }
+
+  /** Checks the timeline each time, because a pooler may send each query to another server. */
+  private static String lastArchived(Statement statement, int timeline)
+      throws SQLException, BackupException {
+    String sql =
+        "SELECT concat(left(pg_walfile_name(pg_current_wal_lsn()), 8), last_archived_wal) FROM pg_stat_archiver";
+    String both = text(statement, sql);
+    if (Integer.parseInt(both.substring(0, 8), 16) != timeline) {
+      throw new BackupException(
+          Kind.INCOMPLETE, "another server has taken over, so the pinned position may be lost");
+    }
+    return both.substring(8);
   }
 
   private static String text(Statement statement, String sql) throws SQLException {

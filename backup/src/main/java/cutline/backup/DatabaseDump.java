@@ -35,10 +35,10 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
   Manifest.Service save(ServicePart part, Backup backup) throws Exception {
     String file = part.service() + ".dump";
     try (locks) { // Don't keep the locks until the other databases have been dumped, too.
-      locks.use("" + part.exported());
+      String snapshot = locks.use("" + part.exported());
       // Read these first, because the connection may be lost during a long dump.
       Map<String, List<String>> roles = DumpedRoles.read(locks.connection());
-      dump(part, backup.file(file), Catalog.read(locks.connection()));
+      dump(snapshot, backup.file(file), Catalog.read(locks.connection()));
       return Manifest.service(part, file, backup.digest(file), roles);
     } catch (SQLException | BackupException e) {
       String gaveWay = locks.watch().reason();
@@ -51,7 +51,7 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
    * lost. Most changes are harmless once {@code pg_dump} has read the schema. It writes nothing
    * before that.
    */
-  private void dump(ServicePart part, Path file, Catalog atCut) throws Exception {
+  private void dump(String snapshot, Path file, Catalog atCut) throws Exception {
     CountDownLatch ended = new CountDownLatch(1);
     FutureTask<Catalog> afterSchema =
         new FutureTask<>(() -> {
@@ -65,7 +65,7 @@ record DatabaseDump(Services.Database database, TableLocks locks) implements Aut
               "pg_dump",
               "--dbname=tcp_user_timeout=60000 " + PostgresTool.TIMEOUTS,
               "--format=custom",
-              "--snapshot=" + part.exported(),
+              "--snapshot=" + snapshot,
               "--lock-wait-timeout=5000",
               "--file=" + file);
     } finally {

@@ -40,7 +40,7 @@ final class PostgresTool {
    * machine has vanished. By default, that takes two hours.
    */
   static final String TIMEOUTS =
-      "keepalives_idle=20 keepalives_interval=10 keepalives_count=4 connect_timeout=60";
+      "keepalives_idle=20 keepalives_interval=10 keepalives_count=4 connect_timeout=20";
 
   private final Map<String, String> environment;
   private final int version;

@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.DriverPropertyInfo;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -74,16 +76,20 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
       };
     }
 
+    /**
+     * Asks the server, because the driver reports only the last error if it tries several hosts.
+     */
     boolean isMissing() throws SQLException {
-      try {
-        connect().close();
-        return false;
-      } catch (SQLException e) {
-        if ("3D000".equals(e.getSQLState())) {
-          return true;
-        }
-        throw e;
+      try (Connection server = maintenance().connect();
+          PreparedStatement query =
+              server.prepareStatement("SELECT FROM pg_database WHERE datname = ?::name")) {
+        query.setString(1, name());
+        return !query.executeQuery().next();
       }
+    }
+
+    String name() throws SQLException {
+      return Objects.requireNonNull(environment().get("PGDATABASE"));
     }
 
     /** Returns the database to connect to when creating this one. */
@@ -95,7 +101,9 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
 
     private Properties properties() {
       Properties properties = new Properties();
-      properties.setProperty("socketTimeout", "60"); // In seconds. The URL can override it.
+      // In seconds. The URL can override both.
+      properties.setProperty("socketTimeout", "60");
+      properties.setProperty("hostRecheckSeconds", "60"); // Don't keep waiting for a dead host.
       if (user != null) {
         properties.setProperty("user", user);
       }
@@ -125,6 +133,8 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
           variables.put("PGTARGETSESSIONATTRS", "read-write");
         }
       }
+      // Unlike the driver, these programs expect an IPv6 address without brackets.
+      variables.computeIfPresent("PGHOST", (_, hosts) -> hosts.replaceAll("[\\[\\]]", ""));
       return variables;
     }
   }

@@ -66,9 +66,10 @@ record TableLocks(Connection connection, LockWatch watch) implements AutoCloseab
    * Continues with the state of an exported PostgreSQL snapshot, and also locks tables that were
    * created after {@link #take}.
    *
+   * @return a new name for the snapshot, which stays valid after the service has released its own
    * @throws BackupException if a dump of this state would be incomplete
    */
-  void use(String snapshot) throws SQLException, BackupException {
+  String use(String snapshot) throws SQLException, BackupException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET TRANSACTION SNAPSHOT '%s'".formatted(snapshot));
       statement.execute("LOCK TABLE %s IN ACCESS SHARE MODE".formatted(text(connection, TABLES)));
@@ -77,6 +78,7 @@ record TableLocks(Connection connection, LockWatch watch) implements AutoCloseab
     if (unreadable != null && !unreadable.isEmpty()) {
       throw new BackupException(Kind.INCOMPLETE, "only a superuser can back up its " + unreadable);
     }
+    return "" + text(connection, "SELECT pg_export_snapshot()");
   }
 
   private static @Nullable String text(Connection connection, String sql) throws SQLException {

@@ -111,6 +111,54 @@ class DumpRestoreTest {
   }
 
   @Test
+  void aUrlMayNameAnIpv6AddressAndAHostThatIsDown() throws Exception {
+    String hosts = "jdbc:postgresql://[::ffff:127.0.0.1]:%d,127.0.0.1:1/".formatted(server.port());
+    Services.Database absent = new Services.Database(hosts + "absent", PostgresCluster.USER);
+    assertThat(absent.isMissing()).isTrue();
+    assertThat(absent.maintenance().isMissing()).isFalse();
+    assertThat(new PostgresTool(absent.maintenance()).run("psql", "-XAtc", "SELECT 7"))
+        .isEqualTo("7");
+  }
+
+  @Test
+  void aDumpCanStartAfterTheServiceHasReleasedItsSnapshot() throws Exception {
+    Services.Database place = database("released", "CREATE TABLE sale AS SELECT 'before' AS item");
+    try (Connection service = place.connect();
+        Statement cut = service.createStatement();
+        TableLocks locks = TableLocks.take(place)) {
+      cut.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
+      ResultSet row = cut.executeQuery("SELECT pg_export_snapshot()");
+      row.next();
+      String pinned = row.getString(1);
+      PostgresTool tool = new PostgresTool(place);
+      tool.run("psql", "--command=UPDATE sale SET item = 'changed'");
+      String snapshot = locks.use(pinned);
+      cut.execute("COMMIT");
+      assertThat(tool.run("pg_dump", "--snapshot=" + snapshot))
+          .contains("before")
+          .doesNotContain("changed");
+    }
+  }
+
+  /** Imitates a pooler that switches to a promoted standby after two queries. */
+  @Test
+  void theWaitForTheArchiveEndsIfAnotherServerTakesOver() throws Exception {
+    Services.Database place =
+        database(
+            "switches",
+            """
+            CREATE SEQUENCE query; ALTER DATABASE switches SET search_path = public, pg_catalog;
+            CREATE FUNCTION pg_walfile_name(pg_lsn) RETURNS text
+              RETURN CASE WHEN nextval('query') <= 2 THEN '00000001' ELSE '00000002' END
+            """);
+    Map<String, Long> none = Map.of();
+    ServicePart part =
+        new ServicePart("orders", null, "0/1", 1, none, none, none, none, 0, 0, null);
+    assertThatThrownBy(() -> ArchivedLog.await(place, part))
+        .hasMessageContaining("another server has taken over");
+  }
+
+  @Test
   void theSettingsOfADatabaseDoNotAffectItsRestore() throws Exception {
     Services.Database origin =
         database(
