@@ -53,6 +53,7 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
     checkServers();
     prepareKey();
     Duration delay = RETRY_DELAY;
+    String reported = null;
     for (int attempt = 1; ; attempt++) {
       try {
         return services.connected(this::attempt);
@@ -61,7 +62,9 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
         if (!mayPass || attempt == MAX_ATTEMPTS) {
           throw e;
         }
-        progress.say("%s. Trying again ...".formatted(e.getMessage()));
+        boolean isSame = Objects.equals(reported, e.getMessage());
+        reported = e.getMessage();
+        progress.say("%s. Trying again ...".formatted(isSame ? "The same problem" : reported));
       }
       Thread.sleep(delay);
       delay = delay.multipliedBy(2);

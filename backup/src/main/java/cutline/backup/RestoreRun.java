@@ -72,10 +72,15 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
     }
     try {
       return services.connected(
-          kafka -> RestoredServices.restart(kafka, services.sources(), manifest.id()));
+          kafka -> RestoredServices.restart(kafka, services.sources(), uniqueName()));
     } catch (IllegalStateException e) {
       throw new BackupException(Kind.CONFIGURATION, "" + e.getMessage(), e);
     }
+  }
+
+  /** Another system with the same services, such as a test system, may have used the same id. */
+  private String uniqueName() {
+    return manifest.id() + " " + manifest.startedAt();
   }
 
   private State restored(String name, Services.Database database) throws Exception {
@@ -89,7 +94,8 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
           throw new BackupException(e.kind(), "%s: %s".formatted(name, e.getMessage()), e);
         }
       }
-      State state = RestoredServices.read(name, database.source(), manifest.id());
+      requireRecovered(name, database);
+      State state = RestoredServices.read(name, database.source(), uniqueName());
       check(state, saved);
       progress.say("%s is restored".formatted(name));
       return state;
@@ -97,6 +103,19 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
       throw Services.databaseFailed(name, e);
     } catch (IllegalStateException e) { // It is another service's database.
       throw new BackupException(Kind.CONFIGURATION, "" + e.getMessage(), e);
+    }
+  }
+
+  private static void requireRecovered(String name, Services.Database database)
+      throws SQLException, BackupException {
+    try (Connection connection = database.connect();
+        Statement statement = connection.createStatement()) {
+      if (statement.executeQuery("SELECT WHERE pg_is_in_recovery()").next()) {
+        throw refused(
+            name,
+            "is still recovering, or is a standby",
+            "try again when \"SELECT pg_is_in_recovery()\" returns f");
+      }
     }
   }
 
@@ -119,15 +138,12 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
 
   /** Checks that the database is in the state in which it was saved for the backup's snapshot. */
   private void check(State state, Manifest.Service saved) throws BackupException {
-    String wrong =
-        state.isUsed()
-            ? state.isRestarted() ? "has been used since it was restored" : "is in use"
-            : !state.isRestarted()
-                    && (state.epoch() != manifest.epoch()
-                        || state.announced() < manifest.number()
-                        || state.cut() >= manifest.number())
-                ? "does not match this backup"
-                : null;
+    String wrong = null;
+    if (state.isUsed()) {
+      wrong = state.isRestarted() ? "has been used since it was restored" : "is in use";
+    } else if (!state.isRestarted() && !matches(state, saved)) {
+      wrong = "does not match this backup";
+    }
     if (wrong != null) {
       throw refused(
           state.part().service(),
@@ -137,6 +153,16 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
                   .formatted(saved.lsn(), saved.timeline())
               : "rename it, or restore to another database");
     }
+  }
+
+  /** A position in the log may include a few more messages than the manifest does. */
+  private boolean matches(State state, Manifest.Service saved) {
+    return state.epoch() == manifest.epoch()
+        && state.announced() >= manifest.number()
+        && state.cut() < manifest.number()
+        && (saved.pin() == Pin.LSN
+            || (state.part().sent().equals(saved.sent())
+                && state.part().received().equals(saved.received())));
   }
 
   private static BackupException refused(String name, String why, String advice) {
@@ -163,8 +189,8 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
         }
       }
     }
-    String name = Objects.requireNonNull(database.environment().get("PGDATABASE"));
-    DumpRestore restore = new DumpRestore(new PostgresTool(database.maintenance()), name, dump);
+    DumpRestore restore =
+        new DumpRestore(new PostgresTool(database.maintenance()), database.name(), dump);
     restore.database(database.isMissing());
     restore.content();
   }

@@ -103,6 +103,12 @@ class BackupTest {
     assertThat(program.waitFor()).isZero();
   }
 
+  /** Returns the manifest of another system's backup with the same name. */
+  private static Manifest namesake(Backup backup) throws Exception {
+    Manifest own = backup.manifest();
+    return Manifest.complete(own.id(), "2026-01-01T00:00:00Z", 1, own.services());
+  }
+
   private static void assertRunsWithAllTheMoney(ServiceBank bank) throws Exception {
     bank.start(1, PAUSE);
     await().atMost(TIMEOUT).until(() -> bank.load().transfers() > TRANSFERS);
@@ -139,6 +145,9 @@ class BackupTest {
       runExample("restore", target);
       epoch = backup.restore(target, false, Progress.NONE); // Repeating a restore is harmless.
       assertThat(backup.restore(target, false, Progress.NONE)).isEqualTo(epoch);
+      assertThatThrownBy(
+              () -> new RestoreRun(backup, namesake(backup), target, Progress.NONE).run())
+          .hasMessageContaining("does not match this backup");
       assertRunsWithAllTheMoney(restored);
       assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
           .hasMessageContaining("has been used since");
@@ -181,6 +190,13 @@ class BackupTest {
     Services target = services(urls, PostgresCluster.USER);
     assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
         .hasMessageContaining("recovery_target_lsn");
+    try (PostgresCluster standby = Objects.requireNonNull(each.get("a")).standby()) {
+      Services early =
+          services(
+              Map.of("a", standby.url("bank"), "b", standby.url("bank")), PostgresCluster.USER);
+      assertThatThrownBy(() -> backup.restore(early, false, Progress.NONE))
+          .hasMessageContaining("the database of a is still recovering");
+    }
     for (Map.Entry<String, Manifest.Service> part : backup.manifest().services().entrySet()) {
       Objects.requireNonNull(each.get(part.getKey())).recover(part.getValue().lsn());
     }
