@@ -3,20 +3,34 @@ package cutline.cli.sidecar;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import cutline.services.Inbox;
-import cutline.services.Service;
 import cutline.services.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import javax.sql.DataSource;
+import java.util.concurrent.FutureTask;
 
 /** Serves a sidecar's health, and its metrics in Prometheus's text format. */
-record Monitor(Service service, DataSource database) {
+final class Monitor {
 
-  private record Reply(int status, String text) {}
+  record Reply(int status, String text) {}
+
+  private final Map<String, Callable<Reply>> pages;
+  private final Map<String, FutureTask<Reply>> running = new ConcurrentHashMap<>();
+
+  Monitor(Callable<Status> status, Callable<Inbox> inbox) {
+    pages =
+        Map.of(
+            "/health", () -> health(status.call()),
+            "/metrics", () -> metrics(status.call(), inbox.call()));
+  }
 
   /** Serves until this process ends. */
   void serve(InetSocketAddress address) throws IOException {
@@ -37,19 +51,29 @@ record Monitor(Service service, DataSource database) {
       if (hasBody) {
         exchange.getResponseBody().write(body);
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  /** Answers one request at a time, so that requests can't use up the database connections. */
-  private synchronized Reply reply(String path) {
+  /**
+   * Requests for the same page share one query, so that they can neither use up the connections nor
+   * pile up while the database is slow.
+   */
+  Reply reply(String path) throws InterruptedException {
+    Callable<Reply> page = pages.get(path);
+    if (page == null) {
+      return new Reply(404, "try /health or /metrics");
+    }
+    FutureTask<Reply> query = running.computeIfAbsent(path, _ -> new FutureTask<>(page));
     try {
-      return switch (path) {
-        case "/health" -> health(service.status());
-        case "/metrics" -> metrics(service.status(), Inbox.of(database));
-        default -> new Reply(404, "try /health or /metrics");
-      };
-    } catch (Exception e) {
-      return new Reply(503, "the database can't be read: " + e.getMessage());
+      query.run(); // Does nothing if another request is running it.
+      return query.get();
+    } catch (ExecutionException e) {
+      return new Reply(
+          503, "the database can't be read: " + Objects.requireNonNull(e.getCause()).getMessage());
+    } finally {
+      running.remove(path, query);
     }
   }
 

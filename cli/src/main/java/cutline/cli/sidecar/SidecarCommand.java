@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class SidecarCommand implements Callable<Integer> {
 
-  /** Enough for the relay, the receiver, a retry, a health check and two backups. */
-  private static final int MAX_CONNECTIONS = 7;
+  /** Enough for the relay, the receiver, a retry, health, metrics and two backups. */
+  private static final int MAX_CONNECTIONS = 8;
 
   private static final int CONNECTION_TIMEOUT_MILLIS = 5_000;
   private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
@@ -90,7 +90,7 @@ public final class SidecarCommand implements Callable<Integer> {
         Service service =
             Service.start(name, database, kafka, MessageHandler.batched(Inbox::add))) {
       if (listen != null) {
-        serve(listen, new Monitor(service, database));
+        serve(listen, new Monitor(service::status, () -> Inbox.of(database)));
       }
       Thread.ofPlatform().daemon().start(() -> retrySetAside(service, database));
       System.out.printf("The sidecar of %s is running. Press Ctrl-C to stop it.%n", name);
