@@ -99,7 +99,7 @@ class ListenersTest {
             new TransactionSynchronization() {
               @Override
               public void afterCommit() {
-                throw new ArithmeticException();
+                throw new StackOverflowError();
               }
             });
       }

@@ -42,8 +42,7 @@ record SpringHandler(
     public void afterCommit() {
       try {
         TransactionSynchronizationUtils.invokeAfterCommit(listeners);
-      } catch (
-          RuntimeException e) { // The message has taken effect, so it must not count as failed.
+      } catch (Throwable e) { // The message has taken effect, so it must not count as failed.
         System.getLogger(SpringHandler.class.getName())
             .log(Level.WARNING, "a listener has failed after a message was committed", e);
       }
