@@ -61,8 +61,14 @@ final class StandIn implements AutoCloseable {
         } else if (state.stopped() != null) {
           throw new IllegalStateException("it has stopped, because " + state.stopped());
         } else if ((state = right.take(LOCK_TIMEOUT)) != null) {
-          act(state);
-          return;
+          try {
+            act(state);
+            return;
+          } catch (RelayRight.Lost e) { // A frozen instance may have finished its join first.
+            if (ready.isDone()) {
+              throw e;
+            }
+          }
         }
       } while (!released.await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS));
     } catch (Exception e) {

@@ -216,6 +216,24 @@ class JoinTest extends ServiceFixture {
   }
 
   @Test
+  void aBackupTriesAgainIfItsJoinIsOvertaken() throws Exception {
+    try (Member member =
+            new Member(
+                "overtaken",
+                "UPDATE cutline.service SET control = 'deleted', relay_until = '-infinity'");
+        StandIn backup =
+            new StandIn("overtaken", member.database, member.service.broker(), member.topic)) {
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> member.entries().stream().anyMatch(e -> e.kind().equals(ControlTopic.CLAIM)));
+      member.database.transaction(
+          connection -> ServiceRow.set(connection, "accepted = accepted + 1"));
+      assertThat(backup.await(System.nanoTime() + TIMEOUT.toNanos())).isNull();
+    }
+  }
+
+  @Test
   void aServiceResumesAfterItsDatabaseServerRestarts() throws Exception {
     DataSource database = database("restarted");
     start("restarted", database);
