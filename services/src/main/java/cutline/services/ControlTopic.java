@@ -13,6 +13,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * The Kafka topic that announces new services and snapshots, and collects the services' parts of
@@ -97,17 +98,27 @@ final class ControlTopic implements AutoCloseable {
   List<Entry> read(Duration atMost) {
     List<Entry> entries = new ArrayList<>();
     for (ConsumerRecord<String, byte[]> record : consumer.poll(atMost)) {
-      if (record.offset() < lastRead) { // Don't treat old entries as new ones.
-        throw new KafkaException("the newest entries in %s were lost".formatted(partition.topic()));
-      }
+      requireNotBehind(record.offset());
       lastRead = record.offset() + 1;
       if (record.key() != null && record.value() != null) {
         String text = new String(record.value(), StandardCharsets.UTF_8);
         entries.add(new Entry(record.offset() + 1, record.key(), text, record.timestamp()));
       }
     }
+    try {
+      requireNotBehind(consumer.position(partition, Duration.ZERO));
+    } catch (TimeoutException e) {
+      // The client is still asking Kafka for its position. The next call will check it.
+    }
     entries.removeIf(entry -> !entry.isWellFormed());
     return entries;
+  }
+
+  /** If Kafka loses entries, its client silently goes back, and new entries reuse their numbers. */
+  private void requireNotBehind(long offset) {
+    if (offset < lastRead) {
+      throw new KafkaException("the newest entries in %s were lost".formatted(partition.topic()));
+    }
   }
 
   /** Returns the matching entries with numbers above {@code after}, up to {@code last}. */

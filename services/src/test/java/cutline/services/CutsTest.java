@@ -323,6 +323,20 @@ class CutsTest extends ServiceFixture {
     }
   }
 
+  /** Otherwise, a relay would skip a copy's claim, which gets the number of a lost entry. */
+  @Test
+  void aReaderNoticesLostEntriesBeforeNewOnesAreAdded() throws Exception {
+    try (ControlTopic control =
+        new ControlTopic(new Broker(Servers.KAFKA.settings()), newEpoch())) {
+      control.seekAfter(1);
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> control.read(Duration.ofMillis(100)))
+                  .hasMessageContaining("were lost"));
+    }
+  }
+
   /** No relay is running here, so each wait ends when the cut is skipped. */
   @Test
   void aHeaderWithAMadeUpNumberWaitsOnlyForRealSnapshots() throws Exception {

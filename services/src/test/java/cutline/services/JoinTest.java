@@ -219,10 +219,10 @@ class JoinTest extends ServiceFixture {
   void aBackupTriesAgainIfItsJoinIsOvertaken() throws Exception {
     try (Member member =
             new Member(
-                "overtaken",
+                "outrun",
                 "UPDATE cutline.service SET control = 'deleted', relay_until = '-infinity'");
         StandIn backup =
-            new StandIn("overtaken", member.database, member.service.broker(), member.topic)) {
+            new StandIn("outrun", member.database, member.service.broker(), member.topic)) {
       await()
           .atMost(TIMEOUT)
           .until(
@@ -230,6 +230,7 @@ class JoinTest extends ServiceFixture {
       member.database.transaction(
           connection -> ServiceRow.set(connection, "accepted = accepted + 1"));
       assertThat(backup.await(System.nanoTime() + TIMEOUT.toNanos())).isNull();
+      assertThat(backup.accepted()).isOne();
     }
   }
 

@@ -330,7 +330,7 @@ class ServiceTest extends ServiceFixture {
     astray.close();
     execute(
         database,
-        "UPDATE cutline.service SET epoch = %d, joined = NULL, cluster = NULL, announced = 0, cut = 0"
+        "UPDATE cutline.service SET epoch = %d, joined = NULL, cluster = NULL, announced = 0, cut = 0, stopped = NULL"
             .formatted(epoch));
     execute(database, "DELETE FROM cutline.topic");
     start("astray", database);
