@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +48,10 @@ public record Backup(Path directory) {
       return entries
           .filter(entry -> !entry.toString().endsWith(UNFINISHED))
           .filter(entry -> Files.isRegularFile(entry.resolve(Manifest.FILE)))
-          .sorted(Comparator.comparing(Backup::sortKey).reversed())
           .map(Backup::new)
+          .map(backup -> Map.entry(backup.sortKey(), backup))
+          .sorted(Map.Entry.<String, Backup>comparingByKey().reversed())
+          .map(Map.Entry::getValue)
           .toList();
     }
   }
@@ -100,12 +101,16 @@ public record Backup(Path directory) {
         : "was changed, or is not signed with the key in " + key.file();
   }
 
-  /**
-   * Pads the numbers in a backup's name with zeros, so that backup 1.9 sorts before backup 1.17.
-   */
-  private static String sortKey(Path path) {
+  /** Pads the numbers in the id with zeros, so that backup 1.9 sorts before backup 1.17. */
+  private String sortKey() {
+    String id;
+    try {
+      id = manifest().id(); // The directory may have been renamed.
+    } catch (BackupException e) {
+      id = "" + directory.getFileName();
+    }
     return NUMBER
-        .matcher("" + path.getFileName())
+        .matcher(id)
         .replaceAll(
             number -> "0".repeat(Math.max(0, 19 - number.group().length())) + number.group());
   }

@@ -28,6 +28,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
 
 /** Takes one backup. */
 record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
@@ -62,9 +64,12 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
         if (!mayPass || attempt == MAX_ATTEMPTS) {
           throw e;
         }
-        boolean isSame = Objects.equals(reported, e.getMessage());
-        reported = e.getMessage();
-        progress.say("%s. Trying again ...".formatted(isSame ? "The same problem" : reported));
+        Manifest aborted = e.aborted();
+        String reason = aborted == null ? e.getMessage() : aborted.reason();
+        String said =
+            Objects.equals(reason, reported) ? "Failed for the same reason" : e.getMessage();
+        progress.say("%s. Trying again ...".formatted(said));
+        reported = reason;
       }
       Thread.sleep(delay);
       delay = delay.multipliedBy(2);
@@ -253,30 +258,39 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
       Backup backup,
       Map<String, Manifest.Service> saved)
       throws InterruptedException {
-    SortedMap<String, Future<Manifest.Service>> running = new TreeMap<>();
-    try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      parts.forEach((name, part) ->
-          running.put(
-              name,
-              threads.submit(() -> {
-                DatabaseDump dump = dumps.get(name);
-                if (dump != null) {
-                  return dump.save(part, backup);
+    SortedMap<String, FutureTask<Manifest.Service>> running = new TreeMap<>();
+    parts.forEach((name, part) ->
+        running.put(
+            name,
+            new FutureTask<>(() -> save(part, dumps.get(name), backup)) {
+              @Override
+              protected void done() {
+                if (state() == State.FAILED) { // The other dumps could take hours, for nothing.
+                  running.values().forEach(other -> other.cancel(true));
                 }
-                ArchivedLog.await(Objects.requireNonNull(services.services().get(name)), part);
-                return Manifest.service(part);
-              })));
+              }
+            }));
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      running.values().forEach(threads::execute);
       progress.show(running, backup.directory());
     }
     List<String> reasons = new ArrayList<>();
-    for (Map.Entry<String, Future<Manifest.Service>> each : running.entrySet()) {
-      try {
-        saved.put(each.getKey(), each.getValue().get());
-      } catch (ExecutionException e) {
-        Throwable cause = Objects.requireNonNull(e.getCause());
-        reasons.add("%s: %s".formatted(each.getKey(), cause.getMessage()));
+    running.forEach((name, work) -> {
+      if (work.state() == Future.State.SUCCESS) {
+        saved.put(name, work.resultNow());
+      } else if (work.state() == Future.State.FAILED) {
+        reasons.add("%s: %s".formatted(name, work.exceptionNow().getMessage()));
       }
-    }
+    });
     return reasons;
+  }
+
+  private Manifest.Service save(ServicePart part, @Nullable DatabaseDump dump, Backup backup)
+      throws Exception {
+    if (dump != null) {
+      return dump.save(part, backup);
+    }
+    ArchivedLog.await(Objects.requireNonNull(services.services().get(part.service())), part);
+    return Manifest.service(part);
   }
 }

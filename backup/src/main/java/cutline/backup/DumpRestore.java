@@ -134,7 +134,7 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
             "--output=/dev/null",
             "--set=ON_ERROR_STOP=1",
             connectTo(where));
-    FutureTask<String> errors = PostgresTool.errors(psql);
+    FutureTask<String> errors = PostgresTool.read(psql.getErrorStream());
     String failure = "";
     try (OutputStream out = psql.getOutputStream()) {
       script.writeTo(out);

@@ -3,6 +3,7 @@ package cutline.backup;
 import cutline.backup.BackupException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,9 +96,10 @@ final class PostgresTool {
     List<String> guarded = new ArrayList<>(List.of("sh", "-c", GUARD));
     guarded.addAll(command);
     Process process = started(guarded);
-    try {
-      FutureTask<String> errors = errors(process);
-      String output = text(process.getInputStream());
+    // If this thread is interrupted, closing the input ends the program.
+    try (OutputStream _ = process.getOutputStream()) {
+      FutureTask<String> errors = read(process.getErrorStream());
+      FutureTask<String> output = read(process.getInputStream());
       if (process.waitFor() != 0) {
         List<String> lines = errors.get().lines().toList();
         throw new BackupException(
@@ -107,17 +109,19 @@ final class PostgresTool {
                 .findFirst()
                 .orElse(command.getFirst() + " failed"));
       }
-      return output;
+      return output.get();
     } catch (IOException | ExecutionException e) {
       throw new BackupException(Kind.SERVER, command.getFirst() + ": " + e.getMessage());
+    } finally {
+      process.onExit().join();
     }
   }
 
-  /** Reads the error output on another thread, because the program would block on a full pipe. */
-  static FutureTask<String> errors(Process process) {
-    FutureTask<String> errors = new FutureTask<>(() -> text(process.getErrorStream()));
-    Thread.ofPlatform().daemon().start(errors);
-    return errors;
+  /** Reads a program's output on another thread, because the program would block on a full pipe. */
+  static FutureTask<String> read(InputStream in) {
+    FutureTask<String> text = new FutureTask<>(() -> text(in));
+    Thread.ofPlatform().daemon().start(text);
+    return text;
   }
 
   static String text(InputStream in) throws IOException {

@@ -78,7 +78,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
     }
   }
 
-  /** Another system with the same services, such as a test system, may have used the same id. */
+  /** Returns a name that no other backup has. A test system's backup may have the same id. */
   private String uniqueName() {
     return manifest.id() + " " + manifest.startedAt();
   }
@@ -87,6 +87,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
     Manifest.Service saved = Objects.requireNonNull(manifest.services().get(name));
     try {
       if (saved.file() != null && isEmpty(name, database)) {
+        requireRecovered(name, database.maintenance());
         Poolers.refuse(name, database.isMissing() ? database.maintenance() : database);
         try {
           restore(database, saved, backup.file(saved.file()));
@@ -155,7 +156,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
     }
   }
 
-  /** A position in the log may include a few more messages than the manifest does. */
+  /** Compares channels only for dumps, because a position in the log may include later messages. */
   private boolean matches(State state, Manifest.Service saved) {
     return state.epoch() == manifest.epoch()
         && state.announced() >= manifest.number()

@@ -64,7 +64,7 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
     /** Adds the options on which backups depend. The driver uses an option's last value. */
     private String fullUrl() {
       String options = "autosave=never&ApplicationName=" + APPLICATION.replace(' ', '+');
-      return url + (url.contains("?") ? "&" : "?") + options;
+      return url.replace("=preferPrimary", "=primary") + (url.contains("?") ? "&" : "?") + options;
     }
 
     DataSource source() {
@@ -76,15 +76,21 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
       };
     }
 
-    /**
-     * Asks the server, because the driver reports only the last error if it tries several hosts.
-     */
     boolean isMissing() throws SQLException {
-      try (Connection server = maintenance().connect();
-          PreparedStatement query =
-              server.prepareStatement("SELECT FROM pg_database WHERE datname = ?::name")) {
-        query.setString(1, name());
-        return !query.executeQuery().next();
+      try {
+        connect().close();
+        return false;
+      } catch (SQLException e) {
+        // Ask the server. If the driver has tried several hosts, it reports only the last error.
+        try (Connection server = maintenance().connect();
+            PreparedStatement query =
+                server.prepareStatement("SELECT FROM pg_database WHERE datname = ?::name")) {
+          query.setString(1, name());
+          if (query.executeQuery().next()) {
+            throw e;
+          }
+          return true;
+        }
       }
     }
 
@@ -129,7 +135,7 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
         } else if (option.name.equals("ssl") && ("" + option.value).matches("|true")) {
           variables.putIfAbsent("PGSSLMODE", "verify-full");
         } else if (option.name.equals("targetServerType")
-            && ("" + option.value).matches("primary|master|preferPrimary")) {
+            && ("" + option.value).matches("primary|master")) {
           variables.put("PGTARGETSESSIONATTRS", "read-write");
         }
       }

@@ -66,7 +66,8 @@ record TableLocks(Connection connection, LockWatch watch) implements AutoCloseab
    * Continues with the state of an exported PostgreSQL snapshot, and also locks tables that were
    * created after {@link #take}.
    *
-   * @return a new name for the snapshot, which stays valid after the service has released its own
+   * @return a new name for the snapshot, which is valid until these locks are closed, even if the
+   *     service has released the snapshot
    * @throws BackupException if a dump of this state would be incomplete
    */
   String use(String snapshot) throws SQLException, BackupException {

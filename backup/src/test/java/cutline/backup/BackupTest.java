@@ -142,6 +142,13 @@ class BackupTest {
     long epoch;
     try (ServiceBank restored = new ServiceBank(again, kafka.settings())) {
       Services target = services(server, "again", PostgresCluster.USER);
+      Services.Database byHand = Objects.requireNonNull(target.services().get("bank0"));
+      PostgresTool tool = new PostgresTool(byHand);
+      tool.run("pg_restore", "--dbname=again0", "" + backup.file("bank0.dump"));
+      tool.run("psql", "-c", "INSERT INTO cutline.sent VALUES ('stranger', 0, 1)");
+      assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
+          .hasMessageContaining("bank0 does not match this backup");
+      tool.run("psql", "-c", "DELETE FROM cutline.sent WHERE receiver = 'stranger'");
       runExample("restore", target);
       epoch = backup.restore(target, false, Progress.NONE); // Repeating a restore is harmless.
       assertThat(backup.restore(target, false, Progress.NONE)).isEqualTo(epoch);
@@ -162,6 +169,25 @@ class BackupTest {
       assertThatThrownBy(() -> Backup.take(moved, backups, Pin.DUMP, Progress.NONE))
           .hasMessageContaining(id + " belongs to other services");
     }
+  }
+
+  private void assertAFailureEndsTheOtherWork(Services services) throws Exception {
+    servers.getFirst().execute("ALTER SYSTEM SET archive_command = ''");
+    servers.getFirst().execute("SELECT pg_reload_conf()");
+    Services.Database last =
+        new Services.Database(servers.getLast().url("bank"), PostgresCluster.USER);
+    new PostgresTool(last).run("psql", "-c", "REVOKE ALL ON FUNCTION pg_switch_wal FROM backup");
+    Progress once =
+        new Progress() {
+          @Override
+          public void say(String sentence) {
+            if (sentence.contains("pg_switch_wal")) {
+              throw new IllegalStateException(sentence);
+            }
+          }
+        };
+    assertThatThrownBy(() -> Backup.take(services, directory, Pin.LSN, once))
+        .hasMessageContaining("was aborted: b: ");
   }
 
   @Tag("long")
@@ -185,6 +211,7 @@ class BackupTest {
       for (int i = 0; i < 3; i++) {
         Backup.take(services, directory, Pin.LSN, Progress.NONE);
       }
+      assertAFailureEndsTheOtherWork(services);
     }
     Backup backup = Backup.list(directory).getLast();
     Services target = services(urls, PostgresCluster.USER);

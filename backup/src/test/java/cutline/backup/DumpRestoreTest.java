@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -138,6 +139,16 @@ class DumpRestoreTest {
           .contains("before")
           .doesNotContain("changed");
     }
+  }
+
+  @Test
+  void anInterruptEndsAProgram() throws Exception {
+    PostgresTool tool = new PostgresTool(place(server, "postgres"));
+    FutureTask<String> slow =
+        new FutureTask<>(() -> tool.run("psql", "-c", "SELECT pg_sleep(3600)"));
+    Thread.ofPlatform().daemon().start(slow).interrupt();
+    assertThatThrownBy(() -> slow.get(1, TimeUnit.MINUTES))
+        .hasCauseInstanceOf(InterruptedException.class);
   }
 
   /** Imitates a pooler that switches to a promoted standby after two queries. */

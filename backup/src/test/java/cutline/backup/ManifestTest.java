@@ -60,9 +60,10 @@ class ManifestTest {
     for (String id : new String[] {"1.9", "1.17"}) {
       write(id, backup(id, part, part).json());
     }
+    write("before-upgrade", backup("1.12", part, part).json());
     assertThat(Backup.list(directory))
         .extracting(backup -> backup.manifest().id())
-        .containsExactly("1.17", "1.9");
+        .containsExactly("1.17", "1.12", "1.9");
   }
 
   @Test

@@ -35,9 +35,10 @@ record BackupProgress(PrintWriter out, boolean isTerminal) implements Progress {
       for (Map.Entry<String, ? extends Future<?>> each : running.entrySet()) {
         String name = each.getKey();
         boolean isNew = !done.containsKey(name);
+        boolean isDone = each.getValue().isDone(); // Ask first, or the last line could be outdated.
         String line =
             isNew ? line(each, directory.resolve(name + ".dump"), started) : done.get(name);
-        if (isNew && each.getValue().isDone()) {
+        if (isNew && isDone) {
           done.put(name, line);
         }
         if (isTerminal || (isNew && done.containsKey(name))) {
@@ -59,7 +60,8 @@ record BackupProgress(PrintWriter out, boolean isTerminal) implements Progress {
         switch (each.getValue().state()) {
           case RUNNING -> "...";
           case SUCCESS -> "done";
-          case FAILED, CANCELLED -> "failed";
+          case FAILED -> "failed";
+          case CANCELLED -> "ended";
         };
     return String.format(
         Locale.ROOT,

@@ -38,7 +38,9 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class SidecarCommand implements Callable<Integer> {
 
-  /** Enough for the relay, the receiver, a retry, health, metrics and two backups. */
+  /**
+   * Enough for the relay, the receiver, a retry, the inbox watch, health, metrics and two backups.
+   */
   private static final int MAX_CONNECTIONS = 8;
 
   private static final int CONNECTION_TIMEOUT_MILLIS = 5_000;
