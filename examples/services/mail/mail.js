@@ -21,7 +21,7 @@ async function connect() {
   db.on("notification", () => wake());
   await db.connect();
   await db.query("LISTEN cutline_inbox");
-  await db.query("SET default_transaction_isolation = 'read committed'"); // Or instances would conflict.
+  await db.query("SET default_transaction_isolation = 'read committed'"); // Otherwise, instances conflict.
   await db.query("SET idle_in_transaction_session_timeout = '10s'"); // In case this process freezes.
   await db.query("SET tcp_user_timeout = '10s'"); // In case it freezes while reading a large result.
   await db.query("SET lock_timeout = '10s'"); // In case it freezes while waiting for a lock.

@@ -18,7 +18,7 @@ def connect():
     db = psycopg2.connect("connect_timeout=20 keepalives_idle=20 tcp_user_timeout=60000", cursor_factory=NamedTupleCursor)
     with db, db.cursor() as sql:
         sql.execute("LISTEN cutline_inbox")
-        sql.execute("SET default_transaction_isolation = 'read committed'")  # Or instances would conflict.
+        sql.execute("SET default_transaction_isolation = 'read committed'")  # Otherwise, instances conflict.
         sql.execute("SET idle_in_transaction_session_timeout = '10s'")  # In case this process freezes.
         sql.execute("SET tcp_user_timeout = '10s'")  # In case it freezes while reading a large result.
         sql.execute("SET lock_timeout = '10s'")  # In case it freezes while waiting for a lock.
