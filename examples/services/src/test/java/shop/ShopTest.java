@@ -18,6 +18,8 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -135,6 +137,8 @@ class ShopTest {
             ids(payments.getBean(DataSource.class), "SELECT order_id FROM payment"));
     assertThat(client.get().uri(url(orders) + "/actuator/health").retrieve().body(String.class))
         .contains("\"setAside\":0");
+    Gauge setAside = orders.getBean(MeterRegistry.class).get("cutline.messages.set.aside").gauge();
+    await().atMost(Duration.ofMinutes(1)).until(() -> setAside.value() == 0);
   }
 
   @Test

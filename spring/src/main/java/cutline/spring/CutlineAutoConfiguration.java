@@ -3,14 +3,9 @@ package cutline.spring;
 import cutline.services.MessageHandler;
 import cutline.services.Service;
 import cutline.services.Status;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.function.ToDoubleFunction;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.callback.Callback;
@@ -40,6 +35,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 public class CutlineAutoConfiguration {
 
   @Bean
+  @Lazy(false) // It must see each transaction from its start.
   Messages cutlineMessages(DataSource database, PlatformTransactionManager transactions) {
     return new Messages(target(database), transactions);
   }
@@ -128,31 +124,7 @@ public class CutlineAutoConfiguration {
 
     @Bean
     MeterBinder cutlineMetrics(Service service) {
-      return registry ->
-          Map.<String, ToDoubleFunction<Status>>of(
-                  "cutline.messages.unconfirmed",
-                  Status::unconfirmed,
-                  "cutline.messages.oldest.seconds",
-                  status -> status.oldest().toSeconds(),
-                  "cutline.messages.set.aside",
-                  Status::setAside,
-                  "cutline.backup.age.seconds",
-                  ServiceMetrics::backupAge)
-              .forEach((name, figure) ->
-                  Gauge.builder(name, service, each -> of(each, figure)).register(registry));
-    }
-
-    private static double backupAge(Status status) {
-      Instant last = status.lastBackup();
-      return last == null ? Double.NaN : Duration.between(last, Instant.now()).toSeconds();
-    }
-
-    private static double of(Service service, ToDoubleFunction<Status> figure) {
-      try {
-        return figure.applyAsDouble(service.status());
-      } catch (Exception e) {
-        return Double.NaN; // The health check reports this error.
-      }
+      return new StatusMetrics(service);
     }
   }
 }

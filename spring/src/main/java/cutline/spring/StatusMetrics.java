@@ -1,0 +1,70 @@
+package cutline.spring;
+
+import cutline.services.Service;
+import cutline.services.Status;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes a service's status as gauges. If the database doesn't answer, they share one query and
+ * its timeout, so that the application's other metrics can still be collected.
+ */
+final class StatusMetrics implements MeterBinder {
+
+  /** Prometheus waits 10 seconds by default. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final Service service;
+  private @Nullable FutureTask<Status> query;
+  private long until;
+
+  StatusMetrics(Service service) {
+    this.service = service;
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    Map.<String, ToDoubleFunction<Status>>of(
+            "cutline.messages.unconfirmed",
+            Status::unconfirmed,
+            "cutline.messages.oldest.seconds",
+            status -> status.oldest().toSeconds(),
+            "cutline.messages.set.aside",
+            Status::setAside,
+            "cutline.backup.age.seconds",
+            StatusMetrics::backupAge)
+        .forEach((name, figure) ->
+            Gauge.builder(name, this, each -> each.read(figure)).register(registry));
+  }
+
+  private static double backupAge(Status status) {
+    Instant last = status.lastBackup();
+    return last == null ? Double.NaN : Duration.between(last, Instant.now()).toSeconds();
+  }
+
+  private synchronized double read(ToDoubleFunction<Status> figure) {
+    if (query == null || query.isDone()) {
+      query = new FutureTask<>(service::status);
+      until = System.nanoTime() + TIMEOUT.toNanos();
+      Thread.ofPlatform().daemon().start(query);
+    }
+    try {
+      return figure.applyAsDouble(query.get(until - System.nanoTime(), TimeUnit.NANOSECONDS));
+    } catch (ExecutionException | TimeoutException e) {
+      return Double.NaN; // The health check reports the error.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Double.NaN;
+    }
+  }
+}
