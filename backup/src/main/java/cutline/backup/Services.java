@@ -86,11 +86,13 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
             PreparedStatement query =
                 server.prepareStatement("SELECT FROM pg_database WHERE datname = ?::name")) {
           query.setString(1, name());
-          if (query.executeQuery().next()) {
-            throw e;
+          if (!query.executeQuery().next()) {
+            return true;
           }
-          return true;
+        } catch (SQLException other) {
+          throw "3D000".equals(e.getSQLState()) ? other : e;
         }
+        throw e;
       }
     }
 

@@ -81,8 +81,9 @@ public final class Service implements AutoCloseable {
   private volatile boolean isOpen = true;
 
   /**
-   * Starts an instance of a service. The instance runs until it is closed. A service's very first
-   * start needs Kafka, and fails if Kafka doesn't answer within a minute.
+   * Starts an instance of a service. The instance runs until it is closed, but its threads don't
+   * keep the JVM alive. A service's very first start needs Kafka, and fails if Kafka doesn't answer
+   * within a minute.
    *
    * @param name the service's name, which all its instances share. It has 1 to 64 letters, digits,
    *     underscores and hyphens
