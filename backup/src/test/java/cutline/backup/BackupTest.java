@@ -161,6 +161,7 @@ class BackupTest {
     }
     assertThatThrownBy(() -> Backup.take(services, backups, Pin.DUMP, Progress.NONE))
         .hasMessageContaining("restored to other databases");
+    assertThatThrownBy(services::losses).hasMessageContaining("restored to other databases");
     Services moved = services(server, "again", PostgresCluster.BACKUP);
     for (String id : List.of(epoch + ".9000", "9000.1")) {
       try (UnfinishedBackup unfinished = new UnfinishedBackup(backups, id)) {

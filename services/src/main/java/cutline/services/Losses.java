@@ -120,7 +120,7 @@ public final class Losses {
     List<ServiceRow.State> states = ServiceSnapshots.states(databases);
     epoch = states.getFirst().epoch();
     OwnCluster.require(databases, broker);
-
+    ServiceSnapshots.requireNotReplaced(states, broker);
     for (ServiceRow.State state : states) {
       if (state.isActive() && !OwnCluster.hasControlTopic(state, broker)) {
         throw new IllegalStateException(state.name() + ": " + StandIn.OTHER_KAFKA);

@@ -249,8 +249,8 @@ final class Relay implements Service.Loop {
       if (now - began > RelayRight.TERM.dividedBy(2).toNanos() && now - warnAt > 0) {
         warnAt = now + WARNING_INTERVAL.toNanos();
         service.warn(
-            "searching for new messages is slow. If this continues, end old transactions and dumps,"
-                + " which keep the database from cleaning up cutline.outbox");
+            "searching for new messages is slow. If this continues, end whatever keeps the database from"
+                + " cleaning up cutline.outbox: an old or prepared transaction, a dump, a replication slot or a standby's query");
       }
     }
   }

@@ -71,11 +71,7 @@ public final class ServiceSnapshots implements AutoCloseable {
     announced = announced(states);
     broker = Broker.patient(kafka);
     OwnCluster.require(this.databases, broker);
-    if (states.stream().noneMatch(ServiceRow.State::isActive) && broker.newestEpoch(true) > epoch) {
-      throw new IllegalStateException(
-          "the services have been restored to other databases, so back up those. If you have"
-              + " returned to these databases, start a service first");
-    }
+    requireNotReplaced(states, broker);
     controlId = broker.createControl(epoch);
     control = new ControlTopic(broker, epoch);
   }
@@ -99,6 +95,16 @@ public final class ServiceSnapshots implements AutoCloseable {
               + " \"If you give up a restore\" in docs/restore.md");
     }
     return states;
+  }
+
+  /** Throws if a later epoch has been used, unless a service is still running in this one. */
+  static void requireNotReplaced(List<ServiceRow.State> states, Broker broker) throws Exception {
+    if (states.stream().noneMatch(ServiceRow.State::isActive)
+        && broker.newestEpoch(true) > states.getFirst().epoch()) {
+      throw new IllegalStateException(
+          "the services have been restored to other databases, so connect to those. If you have"
+              + " returned to these databases, see \"If you give up a restore\" in docs/restore.md");
+    }
   }
 
   static long announced(List<ServiceRow.State> states) {
