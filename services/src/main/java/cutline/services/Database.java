@@ -251,7 +251,7 @@ final class Database {
       boolean isBatch)
       throws Exception {
     connection.setNetworkTimeout(Runnable::run, 2 * (int) handlerTimeout.toMillis());
-    try (AutoCloseable unused = () -> OpenCopy.refuse(connection);
+    try (AutoCloseable unused = () -> DriverConnection.refuseOpenCopy(connection);
         HandlerConnection own = new HandlerConnection(connection, isBatch)) {
       handler.handle(own.connection(), sender, message);
     } catch (VirtualMachineError e) {
@@ -323,8 +323,9 @@ final class Database {
   /**
    * Runs {@code repair} in a new transaction if a failed handler has committed by itself. It can do
    * that if it bypasses its connection and closes the library's cursor. Call this only if the
-   * library hasn't tried to commit. Some drivers reconnect by themselves, so the id may belong to
-   * another transaction: {@code repair} must check that the library's own change has committed.
+   * library hasn't tried to commit. Some drivers reconnect by themselves, and the id may then
+   * belong to another transaction. So pass the {@link DriverConnection} on which the transaction
+   * began, or let {@code repair} check that the library's own change has committed.
    */
   static void ifCommitted(Connection connection, long transaction, Work<?> repair)
       throws Exception {

@@ -5,6 +5,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -32,9 +33,11 @@ final class HandlerConnection implements AutoCloseable {
   /** The SQLSTATE of a refused commit. The transaction is over, so nothing refuses the next one. */
   private static final String REFUSED_COMMIT = "2D000";
 
+  private static final String CONNECTION_FAILURE = "08006";
   private static final String MUST_NOT_END = "a message handler must not end its own transaction";
 
   private final Connection connection;
+  private final Connection session;
   private final boolean isBatch;
 
   /** Held while a statement runs, so that {@link #close} waits for the end of the statement. */
@@ -45,8 +48,9 @@ final class HandlerConnection implements AutoCloseable {
   /** Why the transaction must not commit, even if the handler has caught the exception. */
   private volatile @Nullable String reason;
 
-  HandlerConnection(Connection connection, boolean isBatch) {
+  HandlerConnection(Connection connection, boolean isBatch) throws SQLException {
     this.connection = connection;
+    session = DriverConnection.of(connection);
     this.isBatch = isBatch;
   }
 
@@ -59,15 +63,27 @@ final class HandlerConnection implements AutoCloseable {
    * change the database after the handler's transaction was rolled back.
    */
   @Override
-  public void close() {
+  public void close() throws SQLException {
     running.writeLock().lock();
     try {
       isClosed = true;
       if (reason != null) {
         throw new IllegalStateException(reason);
       }
+      requireSameSession();
     } finally {
       running.writeLock().unlock();
+    }
+  }
+
+  /**
+   * Some drivers reconnect by themselves, which would let a handler continue without its
+   * transaction.
+   */
+  private void requireSameSession() throws SQLException {
+    if (session.isClosed() && !connection.isClosed()) {
+      throw new SQLException(
+          "the message's transaction has lost its connection", CONNECTION_FAILURE);
     }
   }
 
@@ -97,6 +113,8 @@ final class HandlerConnection implements AutoCloseable {
             if (isClosed && !name.equals("close")) {
               throw new IllegalStateException(
                   "the message handler has ended, so its connection can no longer be used");
+            } else if (name.startsWith("execute")) {
+              requireSameSession();
             }
             Object result = method.invoke(target, arguments);
             Class<?> returned = method.getReturnType();

@@ -34,6 +34,7 @@ final class KeepAlive implements AutoCloseable {
   private final Runnable onTimeout;
   private final Callable<Boolean> isLost;
   private volatile @Nullable Connection connection;
+  private volatile @Nullable Connection pinged;
   private volatile @Nullable Future<?> ping;
   private long ticks;
   private Runnable onStuck = () -> {};
@@ -63,7 +64,8 @@ final class KeepAlive implements AutoCloseable {
    * Pings {@code used} until {@link #close}, because a framework may take long before it commits. A
    * ping is an empty statement, so it does no harm if it comes after the commit.
    */
-  Connection start(Connection used) {
+  Connection start(Connection used) throws SQLException {
+    pinged = DriverConnection.of(used); // A wrapper could reconnect without the handler noticing.
     connection = used;
     RUNNING.add(this);
     return used;
@@ -86,7 +88,7 @@ final class KeepAlive implements AutoCloseable {
   }
 
   private boolean ping() throws SQLException {
-    Connection used = connection;
+    Connection used = pinged;
     return used != null && used.isValid(0);
   }
 
@@ -127,6 +129,7 @@ final class KeepAlive implements AutoCloseable {
   public void close() {
     RUNNING.remove(this);
     connection = null;
+    pinged = null;
     Future<?> last = ping;
     if (last != null) {
       last.cancel(true); // It would wait forever for an open COPY.

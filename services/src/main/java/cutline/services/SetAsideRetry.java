@@ -137,6 +137,7 @@ final class SetAsideRetry {
     private void handle(Connection connection, Message message) throws Exception {
       Message copy = // The handler may change the payload.
           new Message(message.type(), message.key(), message.headers(), message.payload().clone());
+      Connection session = DriverConnection.of(connection);
       boolean hasReturned = false;
       try {
         database.call(handler, connection, waiting.sender(), copy, false);
@@ -145,7 +146,7 @@ final class SetAsideRetry {
       } catch (Throwable e) {
         if (!hasReturned || Database.hasSkippedCommit(e)) {
           Database.ifCommitted(
-              connection,
+              session,
               transaction,
               own ->
                   isPutBack = SetAside.putBack(own, waiting.id(), waiting.sender(), message) > 0);

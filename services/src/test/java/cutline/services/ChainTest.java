@@ -24,6 +24,7 @@ import org.postgresql.PGConnection;
 
 class ChainTest extends ServiceFixture {
 
+  private static final String END_SESSION = "SELECT pg_terminate_backend(pg_backend_pid())";
   private static final String POSITIONS = "SELECT number FROM cutline.received ORDER BY partition";
 
   private final Queue<ConsumerRecord<String, byte[]>> records = new ArrayDeque<>();
@@ -176,9 +177,7 @@ class ChainTest extends ServiceFixture {
             + " GRANT EXECUTE ON FUNCTION public.pg_xact_status TO PUBLIC");
     MessageHandler handler =
         (connection, _, _) -> {
-          var _ =
-              catchException(
-                  () -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())"));
+          var _ = catchException(() -> run(connection, END_SESSION));
         };
     for (DataSource source : List.of(database, reconnecting(database))) {
       assertThatThrownBy(() -> delivery(service, source, handler).handle(chain(database)))
@@ -189,6 +188,31 @@ class ChainTest extends ServiceFixture {
     assertThat(new SetAsideRetry(new Database(reconnecting(database)), handler, _ -> {}).run())
         .isZero();
     assertThat(reasons(database)).singleElement().asString().doesNotContain(SetAside.COMMITTED);
+    MessageHandler overtaken =
+        (connection, sender, message) -> {
+          handler.handle(connection, sender, message);
+          execute(database, "DELETE FROM cutline.set_aside"); // Another instance handles it.
+        };
+    new SetAsideRetry(new Database(reconnecting(database)), overtaken, _ -> {}).run();
+    assertThat(reasons(database)).isEmpty();
+  }
+
+  @Test
+  void aHandlerCannotContinueInANewSession() throws Exception {
+    DataSource database = database("chain-new-session");
+    Service service = afterFirstMessages("chain-new-session", database);
+    List<String> states = new ArrayList<>();
+    MessageHandler handler =
+        (connection, _, _) -> {
+          for (String sql : List.of(END_SESSION, "SELECT 1")) {
+            states.add(Errors.state(catchException(() -> run(connection, sql))));
+          }
+        };
+    states.add(
+        Errors.state(
+            catchException(
+                () -> delivery(service, reconnecting(database), handler).handle(chain(database)))));
+    assertThat(states).containsExactly("57P01", "08006", "08006");
   }
 
   /** Imitates a driver that silently replaces a lost connection. */
