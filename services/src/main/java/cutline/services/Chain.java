@@ -67,12 +67,12 @@ final class Chain {
       database.handled(connection, records.size() == 1);
       return null;
     }
+    Connection session = DriverConnection.of(connection);
     Arrival after;
     try {
       after = Received.commitAndArrive(database, connection, next, arrival.state());
     } catch (SQLException e) {
-      if (!Database.hasSkippedCommit(e)
-          && Database.hasCommitted(connection, arrival.transaction())) {
+      if (!Database.hasSkippedCommit(e) && Database.hasCommitted(session, arrival.transaction())) {
         return null; // The error belongs to the next message, whose channel may be locked.
       }
       throw e;

@@ -323,9 +323,8 @@ final class Database {
   /**
    * Runs {@code repair} in a new transaction if a failed handler has committed by itself. It can do
    * that if it bypasses its connection and closes the library's cursor. Call this only if the
-   * library hasn't tried to commit. Some drivers reconnect by themselves, and the id may then
-   * belong to another transaction. So pass the {@link DriverConnection} on which the transaction
-   * began, or let {@code repair} check that the library's own change has committed.
+   * library hasn't tried to commit. Some drivers reconnect by themselves, so pass the {@link
+   * DriverConnection} on which the transaction began.
    */
   static void ifCommitted(Connection connection, long transaction, Work<?> repair)
       throws Exception {

@@ -252,6 +252,7 @@ final class Delivery {
     boolean isNext = arrival.isNext() || isFirst;
     if (isNext) {
       String why = reason == null ? arrival.reason() : reason;
+      Connection session = DriverConnection.of(connection);
       try {
         if (why == null) {
           call(connection, incoming, arrival, false);
@@ -259,7 +260,7 @@ final class Delivery {
           SetAside.put(database, connection, origin, numbered.number(), incoming.message(), why);
         }
       } catch (Throwable e) {
-        setAsideIfCommitted(connection, incoming, e);
+        setAsideIfCommitted(session, incoming, e);
         throw new Refused(true, e);
       }
     }

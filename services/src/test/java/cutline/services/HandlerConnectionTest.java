@@ -20,7 +20,10 @@ class HandlerConnectionTest {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {Connection.class},
-            (_, _, arguments) -> {
+            (_, method, arguments) -> {
+              if (method.getReturnType() == boolean.class) {
+                return false;
+              }
               passedOn.add(arguments[0]);
               return null;
             });

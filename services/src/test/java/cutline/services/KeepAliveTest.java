@@ -12,13 +12,13 @@ class KeepAliveTest {
 
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void aDeadConnectionThatCannotBeClosedIsAbandoned() {
+  void aDeadConnectionThatCannotBeClosedIsAbandoned() throws Exception {
     CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
     Object blocked =
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {Connection.class},
-            (self, method, arguments) -> abandoned.get());
+            (self, method, arguments) -> method.getName().equals("isClosed") || abandoned.get());
     try (KeepAlive keepAlive = new KeepAlive(Database.HANDLER_TIMEOUT, () -> {}, () -> true)) {
       keepAlive.ifStuck(() -> abandoned.complete(true)).start((Connection) blocked);
       keepAlive.check(true);
