@@ -137,19 +137,31 @@ final class Outbox {
     return found;
   }
 
-  /** Stores the channels, numbers and predecessors of messages that had none. */
-  static int number(Connection connection, List<Row> rows) throws SQLException {
-    return Database.update(
-        connection,
-        """
-        UPDATE cutline.outbox o
-        SET partition = n.partition, number = n.number, previous = n.previous
-        FROM unnest(?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[]) AS n (id, partition, number, previous) WHERE o.id = n.id
-        """,
-        Database.column(rows, Row::id),
-        Database.column(rows, row -> row.channel().partition()),
-        Database.column(rows, Row::number),
-        Database.column(rows, Row::previous));
+  /**
+   * Stores the channels, numbers and predecessors of messages that had none.
+   *
+   * @throws IllegalStateException if a message had a number already, and would take effect twice
+   */
+  static void number(Connection connection, List<Row> rows) throws SQLException {
+    long numbered =
+        Database.number(
+            connection,
+            """
+            WITH changed AS (
+              UPDATE cutline.outbox o
+              SET partition = n.partition, number = coalesce(o.number, n.number), previous = n.previous
+              FROM unnest(?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[]) AS n (id, partition, number, previous) WHERE o.id = n.id
+              RETURNING o.number = n.number AS is_new)
+            SELECT count(*) FROM changed WHERE is_new
+            """,
+            Database.column(rows, Row::id),
+            Database.column(rows, row -> row.channel().partition()),
+            Database.column(rows, Row::number),
+            Database.column(rows, Row::previous));
+    if (numbered < rows.size()) {
+      throw new IllegalStateException(
+          "outdated rows were read from cutline.outbox: if this continues, check that no proxy sends queries to a standby");
+    }
   }
 
   /** Returns a channel's messages with numbers above {@code after}, up to {@code last}. */

@@ -65,6 +65,24 @@ class RelayTest extends ServiceFixture {
     assertThat(read(database, "SELECT number FROM cutline.outbox")).containsExactly("1");
   }
 
+  /** A proxy may send the search to a standby, where the message has no number yet. */
+  @Test
+  void aMessageNeverGetsASecondNumber() throws Exception {
+    DataSource source = database("numbered-once");
+    Database database = new Database(source);
+    send(source, "other", "one");
+    Outbox.Row row =
+        database.transaction(own -> Outbox.unnumbered(own, new Horizon(), 0)).getFirst();
+    execute(source, "UPDATE cutline.outbox SET partition = 0, number = 1");
+    Transactions.Work<?> again =
+        connection -> {
+          Outbox.number(connection, List.of(row.numbered(new ChannelName("other", 0), 2, 0)));
+          return row;
+        };
+    assertThatThrownBy(() -> database.transaction(again)).hasMessageContaining("outdated rows");
+    assertThat(read(source, "SELECT number FROM cutline.outbox")).containsExactly("1");
+  }
+
   @Test
   void aMessageFromASlowTransactionIsNotSkipped() throws Exception {
     DataSource database = database("slow");
