@@ -72,7 +72,8 @@ final class Chain {
     try {
       after = Received.commitAndArrive(database, connection, next, arrival.state());
     } catch (SQLException e) {
-      if (!Database.hasSkippedCommit(e) && Database.hasCommitted(session, arrival.transaction())) {
+      if (!Database.hasSkippedCommit(e)
+          && Database.hasCommitted(connection, session, arrival.transaction())) {
         return null; // The error belongs to the next message, whose channel may be locked.
       }
       throw e;

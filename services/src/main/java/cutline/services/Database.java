@@ -307,28 +307,30 @@ final class Database {
   }
 
   /**
-   * Rolls back the connection's current transaction, and returns whether an earlier one on the same
-   * connection has committed. Returns false if that is unknown. After a crash, PostgreSQL may give
-   * the id to a new transaction, so never ask on another connection.
+   * Rolls back the connection's current transaction, and returns whether an earlier one in the same
+   * session has committed. Returns false if that is unknown. After a crash, PostgreSQL may give the
+   * id to a new transaction, so the answer of any other session doesn't count.
+   *
+   * @param session the {@link DriverConnection} on which the transaction began
    */
-  static boolean hasCommitted(Connection connection, long transaction) {
+  static boolean hasCommitted(Connection connection, Connection session, long transaction) {
     String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
     try {
-      return number(connection, sql, transaction) > 0;
+      return number(connection, sql, transaction) > 0 && !session.isClosed();
     } catch (SQLException e) {
       return false;
     }
   }
 
   /**
-   * Runs {@code repair} in a new transaction if a failed handler has committed by itself. It can do
-   * that if it bypasses its connection and closes the library's cursor. Call this only if the
-   * library hasn't tried to commit. Some drivers reconnect by themselves, so pass the {@link
-   * DriverConnection} on which the transaction began.
+   * Runs {@code repair} in a new transaction if a failed handler {@link #hasCommitted} by itself.
+   * It can do that if it bypasses its connection and closes the library's cursor. Call this only if
+   * the library hasn't tried to commit.
    */
-  static void ifCommitted(Connection connection, long transaction, Work<?> repair)
+  static void ifCommitted(
+      Connection connection, Connection session, long transaction, Work<?> repair)
       throws Exception {
-    if (hasCommitted(connection, transaction)) {
+    if (hasCommitted(connection, session, transaction)) {
       update(connection, OWN);
       repair.in(connection);
       update(connection, "COMMIT");

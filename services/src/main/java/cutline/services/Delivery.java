@@ -29,7 +29,8 @@ final class Delivery {
   private static final String SET_ASIDE =
       "a message from %s will be set aside (see cutline.set_aside): %s";
 
-  private record Running(ChannelName origin, Numbered message, long transaction) {}
+  private record Running(
+      ChannelName origin, Numbered message, Connection session, long transaction) {}
 
   static final class Refused extends Exception {
     private static final long serialVersionUID = 1;
@@ -252,7 +253,6 @@ final class Delivery {
     boolean isNext = arrival.isNext() || isFirst;
     if (isNext) {
       String why = reason == null ? arrival.reason() : reason;
-      Connection session = DriverConnection.of(connection);
       try {
         if (why == null) {
           call(connection, incoming, arrival, false);
@@ -260,7 +260,7 @@ final class Delivery {
           SetAside.put(database, connection, origin, numbered.number(), incoming.message(), why);
         }
       } catch (Throwable e) {
-        setAsideIfCommitted(session, incoming, e);
+        setAsideIfCommitted(connection, incoming, e);
         throw new Refused(true, e);
       }
     }
@@ -274,6 +274,7 @@ final class Delivery {
     if (failed != null) {
       Database.ifCommitted(
           connection,
+          failed.session(),
           failed.transaction(),
           own -> {
             long number = failed.message().number();
@@ -315,7 +316,8 @@ final class Delivery {
   private void call(
       Connection connection, Incoming entry, Received.Arrival arrival, boolean isBatch)
       throws Exception {
-    running = new Running(entry.origin(), entry.numbered(), arrival.transaction());
+    Connection session = DriverConnection.of(connection);
+    running = new Running(entry.origin(), entry.numbered(), session, arrival.transaction());
     database.call(handler, connection, entry.origin().peer(), entry.message(), isBatch);
     if (isReplaced) { // The handler may have stopped halfway when it was interrupted.
       throw new InterruptedException("the handler was interrupted");

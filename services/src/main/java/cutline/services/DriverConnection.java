@@ -26,13 +26,21 @@ final class DriverConnection {
 
   /**
    * Returns the driver's connection, or {@code connection} if it has none. After a failure, some
-   * wrappers continue in a new session, but the driver's connection stays closed.
+   * wrappers continue in a new session, but the driver's connection stays closed. Never run a
+   * transaction's statements on it, because the pool may have lent it to someone else in the
+   * meantime.
    */
   static Connection of(Connection connection) throws SQLException {
-    return GET_NOTIFICATIONS != null
-            && !connection.isClosed()
-            && connection.isWrapperFor(GET_NOTIFICATIONS.getDeclaringClass())
-            && connection.unwrap(GET_NOTIFICATIONS.getDeclaringClass()) instanceof Connection own
+    if (GET_NOTIFICATIONS == null || connection.isClosed()) {
+      return connection;
+    }
+    Class<?> driver = GET_NOTIFICATIONS.getDeclaringClass();
+    Connection outer = connection;
+    // Tomcat's pool doesn't look inside the connection that it wraps.
+    if (!outer.isWrapperFor(driver) && outer.isWrapperFor(Connection.class)) {
+      outer = outer.unwrap(Connection.class);
+    }
+    return outer.isWrapperFor(driver) && outer.unwrap(driver) instanceof Connection own
         ? own
         : connection;
   }

@@ -88,8 +88,10 @@ final class KeepAlive implements AutoCloseable {
   }
 
   private boolean ping() throws SQLException {
-    Connection used = pinged;
-    return used != null && used.isValid(0);
+    Connection lent = connection;
+    Connection session = pinged;
+    // Asking the pool also shows it that the connection is still in use.
+    return lent != null && session != null && !lent.isClosed() && session.isValid(0);
   }
 
   private void giveUp() {

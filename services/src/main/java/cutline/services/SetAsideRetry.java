@@ -146,6 +146,7 @@ final class SetAsideRetry {
       } catch (Throwable e) {
         if (!hasReturned || Database.hasSkippedCommit(e)) {
           Database.ifCommitted(
+              connection,
               session,
               transaction,
               own ->

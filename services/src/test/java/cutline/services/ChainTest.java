@@ -215,6 +215,43 @@ class ChainTest extends ServiceFixture {
     assertThat(states).containsExactly("57P01", "08006", "08006");
   }
 
+  /** {@link KeepAlive} returns the connection of a handler that hangs. */
+  @Test
+  void aLateHandlerLeavesTheNextUserOfItsConnectionAlone() throws Exception {
+    DataSource database = database("chain-lent");
+    Service service = afterFirstMessages("chain-lent", database);
+    List<Connection> lent = new ArrayList<>();
+    DataSource watched =
+        (DataSource)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {DataSource.class},
+                (_, _, _) -> {
+                  lent.add(database.getConnection());
+                  return lent.getLast();
+                });
+    List<Connection> next = new ArrayList<>();
+    MessageHandler handler =
+        (_, sender, _) -> {
+          Connection session = DriverConnection.of(lent.getLast());
+          lent.getLast().rollback();
+          lent.getLast().close();
+          do {
+            next.add(database.getConnection());
+          } while (!DriverConnection.of(next.getLast()).equals(session));
+          next.getLast().setAutoCommit(false);
+          store(next.getLast(), sender, message("key", "the application's own"));
+          throw new IOException("late");
+        };
+    assertThatThrownBy(() -> delivery(service, watched, handler).handle(chain(database)))
+        .hasRootCauseMessage("late");
+    next.getLast().commit();
+    for (Connection each : next) {
+      each.close();
+    }
+    assertThat(read(database, "SELECT what FROM effect")).contains("the application's own");
+  }
+
   /** Imitates a driver that silently replaces a lost connection. */
   private static DataSource reconnecting(DataSource database) {
     ClassLoader loader = ChainTest.class.getClassLoader();
