@@ -35,11 +35,9 @@ final class DriverConnection {
       return connection;
     }
     Class<?> driver = GET_NOTIFICATIONS.getDeclaringClass();
-    Connection outer = connection;
-    // Tomcat's pool doesn't look inside the connection that it wraps.
-    if (!outer.isWrapperFor(driver) && outer.isWrapperFor(Connection.class)) {
-      outer = outer.unwrap(Connection.class);
-    }
+    // Tomcat's pool doesn't look inside the connection that it wraps, but its metadata leads there.
+    Connection outer =
+        connection.isWrapperFor(driver) ? connection : connection.getMetaData().getConnection();
     return outer.isWrapperFor(driver) && outer.unwrap(driver) instanceof Connection own
         ? own
         : connection;

@@ -131,7 +131,9 @@ final class Retries {
     Postponed before = postponed.getOrDefault(partition, new Postponed(now, now, ""));
     Postponed after =
         new Postponed(
-            before.since(), now, "messages have been waiting for seconds: " + Errors.text(why));
+            before.since(),
+            now,
+            "messages have been waiting for several seconds: " + Errors.text(why));
     postponed.put(partition, after);
     if (after.isLong() && !before.isLong()) {
       log.accept(after.reason());

@@ -21,8 +21,8 @@ class HandlerConnectionTest {
             getClass().getClassLoader(),
             new Class<?>[] {Connection.class},
             (_, method, arguments) -> {
-              if (method.getReturnType() == boolean.class) {
-                return false;
+              if (method.getName().equals("isClosed")) {
+                return true; // There is no real connection behind this one.
               }
               passedOn.add(arguments[0]);
               return null;
