@@ -36,7 +36,9 @@ final class BackupListCommand implements Callable<Integer> {
     for (Backup backup : Backup.list(directory)) {
       try {
         Manifest manifest = backup.manifest();
-        out.println(json ? manifest.json() : BackupText.line(manifest));
+        String name = "" + backup.directory().getFileName();
+        String renamed = name.equals(manifest.id()) ? "" : "   in " + Untrusted.line(name);
+        out.println(json ? manifest.json() : BackupText.line(manifest) + renamed);
         last = last == null ? manifest : last;
       } catch (BackupException e) {
         spec.commandLine().getErr().println(Untrusted.line("" + e.getMessage()));

@@ -61,11 +61,11 @@ record BackupProgress(PrintWriter out, boolean isTerminal) implements Progress {
           case RUNNING -> "...";
           case SUCCESS -> "done";
           case FAILED -> "failed";
-          case CANCELLED -> "ended";
+          case CANCELLED -> "canceled";
         };
     return String.format(
         Locale.ROOT,
-        "%-16s %-6s %s %6.1f s",
+        "%-16s %-8s %s %6.1f s",
         each.getKey(),
         state,
         size(file),

@@ -56,8 +56,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
         json
             ? "{\"schema\":\"cutline.backup-restored/1\",\"id\":\"%s\",\"epoch\":%d}"
                 .formatted(manifest.id(), epoch)
-            : "All %d services have been restored from backup %s (epoch %d). You can start them now."
-                .formatted(manifest.services().size(), manifest.id(), epoch));
+            : "All services have been restored from backup %s (epoch %d). You can start them now."
+                .formatted(manifest.id(), epoch));
     return ExitCode.OK;
   }
 }

@@ -38,14 +38,16 @@ class BackupFilesTest {
 
   @Test
   void listsBackupsAndNamesDamagedOnes() throws Exception {
-    write("1.9");
+    Files.move(Path.of(write("1.9")), directory.resolve("before-upgrade"));
     write("1.17");
     write("1.18", "{}");
     Said said = Said.by("backup", "list", "" + directory);
     assertThat(said.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
     assertThat(said.err()).contains("1.18").hasLineCount(1);
     assertThat(said.out().lines()).hasSize(3);
-    assertThat(said.out()).startsWith("Backup 1.17 ").contains("The latest backup is ");
+    assertThat(said.out())
+        .startsWith("Backup 1.17 ")
+        .contains("in before-upgrade", "The latest backup is ");
   }
 
   @Test
