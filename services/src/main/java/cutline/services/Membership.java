@@ -69,6 +69,11 @@ final class Membership {
           + CHOOSE
           + " in this one";
 
+  private static final String TOPIC_EXISTS =
+      "service %s already uses another database, or its topic was created in advance. Only if no service with this name has ever run in this Kafka cluster,"
+          + " run \"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, control = 'none', stopped = NULL\"."
+          + " Otherwise, that statement could make the service handle old messages again";
+
   private static final String EMPTY_SCHEMA =
       "the cutline schema in this database is new, so the service would handle its old messages again."
           + " Stop the application, save any rows in cutline.outbox, replace the schema with the one from the previous database,"
@@ -184,6 +189,9 @@ final class Membership {
     }
     boolean isOther = before != null && owner != null && !owner.id().equals(identity.id());
     boolean isLost = isOther && owner != null && isOlder(owner, topic);
+    if (before == null && isKnown && owner == null) {
+      throw stopped(TOPIC_EXISTS.formatted(service) + WAY_OUT);
+    }
     if (before == null ? isKnown : !isChosen && isOther && !isLost) {
       throw belongsToAnother(topic);
     }

@@ -294,6 +294,20 @@ class MembershipTest extends ServiceFixture {
     assertThat(stopped(first)).isNull();
   }
 
+  @Test
+  void aNewServiceWhoseTopicWasCreatedInAdvanceIsToldHowToContinue() throws Exception {
+    DataSource database = database("provisioned");
+    Broker broker = new Broker(Servers.KAFKA.settings());
+    Service unstarted =
+        new Service("provisioned", new Database(database), broker, ServiceFixture::store);
+    broker.create(unstarted.epoch(), "provisioned");
+    String reason = awaitStopped(start("provisioned", database));
+    assertThat(reason).contains("created in advance");
+    execute(database, reason.split("\"", -1)[1]);
+    send(database, "provisioned", "one");
+    awaitEffects(database, "one");
+  }
+
   /** The database's address may lead to the original and to a copy in turns. */
   @Test
   void aReasonDoesNotStopAnotherDatabaseOrOneThatHasBeenRepaired() throws Exception {
