@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
+import org.hibernate.engine.spi.SessionImplementor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -215,6 +216,33 @@ class ListenersTest {
           .hasSize(2)
           .allSatisfy(refusal -> assertThat(refusal).hasMessageContaining("has already ended"));
       send(application, "in time");
+    }
+  }
+
+  /** Hibernate calls its own listeners before Spring knows that the transaction has ended. */
+  @Test
+  void hibernatesListenersCanSendOnlyBeforeTheCommit() throws Exception {
+    try (PostgresCluster postgres = new PostgresCluster();
+        KafkaBroker kafka = new KafkaBroker();
+        ConfigurableApplicationContext application = start(postgres, kafka, true)) {
+      JdbcTemplate database = application.getBean(JdbcTemplate.class);
+      database.execute(TABLES);
+      EntityManager entities = application.getBean(EntityManager.class);
+      List<Throwable> refusals = new ArrayList<>();
+      Audit audit = new Audit();
+      audit.callback = () -> send(application, "in time");
+      application.getBean(TransactionTemplate.class).executeWithoutResult(status -> {
+        entities.persist(audit);
+        entities
+            .unwrap(SessionImplementor.class)
+            .getTransaction()
+            .runAfterCompletion(
+                outcome -> refusals.add(catchThrowable(() -> send(application, "late"))));
+      });
+      assertThat(refusals.getFirst()).hasMessageContaining("has already ended");
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> database.queryForList("TABLE effect", String.class).contains("in time"));
     }
   }
 

@@ -6,18 +6,25 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 /** Sends messages to other services in Spring transactions. */
 public class Messages {
+
+  private static final boolean HAS_JPA =
+      ClassUtils.isPresent(
+          "org.springframework.orm.jpa.EntityManagerHolder", Messages.class.getClassLoader());
 
   /**
    * The end of this thread's innermost transaction. Spring still runs some listeners in an ended
@@ -117,9 +124,7 @@ public class Messages {
   public void send(String receiver, Message message) {
     End end = innermost.get();
     if (end != null && end.isReached) {
-      throw new IllegalTransactionStateException(
-          "the transaction has already ended: send the message before the commit, or in a new"
-              + " transaction (REQUIRES_NEW)");
+      throw alreadyEnded();
     }
     ConnectionCallback<Boolean> send =
         connection -> {
@@ -128,7 +133,25 @@ public class Messages {
         };
     transaction.execute(status -> {
       HandlerTransactions.requireTransactionIn(source);
+      if (hasEndedInJpa()) {
+        throw alreadyEnded();
+      }
       return database.execute(send);
     });
+  }
+
+  /** Hibernate runs its listeners after the commit, but before Spring learns of the commit. */
+  private boolean hasEndedInJpa() {
+    return HAS_JPA
+        && transaction.getTransactionManager() instanceof ResourceTransactionManager manager
+        && TransactionSynchronizationManager.getResource(manager.getResourceFactory())
+            instanceof EntityManagerHolder holder
+        && !holder.getEntityManager().getTransaction().isActive();
+  }
+
+  private static IllegalTransactionStateException alreadyEnded() {
+    return new IllegalTransactionStateException(
+        "the transaction has already ended: send the message before the commit, or in a new"
+            + " transaction (REQUIRES_NEW)");
   }
 }
