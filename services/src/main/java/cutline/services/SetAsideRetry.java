@@ -37,19 +37,13 @@ final class SetAsideRetry {
 
   /** Returns how many messages have been handled. */
   int run() throws Exception {
-    String sql =
-        "SELECT id, sender, coalesce(sender || ' ' || key, id::text), %s FROM cutline.set_aside ORDER BY id"
-            .formatted(ServiceRow.SERVER);
-    Database.Row<Waiting> waiting =
-        row -> new Waiting(row.getLong(1), row.getString(2), row.getString(3), row.getString(4));
     database.requireReady();
     Set<String> refused = new HashSet<>();
     int taken = 0;
     int before;
     do { // Meanwhile, later messages with the same keys may have been set aside.
       before = taken;
-      for (Waiting each :
-          database.transaction(connection -> Database.query(connection, waiting, sql))) {
+      for (Waiting each : database.transaction(SetAsideRetry::waiting)) {
         if (refused.contains(each.order())) {
           continue;
         }
@@ -76,6 +70,24 @@ final class SetAsideRetry {
       }
     } while (taken > before);
     return taken;
+  }
+
+  /**
+   * Lists the messages, and makes the transaction's commit wait until they are on disk. Otherwise,
+   * a crash could undo their rows, and give their ids to other messages.
+   */
+  private static List<Waiting> waiting(Connection connection) throws SQLException {
+    List<Waiting> all =
+        Database.query(
+            connection,
+            row ->
+                new Waiting(row.getLong(1), row.getString(2), row.getString(3), row.getString(4)),
+            "SELECT id, sender, coalesce(sender || ' ' || key, id::text), %s FROM cutline.set_aside ORDER BY id"
+                .formatted(ServiceRow.SERVER));
+    if (!all.isEmpty()) {
+      ServiceRow.durableState(connection);
+    }
+    return all;
   }
 
   private final class Attempt {

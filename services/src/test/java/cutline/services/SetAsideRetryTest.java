@@ -40,6 +40,24 @@ class SetAsideRetryTest extends ServiceFixture {
     assertThat(taken).isEqualTo(2);
   }
 
+  /** A crash could undo a row that isn't on disk, and give its id to another message. */
+  @Test
+  void aRetryTakesOnlyMessagesThatAreOnDisk() throws Exception {
+    DataSource source = database("retried-early");
+    String written =
+        read(
+                source,
+                "SET LOCAL synchronous_commit = off;"
+                    + " INSERT INTO cutline.set_aside (sender, type, headers, payload, reason)"
+                    + " VALUES ('a', 'text', '{}', '', 'a bug') RETURNING pg_current_wal_insert_lsn()")
+            .getFirst();
+    String isOnDisk = "SELECT pg_current_wal_flush_lsn() > '%s'".formatted(written);
+    List<String> answers = new ArrayList<>();
+    MessageHandler asking = (connection, sender, message) -> answers.addAll(read(source, isOnDisk));
+    new SetAsideRetry(new Database(source), asking, line -> {}).run();
+    assertThat(answers).containsExactly("t");
+  }
+
   @Test
   void aRetryIsRefusedInADatabaseThatMayBeTheWrongOne() throws Exception {
     DataSource database = database("retried-copy");
