@@ -85,6 +85,8 @@ final class SetAsideRetry {
             "SELECT id, sender, coalesce(sender || ' ' || key, id::text), %s FROM cutline.set_aside ORDER BY id"
                 .formatted(ServiceRow.SERVER));
     if (!all.isEmpty()) {
+      // Don't wait for a standby, which may be offline. Each attempt notices a failover anyway.
+      Database.update(connection, "SET LOCAL synchronous_commit = local");
       ServiceRow.durableState(connection);
     }
     return all;
