@@ -48,6 +48,23 @@ class OutageTest extends ServiceFixture {
     }
   }
 
+  /** A session that waits for the standby stays, even after its client has given up. */
+  @Test
+  void aRetryReachesItsHandlerWhileASynchronousStandbyIsOffline() throws Exception {
+    setAside(database("unreplicated"), "key", "one");
+    try (PostgresCluster server = Servers.POSTGRES.standby()) {
+      server.execute("ALTER SYSTEM SET synchronous_standby_names = 'offline'");
+      server.execute("SELECT pg_reload_conf(), pg_promote()");
+      DataSource source = server.database("unreplicated");
+      MessageHandler aborting =
+          (connection, sender, message) -> {
+            throw new SetAsideRetry.Aborted("the handler was called");
+          };
+      assertThatThrownBy(new SetAsideRetry(new Database(source), aborting, line -> {})::run)
+          .hasMessage("the handler was called");
+    }
+  }
+
   @Test
   void aMessageIsNotBlamedIfItsHandlerHangsBecauseOfAnOutage() throws Exception {
     DataSource source = database("outage");
