@@ -70,7 +70,7 @@ final class Membership {
           + " in this one";
 
   private static final String TOPIC_EXISTS =
-      "service %s already uses another database, or its topic was created in advance. Only if no service with this name has ever run in this Kafka cluster,"
+      " already uses another database, or its topic was created in advance. Only if no service with this name has ever run in this Kafka cluster,"
           + " run \"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, control = 'none', stopped = NULL\"."
           + " Otherwise, that statement could make the service handle old messages again";
 
@@ -190,7 +190,7 @@ final class Membership {
     boolean isOther = before != null && owner != null && !owner.id().equals(identity.id());
     boolean isLost = isOther && owner != null && isOlder(owner, topic);
     if (before == null && isKnown && owner == null) {
-      throw stopped(TOPIC_EXISTS.formatted(service) + WAY_OUT);
+      throw stopped("service " + service + TOPIC_EXISTS + WAY_OUT);
     }
     if (before == null ? isKnown : !isChosen && isOther && !isLost) {
       throw belongsToAnother(topic);
