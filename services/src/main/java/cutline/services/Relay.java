@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -96,7 +97,6 @@ final class Relay implements Service.Loop {
 
   private final Service service;
   private final Database database;
-  private final RelayRight right;
   private final Map<ChannelName, Channel> channels = new HashMap<>();
   private final Map<String, Boolean> receivers = new ConcurrentHashMap<>();
 
@@ -108,6 +108,7 @@ final class Relay implements Service.Loop {
   /** The database's id when this instance last recorded its URL there. */
   private @Nullable String urlAddedTo;
 
+  private RelayRight right;
   private @Nullable Set<String> topics;
   private Horizon horizon = new Horizon();
   private long announced;
@@ -151,6 +152,8 @@ final class Relay implements Service.Loop {
       return null;
     }
     service.broker().createControl(service.epoch()); // Throws if Kafka can't be reached.
+    // Use a new id, because a statement from an earlier attempt may still reach the database.
+    right = new RelayRight(database, UUID.randomUUID().toString());
     return right.take(TAKEOVER_TIMEOUT);
   }
 

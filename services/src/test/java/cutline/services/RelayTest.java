@@ -243,4 +243,21 @@ class RelayTest extends ServiceFixture {
     start("tardy", tardy);
     awaitEffects(tardy, "one");
   }
+
+  /** After a network outage, TCP may still deliver a statement that the client has given up on. */
+  @Test
+  @Tag("long")
+  void aLateAttemptToTakeOverDoesNotDisturbTheSameInstance() throws Exception {
+    DataSource database = database("retransmitted");
+    start("retransmitted", database);
+    send(database, "retransmitted", "one");
+    awaitEffects(database, "one");
+    String first = read(database, "SELECT relay FROM cutline.service").getFirst();
+    execute(database, "UPDATE cutline.service SET relay_until = '-infinity'");
+    send(database, "retransmitted", "two");
+    awaitEffects(database, "one", "two");
+    new ServiceRow.RelayRight(new Database(database), first).take(TIMEOUT);
+    send(database, "retransmitted", "three");
+    awaitEffects(database, "one", "two", "three");
+  }
 }
