@@ -320,7 +320,9 @@ final class Relay implements Service.Loop {
         topics = participant.topics(); // A faulty service may send to thousands of names.
       }
       String reason =
-          "service %s has never been started, or its topic was lost"
+          "service %s has never been started in epoch "
+              + service.epoch()
+              + ", or its topic was lost"
               + (topics == null ? "" : " or is hidden by Kafka's ACLs");
       try {
         exists =

@@ -92,7 +92,7 @@ public final class ServiceSnapshots implements AutoCloseable {
     if (states.stream().mapToLong(ServiceRow.State::epoch).distinct().count() > 1) {
       throw new IllegalStateException(
           "some databases were restored from a backup and others were not: restore them all, or see"
-              + " \"If you give up a restore\" in docs/restore.md");
+              + " \"If a new service is in the wrong epoch\" in docs/restore.md");
     }
     return states;
   }
