@@ -256,7 +256,9 @@ final class Receiver implements Service.Loop {
   Receiver replacement() {
     delivery.markReplaced();
     retries.end(Retries.ALL_PARTITIONS); // Another instance may get the message that is waiting.
-    return new Receiver(service, database, cuts, handler, retries);
+    Receiver next = new Receiver(service, database, cuts, handler, retries);
+    next.messagesUntilBatch = UNBATCHED_AFTER_FAILURE; // A slow batch may be the reason.
+    return next;
   }
 
   /** Returns whether a batch was tried. If it has committed, its records are removed. */

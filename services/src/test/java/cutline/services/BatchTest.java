@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -129,5 +130,29 @@ class BatchTest extends ServiceFixture {
     awaitEffects(
         database, IntStream.range(0, 500).mapToObj(i -> i + "=" + i).toArray(String[]::new));
     assertThat(hasHung).isTrue();
+  }
+
+  @Test
+  @Tag("long")
+  void afterABatchIsInterruptedTheNextMessagesAreHandledOneAtATime() throws Exception {
+    DataSource database = database("cut-batch");
+    AtomicInteger batches = new AtomicInteger();
+    String isBatch = "SELECT count(*) WHERE current_setting('lock_timeout') = '100ms'";
+    start(
+        "cut-batch",
+        database,
+        MessageHandler.batched((connection, sender, message) -> {
+          if (Database.number(connection, isBatch) > 0) {
+            batches.incrementAndGet();
+            new CountDownLatch(1).await();
+          }
+          Thread.sleep(Chain.MAX_TIME); // Ends the chain, so that a batch could follow.
+          store(connection, sender, message);
+        }));
+    execute(
+        database,
+        "DO $$ BEGIN PERFORM cutline.send('cut-batch', '', 'key', i::text) FROM generate_series(0, 5) i; END $$");
+    awaitEffects(database, "0", "1", "2", "3", "4", "5");
+    assertThat(batches).hasValueLessThan(2);
   }
 }
