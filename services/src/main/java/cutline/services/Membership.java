@@ -71,7 +71,8 @@ final class Membership {
 
   private static final String TOPIC_EXISTS =
       " already uses another database, or its topic was created in advance. Only if no service with this name has ever run in this Kafka cluster,"
-          + " run \"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, control = 'none', stopped = NULL\"."
+          + " give the topic the settings from docs/services.md,"
+          + " and run \"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, control = 'none', stopped = NULL\"."
           + " Otherwise, that statement could make the service handle old messages again";
 
   private static final String EMPTY_SCHEMA =
