@@ -88,7 +88,8 @@ public final class Service implements AutoCloseable {
    * @param name the service's name, which all its instances share. It has 1 to 64 letters, digits,
    *     underscores and hyphens
    * @param database the service's own database. Each connection is used only briefly, except that a
-   *     backup holds one for up to a minute
+   *     backup holds one for up to a minute. The library commits on these connections, so they must
+   *     not belong to the caller's transaction
    * @param kafka settings for Kafka's clients; {@code bootstrap.servers} is required
    * @throws IllegalStateException if Cutline's tables are missing, or if the database belongs to
    *     another service
