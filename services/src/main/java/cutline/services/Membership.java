@@ -213,10 +213,19 @@ final class Membership {
     }
     owner = owner(entries);
     // On a busy machine, another instance may have joined with the same database in the meantime.
-    if (owner == null || !owner.server().equals(identity.server())) {
-      throw belongsToAnother(topic);
+    if (owner != null && owner.server().equals(identity.server())) {
+      store(owner, topic);
+      return;
     }
-    store(owner, topic);
+    requireForeign(owner);
+    throw belongsToAnother(topic);
+  }
+
+  /** If this database wrote the entry before its server restarted, the next run will store it. */
+  private void requireForeign(@Nullable Join owner) {
+    if (owner != null && isOwn(owner)) {
+      throw new IllegalStateException("an earlier attempt to join has reached Kafka late");
+    }
   }
 
   private boolean isChosenWithEmptySchema() {
@@ -234,7 +243,7 @@ final class Membership {
   }
 
   private boolean isOwn(Join join) {
-    return join.server().equals(identity.server()) || join.id().equals(identity.joining());
+    return join.server().equals(identity.server()) || identity.joining().contains(join.id());
   }
 
   /**
@@ -292,7 +301,7 @@ final class Membership {
     if (owner != null
         && !isOlder(owner, topic)
         && !owner.id().equals(identity.id())
-        && !owner.id().equals(identity.joining())) {
+        && !identity.joining().contains(owner.id())) {
       throw new IllegalStateException(
           "another database has taken over service %s: connect to %s instead"
                   .formatted(service, owner.address())
@@ -480,11 +489,7 @@ final class Membership {
       Join join = Join.of(entry);
       if (!join.server().equals(identity.server())
           && join.equals(owner(entries(0, control.end())))) {
-        if (isOwn(join)) { // The next run will store this entry.
-          String url = database.url();
-          write(connection -> ServiceRow.beginJoin(connection, join.id(), url));
-          throw new IllegalStateException("a frozen instance has finished an earlier join");
-        }
+        requireForeign(join);
         throw stopped(
             "another database has taken over service %s: %s".formatted(service, join.address())
                 + WAY_OUT);

@@ -40,6 +40,7 @@ final class ServiceRow {
 
   private static final int VERSION = 1;
   private static final int MAX_URLS = 100;
+  private static final int MAX_JOINING = 100;
   private static final String NO_RELAY = "relay = NULL, relay_until = '-infinity'";
 
   /**
@@ -113,7 +114,7 @@ final class ServiceRow {
    * @param server the current {@link #SERVER} value
    * @param read the last entry read from the control topic
    * @param control the id of the control topic in which this database last joined
-   * @param joining the next id, while this database is joining
+   * @param joining the ids with which this database has tried to join since it last joined
    * @param restored the backup with which this epoch started, if there is one
    * @param urls the JDBC URLs that instances and backups have used
    * @param revision the {@link #REVISION} value
@@ -126,7 +127,7 @@ final class ServiceRow {
       long read,
       long cut,
       @Nullable String control,
-      @Nullable String joining,
+      List<String> joining,
       @Nullable String restored,
       List<String> urls,
       String revision) {}
@@ -191,14 +192,14 @@ final class ServiceRow {
                 row.getLong(5),
                 row.getLong(6),
                 row.getString(7),
-                row.getString(8),
+                List.of((String[]) row.getArray(8).getArray()),
                 row.getString(9),
                 List.of((String[]) row.getArray(10).getArray()),
                 row.getString(11)),
         "SELECT id, joined, "
             + SERVER
             + ", concat(host(inet_server_addr()), ':', inet_server_port(), '/',"
-            + " replace(current_database(), ' ', '_')), relay_read, cut, control, joining, restored, urls, "
+            + " replace(current_database(), ' ', '_')), relay_read, cut, control, joining::text[], restored, urls, "
             + REVISION
             + " FROM cutline.service");
   }
@@ -232,19 +233,20 @@ final class ServiceRow {
   }
 
   /**
-   * Notes the database's next id. A database that is new or was chosen forgets the URLs of the one
-   * from which it was copied. It stores its own now, in case its server crashes during the join.
+   * Notes the database's next id, and keeps the ids of earlier attempts, whose entries may still be
+   * in flight. A database that is new or was chosen forgets the URLs of the one from which it was
+   * copied. It stores its own now, in case its server crashes during the join.
    */
   static int beginJoin(Connection connection, String id, String url) throws SQLException {
     String changes =
-        "joining = ?::uuid, urls = CASE WHEN joined <> 'chosen' THEN urls ELSE ARRAY[?::text] END";
-    return set(connection, changes, id, url);
+        "joining = (?::uuid || joining)[:?], urls = CASE WHEN joined <> 'chosen' THEN urls ELSE ARRAY[?::text] END";
+    return set(connection, changes, id, MAX_JOINING, url);
   }
 
   static int join(Connection connection, String id, String server, String control, long number)
       throws SQLException {
     String changes =
-        "id = ?::uuid, joining = NULL, joined = ?, relay_read = ?, control = ?, announced = greatest(announced, ?)";
+        "id = ?::uuid, joining = '{}', joined = ?, relay_read = ?, control = ?, announced = greatest(announced, ?)";
     return set(connection, changes, id, server, number, control, number);
   }
 

@@ -54,6 +54,14 @@ class JoinTest extends ServiceFixture {
       }
     }
 
+    /** Returns the id with which the database is joining. */
+    String beginJoin() throws Exception {
+      String id = UUID.randomUUID().toString();
+      String url = database.url();
+      database.transaction(connection -> ServiceRow.beginJoin(connection, id, url));
+      return id;
+    }
+
     /** Adds an entry for a chosen database, and returns that database's new id. */
     String addChoice(String before, String server) throws Exception {
       String id = UUID.randomUUID().toString();
@@ -142,21 +150,20 @@ class JoinTest extends ServiceFixture {
     }
   }
 
+  /** The server restarts during one attempt to join, and the next attempt times out. */
   @Test
   void aDatabaseDoesNotStopForItsOwnEntryFromBeforeARestart() throws Exception {
-    try (Member member =
-        new Member("belated", "UPDATE cutline.service SET joining = gen_random_uuid()")) {
+    try (Member member = new Member("belated", CHOOSE)) {
+      String first = member.beginJoin();
+      member.beginJoin();
       ServiceRow.Identity own = member.identity();
+      String crashed = own.server() + "0"; // The same database, but another start time.
       member.control.add(
-          ControlTopic.JOIN,
-          "belated %s earlier/server %s 7 address".formatted(own.id(), own.joining()));
-      Membership membership = member.membership(member.control);
-      // Meanwhile, this instance has begun its own join.
-      member.database.transaction(
-          connection -> ServiceRow.beginJoin(connection, "" + UUID.randomUUID(), "url"));
-      assertThatThrownBy(() -> membership.react(member.entries().getLast()))
-          .hasMessageContaining("earlier join");
-      assertThat(member.identity().joining()).isEqualTo(own.joining());
+          ControlTopic.JOIN, "belated %s %s %s chosen address".formatted(own.id(), crashed, first));
+      assertThatThrownBy(() -> member.membership(member.control).react(member.entries().getLast()))
+          .hasMessageContaining("reached Kafka late");
+      member.join();
+      assertThat(ServiceRow.state(member.database).hasJoined()).isTrue();
     }
   }
 
@@ -251,12 +258,12 @@ class JoinTest extends ServiceFixture {
     send(database, "twice", "one");
     awaitEffects(database, "one");
     service.close();
-    execute(database, FAKE_RESTART + ", joining = gen_random_uuid()");
+    execute(database, FAKE_RESTART + ", joining = ARRAY[gen_random_uuid()]");
     ServiceRow.Identity was = new Database(database).transaction(ServiceRow::identity);
     try (ControlTopic control = new ControlTopic(service.broker(), service.epoch())) {
       control.add(
           ControlTopic.JOIN,
-          "twice %s %s %s 0 address".formatted(was.id(), was.joined(), was.joining()));
+          "twice %s %s %s 0 address".formatted(was.id(), was.joined(), was.joining().getFirst()));
     }
     assertThat(Losses.between(Servers.KAFKA.settings(), Map.of("twice", database)).list())
         .isEmpty();
