@@ -26,6 +26,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,9 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.event.TransactionPhase;
@@ -172,6 +176,16 @@ class ListenersTest {
   }
 
   /** Spring registers listeners after it has created all beans, so they would miss the events. */
+  /** Otherwise, {@code status()} would commit the transaction in which it is called. */
+  @Test
+  void theLibraryRefusesADataSourceThatReturnsTheCurrentTransactionsConnection() {
+    DataSource proxy = new TransactionAwareDataSourceProxy(new DriverManagerDataSource());
+    DataSource wrapped = new DelegatingDataSource(proxy);
+    Map<String, String> kafka = Map.of("bootstrap.servers", "127.0.0.1:1");
+    assertThatThrownBy(() -> Service.start("a", wrapped, kafka, (connection, from, message) -> {}))
+        .hasMessageContaining("pass the connection pool");
+  }
+
   @Test
   void messagesWaitUntilTheApplicationIsRunning() throws Exception {
     try (PostgresCluster postgres = new PostgresCluster();

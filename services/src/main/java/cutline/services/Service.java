@@ -91,13 +91,15 @@ public final class Service implements AutoCloseable {
    *     backup holds one for up to a minute. The library commits on these connections, so they must
    *     not belong to the caller's transaction
    * @param kafka settings for Kafka's clients; {@code bootstrap.servers} is required
+   * @throws IllegalArgumentException if the name is invalid, or if {@code database} is Spring's
+   *     {@code TransactionAwareDataSourceProxy}
    * @throws IllegalStateException if Cutline's tables are missing, or if the database belongs to
    *     another service
    */
   public static Service start(
       String name, DataSource database, Map<String, ?> kafka, MessageHandler handler)
       throws Exception {
-    return start(name, new Database(database), kafka, handler);
+    return start(name, new Database(pool(database)), kafka, handler);
   }
 
   /** Starts an instance that handles messages in a framework's own transactions. */
@@ -108,7 +110,21 @@ public final class Service implements AutoCloseable {
       Map<String, ?> kafka,
       MessageHandler handler)
       throws Exception {
-    return start(name, new Database(database, handling, Database.HANDLER_TIMEOUT), kafka, handler);
+    return start(
+        name, new Database(pool(database), handling, Database.HANDLER_TIMEOUT), kafka, handler);
+  }
+
+  private static DataSource pool(DataSource source) {
+    String proxy = "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy";
+    try {
+      if (!source.isWrapperFor(Class.forName(proxy))) {
+        return source;
+      }
+    } catch (ClassNotFoundException | SQLException | RuntimeException e) {
+      return source; // The application doesn't use Spring, or the data source can't be unwrapped.
+    }
+    throw new IllegalArgumentException(
+        "pass the connection pool instead of Spring's TransactionAwareDataSourceProxy, or the library would commit your unfinished transactions");
   }
 
   static Service start(String name, Database database, Map<String, ?> kafka, MessageHandler handler)
