@@ -175,7 +175,6 @@ class ListenersTest {
     }
   }
 
-  /** Spring registers listeners after it has created all beans, so they would miss the events. */
   /** Otherwise, {@code status()} would commit the transaction in which it is called. */
   @Test
   void theLibraryRefusesADataSourceThatReturnsTheCurrentTransactionsConnection() {
@@ -186,6 +185,7 @@ class ListenersTest {
         .hasMessageContaining("pass the connection pool");
   }
 
+  /** Spring registers listeners after it has created all beans, so they would miss the events. */
   @Test
   void messagesWaitUntilTheApplicationIsRunning() throws Exception {
     try (PostgresCluster postgres = new PostgresCluster();

@@ -180,8 +180,7 @@ final class Membership {
       throw stopped(EMPTY_SCHEMA);
     }
     Join owner = owner(entries);
-    // A chosen database ignores its entries from before the choice.
-    if (owner != null && isOwn(owner) && (!isChosen || owner.before().equals(identity.id()))) {
+    if (owner != null && mayStore(owner)) {
       store(owner, topic); // An earlier run, or the server, crashed before this entry was stored.
       if (!owner.server().equals(identity.server())) {
         join(topic);
@@ -221,9 +220,17 @@ final class Membership {
     throw belongsToAnother(topic);
   }
 
-  /** If this database wrote the entry before its server restarted, the next run will store it. */
+  /** A chosen database ignores its entries from before the choice. */
+  private boolean mayStore(Join join) {
+    return isOwn(join)
+        && (!CHOSEN.equals(identity.joined()) || join.before().equals(identity.id()));
+  }
+
+  /**
+   * Throws if this database wrote the entry before its server restarted. The next run stores it.
+   */
   private void requireForeign(@Nullable Join owner) {
-    if (owner != null && isOwn(owner)) {
+    if (owner != null && mayStore(owner)) {
       throw new IllegalStateException("an earlier attempt to join has reached Kafka late");
     }
   }

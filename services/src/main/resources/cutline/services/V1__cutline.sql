@@ -6,7 +6,7 @@ CREATE TABLE cutline.service (
   one         boolean     PRIMARY KEY DEFAULT true CHECK (one),
   version     integer     NOT NULL DEFAULT 1,  -- of these tables
   id          uuid        NOT NULL DEFAULT gen_random_uuid(), -- a new one each time the service joins
-  joining     uuid[]      NOT NULL DEFAULT '{}', -- one next id per attempt to join, stored before Kafka learns it
+  joining     uuid[]      NOT NULL DEFAULT '{}', -- the id of each attempt to join, stored before Kafka learns it
   name        text,                            -- set when the service first starts
   epoch       bigint      NOT NULL DEFAULT 1,  -- raised by each restore
   joined      text,                            -- the server process in which this database last joined;

@@ -153,6 +153,6 @@ class BatchTest extends ServiceFixture {
         database,
         "DO $$ BEGIN PERFORM cutline.send('cut-batch', '', 'key', i::text) FROM generate_series(0, 5) i; END $$");
     awaitEffects(database, "0", "1", "2", "3", "4", "5");
-    assertThat(batches).hasValueLessThan(2);
+    assertThat(batches).hasValue(1);
   }
 }

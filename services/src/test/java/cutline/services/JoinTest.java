@@ -1,6 +1,7 @@
 package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +17,7 @@ import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -48,18 +50,29 @@ class JoinTest extends ServiceFixture {
       return new Membership(service.name(), new RelayRight(database, "test"), own, identity());
     }
 
+    /** Runs {@code event} when a chosen database has read the topic, but hasn't added its entry. */
+    Membership interrupted(ThrowingCallable event) throws Exception {
+      DataSource source =
+          new PGSimpleDataSource() {
+            private boolean hasRun;
+
+            @Override
+            public Connection getConnection() throws SQLException {
+              if (!hasRun) {
+                hasRun = true;
+                assertThatCode(event).doesNotThrowAnyException();
+              }
+              return Servers.POSTGRES.database(service.name()).getConnection();
+            }
+          };
+      RelayRight right = new RelayRight(new Database(source), "test");
+      return new Membership(service.name(), right, control, identity());
+    }
+
     void join() throws Exception {
       try (ControlTopic own = new ControlTopic(service.broker(), service.epoch())) {
         membership(own).join(topic);
       }
-    }
-
-    /** Returns the id with which the database is joining. */
-    String beginJoin() throws Exception {
-      String id = UUID.randomUUID().toString();
-      String url = database.url();
-      database.transaction(connection -> ServiceRow.beginJoin(connection, id, url));
-      return id;
     }
 
     /** Adds an entry for a chosen database, and returns that database's new id. */
@@ -79,6 +92,14 @@ class JoinTest extends ServiceFixture {
     public void close() {
       control.close();
     }
+  }
+
+  /** Returns the id with which the database is joining. */
+  private static String beginJoin(Database database) throws Exception {
+    String id = UUID.randomUUID().toString();
+    String url = database.url();
+    database.transaction(connection -> ServiceRow.beginJoin(connection, id, url));
+    return id;
   }
 
   /** On a busy machine, an instance may lose the right to relay while it is joining. */
@@ -154,14 +175,15 @@ class JoinTest extends ServiceFixture {
   @Test
   void aDatabaseDoesNotStopForItsOwnEntryFromBeforeARestart() throws Exception {
     try (Member member = new Member("belated", CHOOSE)) {
-      String first = member.beginJoin();
-      member.beginJoin();
+      String first = beginJoin(member.database);
+      beginJoin(member.database);
       ServiceRow.Identity own = member.identity();
-      String crashed = own.server() + "0"; // The same database, but another start time.
-      member.control.add(
-          ControlTopic.JOIN, "belated %s %s %s chosen address".formatted(own.id(), crashed, first));
-      assertThatThrownBy(() -> member.membership(member.control).react(member.entries().getLast()))
-          .hasMessageContaining("reached Kafka late");
+      String crashed = own.server().split("/", 2)[0] + "/1"; // Only the start time differs.
+      String late = "belated %s %s %s chosen address".formatted(own.id(), crashed, first);
+      Membership overtaken = member.interrupted(() -> member.control.add(ControlTopic.JOIN, late));
+      assertThatThrownBy(() -> overtaken.join(member.topic)).hasMessageContaining("Kafka late");
+      assertThatThrownBy(() -> overtaken.react(member.entries().getFirst()))
+          .hasMessageContaining("Kafka late");
       member.join();
       assertThat(ServiceRow.state(member.database).hasJoined()).isTrue();
     }
@@ -173,31 +195,14 @@ class JoinTest extends ServiceFixture {
     try (Member member = new Member("cut-short", CHOOSE);
         Admin admin = member.service.broker().admin()) {
       member.addChoice("an-earlier-choice", "an/earlier-server");
-      DataSource deleting =
-          new PGSimpleDataSource() {
-            private boolean hasDeleted;
-
-            @Override
-            public Connection getConnection() throws SQLException {
-              if (!hasDeleted) { // A chosen database is first used when the topic has been read.
-                hasDeleted = true;
-                admin
-                    .deleteTopics(List.of(Broker.controlTopic(epoch)))
-                    .all()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .join();
-                await()
-                    .atMost(TIMEOUT)
-                    .ignoreExceptions()
-                    .until(
-                        () -> !member.service.broker().createControl(epoch).equals(member.topic));
-              }
-              return Servers.POSTGRES.database("cut-short").getConnection();
-            }
-          };
-      RelayRight right = new RelayRight(new Database(deleting), "test");
-      Membership membership = new Membership("cut-short", right, member.control, member.identity());
+      Membership membership =
+          member.interrupted(() -> {
+            admin.deleteTopics(List.of(Broker.controlTopic(epoch))).all().get();
+            await()
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> !member.service.broker().createControl(epoch).equals(member.topic));
+          });
       assertThatThrownBy(() -> membership.join(member.topic)).isInstanceOf(KafkaException.class);
     }
   }
@@ -279,9 +284,7 @@ class JoinTest extends ServiceFixture {
     Broker broker = new Broker(Servers.KAFKA.settings());
     long epoch = new Service("first-join", database, broker, ServiceFixture::store).epoch();
     broker.createControl(epoch);
-    String id = UUID.randomUUID().toString();
-    String url = database.url();
-    database.transaction(connection -> ServiceRow.beginJoin(connection, id, url));
+    String id = beginJoin(database);
     ServiceRow.Identity was = database.transaction(ServiceRow::identity);
     String crashed = was.server() + "0"; // The same database, but another start time.
     try (ControlTopic control = new ControlTopic(broker, epoch)) {
