@@ -27,6 +27,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -223,9 +224,19 @@ final class Broker {
    * a topic with the same name, but never with the same id.
    */
   String createControl(long epoch) throws Exception {
-    return ""
-        + create(controlTopic(epoch), 1, Map.of("retention.ms", "-1", "retention.bytes", "-1"))
-            .topicId();
+    return id(
+        create(controlTopic(epoch), 1, Map.of("retention.ms", "-1", "retention.bytes", "-1")));
+  }
+
+  /**
+   * Without ids, a service wouldn't notice that the control topic was deleted and created again.
+   */
+  static String id(TopicDescription topic) {
+    if (Uuid.ZERO_UUID.equals(topic.topicId())) {
+      throw new IllegalStateException(
+          "this Kafka cluster has no topic ids: use Kafka 2.8 or later, and don't set inter.broker.protocol.version to an older version");
+    }
+    return "" + topic.topicId();
   }
 
   /** Returns the control topic's id; an empty string if the topic is missing. */
@@ -255,7 +266,7 @@ final class Broker {
         .allTopicNames()
         .toCompletionStage()
         .toCompletableFuture()
-        .thenApply(found -> "" + Objects.requireNonNull(found.get(name)).topicId())
+        .thenApply(found -> id(Objects.requireNonNull(found.get(name))))
         .exceptionallyCompose(e ->
             e.getCause() instanceof UnknownTopicOrPartitionException
                 ? CompletableFuture.completedFuture("")

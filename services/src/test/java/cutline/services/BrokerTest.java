@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +21,12 @@ class BrokerTest {
   void theApplicationMayUseTheNewGroupProtocolForItsOwnConsumers() {
     assertThatCode(() -> broker("group.protocol", "consumer").consumer("group").close())
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aClusterWithoutTopicIdsIsRefused() {
+    assertThatThrownBy(() -> Broker.id(new TopicDescription("cutline.1", false, List.of())))
+        .hasMessageContaining("Kafka 2.8 or later");
   }
 
   @Test
