@@ -236,6 +236,9 @@ final class Delivery {
     requireActive(arrival.state(), numbered);
     confirmations.received(origin);
     long last = arrival.isNext() ? numbered.number() - 1 : Received.last(connection, origin);
+    if (database.hasFramework() && last < Math.max(numbered.deleted(), handled.last(origin))) {
+      requireCurrent(origin, last);
+    }
     handled.check(origin, last);
     if (numbered.deleted() > last) {
       throw Service.outdated(
@@ -265,6 +268,17 @@ final class Delivery {
       }
     }
     return isNext;
+  }
+
+  /**
+   * A framework may continue a transaction that the pool began earlier. At {@code REPEATABLE READ},
+   * that transaction misses the newest commits, which would look as if the database had lost them.
+   */
+  private void requireCurrent(ChannelName origin, long last) throws Exception {
+    if (database.transaction(other -> Received.last(other, origin)) > last) {
+      throw new SQLException(
+          "the connection pool began the transaction before the message arrived", "40001");
+    }
   }
 
   /** A handler's commit also moves the channel, so the next attempt would skip the message. */

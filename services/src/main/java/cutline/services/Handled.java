@@ -21,6 +21,10 @@ final class Handled {
     numbers.merge(message.origin(), message.numbered().number(), Math::max);
   }
 
+  long last(ChannelName origin) {
+    return numbers.getOrDefault(origin, 0L);
+  }
+
   /** Call this before reading from the stored {@link TopicPositions} again. */
   void clear() {
     numbers.clear();

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,7 @@ class TransactionsTest extends ServiceFixture {
     Transactions framework =
         framework(
             source,
+            _ -> null,
             own ->
                 hasListener.getAndSet(false)
                     ? catchException(() -> run(own, "SELECT 1 / 0"))
@@ -51,28 +53,53 @@ class TransactionsTest extends ServiceFixture {
         "CREATE FUNCTION public.pg_xact_status(xid8) RETURNS text LANGUAGE plpgsql AS 'BEGIN RAISE ''offline''; END';"
             + " GRANT EXECUTE ON FUNCTION public.pg_xact_status TO PUBLIC");
     setAside(source, null, "one");
-    Database database = new Database(source, framework(source, _ -> null), TIMEOUT);
+    Database database = new Database(source, framework(source, _ -> null, _ -> null), TIMEOUT);
+    assertThatThrownBy(() -> handle(service, database, record(0, 2, 0)))
+        .isInstanceOf(SQLException.class);
+    assertThatThrownBy(new SetAsideRetry(database, ServiceFixture::store, _ -> {})::run)
+        .hasMessageContaining("could not check");
+  }
+
+  @Test
+  void commitsThatATransactionCannotSeeAreNotMistakenForLost() throws Exception {
+    DataSource source = database("early-begin");
+    Service service = afterFirstMessages("early-begin", source);
+    Transactions.Work<?> pool =
+        own -> {
+          run(own, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+          execute(source, "UPDATE cutline.received SET number = 2"); // By another instance.
+          return null;
+        };
+    Database database = new Database(source, framework(source, pool, _ -> null), TIMEOUT);
+    ConsumerRecord<String, byte[]> third = new ConsumerRecord<>("", 0, 0, "key", new byte[0]);
+    Envelope envelope = new Envelope.Numbered("a", 3, 0, 3, checksum(1, 2), 2, 0, "text");
+    third.headers().add(Envelope.HEADER, envelope.bytes());
+    assertThatThrownBy(() -> handle(service, database, third))
+        .isInstanceOf(Delivery.Refused.class)
+        .hasStackTraceContaining("before the message arrived");
+  }
+
+  private static void handle(
+      Service service, Database database, ConsumerRecord<String, byte[]> record) throws Exception {
     Retries retries = new Retries(_ -> {});
-    Delivery delivery =
-        new Delivery(
+    new Delivery(
             service,
             database,
             new Cuts(service, database),
             ServiceFixture::store,
             retries,
-            new Confirmations(service, database));
-    Chain chain = new Chain(database, retries, new ArrayDeque<>(List.of(record(0, 2, 0))), TIMEOUT);
-    assertThatThrownBy(() -> delivery.handle(chain)).isInstanceOf(SQLException.class);
-    assertThatThrownBy(new SetAsideRetry(database, ServiceFixture::store, _ -> {})::run)
-        .hasMessageContaining("could not check");
+            new Confirmations(service, database))
+        .handle(new Chain(database, retries, new ArrayDeque<>(List.of(record)), TIMEOUT));
   }
 
   /** Imitates a framework that runs a listener just before each commit. */
-  private static Transactions framework(DataSource source, Transactions.Work<?> listener) {
+  private static Transactions framework(
+      DataSource source, Transactions.Work<?> pool, Transactions.Work<?> listener) {
     return new Transactions() {
       @Override
       public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
         try (OpenTransaction own = OpenTransaction.begin(source)) {
+          pool.in(own.connection());
           T result = work.in(own.connection());
           listener.in(own.connection());
           own.connection().commit();
