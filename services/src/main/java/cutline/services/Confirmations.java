@@ -34,6 +34,9 @@ final class Confirmations {
   /** The first confirmations may fail while Kafka's client is still looking for the topic. */
   private static final int FAILURES_TO_REPORT = 4;
 
+  /** Deleting thousands of large messages in one transaction would time out. */
+  static final int MAX_DELETED = 500;
+
   private final Service service;
   private final Database database;
   private final Set<ChannelName> unconfirmed = new HashSet<>();
@@ -173,8 +176,10 @@ final class Confirmations {
     return found;
   }
 
-  /** Deletes the confirmed messages from the outbox. */
-  static int apply(Connection connection, List<Confirmation> confirmations) throws Exception {
+  /**
+   * Deletes confirmed messages from the outbox. Returns false if some are left for another call.
+   */
+  static boolean apply(Connection connection, List<Confirmation> confirmations) throws Exception {
     Map<ChannelName, Position> last = new TreeMap<>();
     for (Confirmation each : confirmations) {
       last.merge(
@@ -190,12 +195,18 @@ final class Confirmations {
           "%s has received messages that this database has not sent"
               .formatted(unknown.iterator().next().peer()));
     }
-    Map<ChannelName, Sent.Position> after = new TreeMap<>(sent);
-    after.replaceAll((name, at) ->
-        new Sent.Position(
-            at.number(), at.checksum(), last.getOrDefault(name, Position.NONE).number()));
+    Map<ChannelName, Sent.Position> after = new TreeMap<>();
+    long confirmed = 0;
+    for (Map.Entry<ChannelName, Sent.Position> each : sent.entrySet()) {
+      Sent.Position at = each.getValue();
+      long count =
+          Math.max(0, last.getOrDefault(each.getKey(), Position.NONE).number() - at.deleted());
+      long deleted = at.deleted() + Math.clamp(MAX_DELETED - confirmed, 0, count);
+      after.put(each.getKey(), new Sent.Position(at.number(), at.checksum(), deleted));
+      confirmed += count;
+    }
     Outbox.delete(connection, sent, after);
     Sent.advance(connection, sent, after);
-    return after.size();
+    return confirmed <= MAX_DELETED;
   }
 }

@@ -117,10 +117,13 @@ final class Delivery {
     return slow != null && slow.equals(running) ? SLOW : retries.blocked();
   }
 
-  /** Doesn't wait long for the relay's locks, because the relay may be frozen. */
-  void confirm(List<Confirmation> all) throws Exception {
+  /**
+   * Returns false if it has deleted only some of the confirmed messages. Doesn't wait long for the
+   * relay's locks, because the relay may be frozen.
+   */
+  boolean confirm(List<Confirmation> all) throws Exception {
     try {
-      database.transaction(connection -> {
+      return database.transaction(connection -> {
         requireActive(ServiceRow.state(connection), all.getFirst());
         Database.update(connection, Received.SHORT_LOCK_TIMEOUT);
         return Confirmations.apply(connection, all);

@@ -148,11 +148,13 @@ final class Receiver implements Service.Loop {
       try {
         if (envelope instanceof Confirmation confirmation) {
           var others = Confirmations.following(confirmation, records);
-          delivery.confirm(
-              Stream.concat(Stream.of(confirmation), others.values().stream()).toList());
-          records.removeAll(others.keySet());
-        }
-        if (!(envelope instanceof Numbered numbered)) {
+          if (delivery.confirm(
+              Stream.concat(Stream.of(confirmation), others.values().stream()).toList())) {
+            records.removeAll(others.keySet());
+            records.remove();
+          }
+          retries.handled(record.partition(), 0);
+        } else if (!(envelope instanceof Numbered numbered)) {
           retries.handled(records.remove().partition(), 0);
         } else if (!tryBatch(records, numbered.snapshot())) {
           int waiting = records.size();

@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Callback;
@@ -94,6 +95,27 @@ class ConfirmationsTest extends ServiceFixture {
     Database.THREADS.submit(() -> producer.errorNext(new TimeoutException("expired"))).get();
     assertThat(confirmations.needsNewProducer()).isTrue();
     assertThat(confirmations.needsNewProducer()).isFalse();
+  }
+
+  @Test
+  void aLargeConfirmationTakesSeveralTransactions() throws Exception {
+    DataSource source = database("bulk");
+    Database database = new Database(source);
+    Relay relay = new Relay(idle("bulk", source), database, "test");
+    relay.load();
+    int count = Confirmations.MAX_DELETED + 100;
+    send(source, "other", IntStream.range(0, count).mapToObj(i -> "" + i).toArray(String[]::new));
+    database.transaction(relay::number);
+    List<Confirmation> all = new ArrayList<>();
+    database
+        .transaction(Sent::all)
+        .forEach((name, at) ->
+            all.add(new Confirmation("other", name.partition(), at.number(), at.checksum(), 0)));
+    Transactions.Work<Boolean> apply = connection -> Confirmations.apply(connection, all);
+    assertThat(database.transaction(apply)).isFalse();
+    assertThat(read(source, "SELECT id FROM cutline.outbox")).hasSize(100);
+    assertThat(database.transaction(apply)).isTrue();
+    assertThat(read(source, "SELECT id FROM cutline.outbox")).isEmpty();
   }
 
   @Test
