@@ -229,7 +229,8 @@ final class Broker {
   }
 
   /**
-   * Without ids, a service wouldn't notice that the control topic was deleted and created again.
+   * Throws if the cluster has no topic ids, because a service wouldn't notice that the control
+   * topic was deleted and created again.
    */
   static String id(TopicDescription topic) {
     if (Uuid.ZERO_UUID.equals(topic.topicId())) {

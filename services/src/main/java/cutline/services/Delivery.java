@@ -118,7 +118,7 @@ final class Delivery {
   }
 
   /**
-   * Returns false if it has deleted only some of the confirmed messages. Doesn't wait long for the
+   * Deletes confirmed messages, and returns false if some are left. Doesn't wait long for the
    * relay's locks, because the relay may be frozen.
    */
   boolean confirm(List<Confirmation> all) throws Exception {

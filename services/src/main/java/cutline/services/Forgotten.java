@@ -6,6 +6,7 @@ import cutline.services.Received.Position;
 import cutline.services.TopicLog.Entry;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ import java.util.TreeMap;
  * @param handled the last handled messages, as far as Kafka still has them
  */
 record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
+
+  /** Reading and deleting gigabytes of messages takes longer than the library's usual limit. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /**
    * What has become of the messages that the receiver has handled.
@@ -67,6 +71,8 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
 
   /** Returns the sender's messages with numbers up to {@code last}, and those that may be known. */
   private List<Summary> outbox(Connection connection, long last) throws SQLException {
+    connection.setNetworkTimeout(Runnable::run, 2 * (int) TIMEOUT.toMillis());
+    Database.update(connection, "SET LOCAL statement_timeout = " + TIMEOUT.toMillis());
     long[] times = Database.column(handled, entry -> entry.content().sentAt());
     return Outbox.find(connection, channel, last, times);
   }

@@ -226,9 +226,7 @@ final class Membership {
         && (!CHOSEN.equals(identity.joined()) || join.before().equals(identity.id()));
   }
 
-  /**
-   * Throws if this database wrote the entry before its server restarted. The next run stores it.
-   */
+  /** Throws if this is a late entry from this database, which the next run can store. */
   private void requireForeign(@Nullable Join owner) {
     if (owner != null && mayStore(owner)) {
       throw new IllegalStateException("an earlier attempt to join has reached Kafka late");

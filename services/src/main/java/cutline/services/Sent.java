@@ -14,7 +14,7 @@ final class Sent {
    *
    * @param number the last assigned number
    * @param checksum a checksum of all messages up to that number, as in {@link Received.Position}
-   * @param deleted the last confirmed number, up to which messages are deleted from the outbox
+   * @param deleted the number up to which confirmed messages have been deleted from the outbox
    */
   record Position(long number, long checksum, long deleted) {
 

@@ -32,7 +32,7 @@ public record Status(
   private static final int MAX_UNNUMBERED = 10_000;
 
   private static final String NO_RELAY =
-      "no instance is sending this service's messages: it may be starting, checking whether its database is a copy, unable to reach Kafka, or waiting for a lock, a connection, a synchronous standby or a slow database";
+      "no instance is sending this service's messages: it may be starting, checking whether its database is a copy, unable to reach Kafka, or waiting for a lock, a connection, a synchronous standby or a slow database (see the log)";
 
   private static final String QUERY =
       Database.BY_INDEX

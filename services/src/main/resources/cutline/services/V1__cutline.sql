@@ -84,7 +84,7 @@ CREATE TABLE cutline.sent (
   partition integer NOT NULL,
   number    bigint  NOT NULL DEFAULT 0,        -- the last assigned number
   checksum  bigint  NOT NULL DEFAULT 0,        -- a checksum of all messages up to that number
-  deleted   bigint  NOT NULL DEFAULT 0,        -- the last confirmed number, up to which rows are deleted
+  deleted   bigint  NOT NULL DEFAULT 0,        -- up to this number, confirmed messages have been deleted
   PRIMARY KEY (receiver, partition, number)
 );
 

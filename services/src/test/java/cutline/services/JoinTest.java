@@ -189,6 +189,17 @@ class JoinTest extends ServiceFixture {
     }
   }
 
+  /** Another attempt couldn't succeed, because each choice counts only once. */
+  @Test
+  void aDatabaseStopsIfAnEarlierChoiceOverrulesItsOwn() throws Exception {
+    try (Member member = new Member("two-choices", CHOOSE)) {
+      member.addChoice(member.identity().id(), member.identity().server());
+      String late = "two-choices earlier-choice earlier/server %s chosen address";
+      member.control.add(ControlTopic.JOIN, late.formatted(beginJoin(member.database)));
+      assertThatThrownBy(member::join).isInstanceOf(Service.Stopped.class);
+    }
+  }
+
   @Test
   void aServiceDoesNotStopIfTheControlTopicIsDeletedJustBeforeItJoins() throws Exception {
     long epoch = newEpoch();

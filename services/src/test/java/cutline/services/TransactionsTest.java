@@ -64,19 +64,22 @@ class TransactionsTest extends ServiceFixture {
   void commitsThatATransactionCannotSeeAreNotMistakenForLost() throws Exception {
     DataSource source = database("early-begin");
     Service service = afterFirstMessages("early-begin", source);
-    Transactions.Work<?> pool =
+    Transactions.Work<?> setUp =
         own -> {
           run(own, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT 1");
           execute(source, "UPDATE cutline.received SET number = 2"); // By another instance.
           return null;
         };
-    Database database = new Database(source, framework(source, pool, _ -> null), TIMEOUT);
+    Database database = new Database(source, framework(source, setUp, _ -> null), TIMEOUT);
     ConsumerRecord<String, byte[]> third = new ConsumerRecord<>("", 0, 0, "key", new byte[0]);
     Envelope envelope = new Envelope.Numbered("a", 3, 0, 3, checksum(1, 2), 2, 0, "text");
     third.headers().add(Envelope.HEADER, envelope.bytes());
     assertThatThrownBy(() -> handle(service, database, third))
         .isInstanceOf(Delivery.Refused.class)
         .hasStackTraceContaining("before the message arrived");
+    execute(source, "UPDATE cutline.received SET number = 1"); // This is a real loss.
+    Database reset = new Database(source, framework(source, _ -> null, _ -> null), TIMEOUT);
+    assertThatThrownBy(() -> handle(service, reset, third)).isInstanceOf(Service.Stopped.class);
   }
 
   private static void handle(
@@ -92,14 +95,14 @@ class TransactionsTest extends ServiceFixture {
         .handle(new Chain(database, retries, new ArrayDeque<>(List.of(record)), TIMEOUT));
   }
 
-  /** Imitates a framework that runs a listener just before each commit. */
+  /** Imitates a framework that runs {@code setUp} first, and a listener just before each commit. */
   private static Transactions framework(
-      DataSource source, Transactions.Work<?> pool, Transactions.Work<?> listener) {
+      DataSource source, Transactions.Work<?> setUp, Transactions.Work<?> listener) {
     return new Transactions() {
       @Override
       public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
         try (OpenTransaction own = OpenTransaction.begin(source)) {
-          pool.in(own.connection());
+          setUp.in(own.connection());
           T result = work.in(own.connection());
           listener.in(own.connection());
           own.connection().commit();
