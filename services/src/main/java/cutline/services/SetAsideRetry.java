@@ -116,7 +116,18 @@ final class SetAsideRetry {
       } catch (SQLException e) {
         throw new Aborted("could not check whether a retry has committed: " + Errors.text(e));
       }
+      if (taken == 0 && database.hasFramework() && database.transaction(this::isSetAside)) {
+        // At REPEATABLE READ, the transaction couldn't see the row. Later ones must not overtake
+        // it.
+        throw new Aborted(
+            "the connection pool began a transaction before the message was set aside: try again");
+      }
       return taken;
+    }
+
+    private boolean isSetAside(Connection connection) throws SQLException {
+      String sql = "SELECT count(*) FROM cutline.set_aside WHERE id = ?";
+      return Database.number(connection, sql, waiting.id()) > 0;
     }
 
     private int take(Connection connection) throws Exception {

@@ -82,6 +82,25 @@ class TransactionsTest extends ServiceFixture {
     assertThatThrownBy(() -> handle(service, reset, third)).isInstanceOf(Service.Stopped.class);
   }
 
+  @Test
+  void aRetryDoesNotSkipAMessageThatItsTransactionCannotSee() throws Exception {
+    DataSource source = database("early-retry");
+    try (OpenTransaction early = OpenTransaction.begin(source)) {
+      run(early.connection(), "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+      String old =
+          Database.one(early.connection(), row -> row.getString(1), "SELECT pg_export_snapshot()");
+      setAside(source, "key", "one", "two");
+      AtomicBoolean isFirst = new AtomicBoolean(true);
+      String sql =
+          "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '" + old + "'";
+      Transactions.Work<?> setUp = own -> isFirst.getAndSet(false) ? Database.update(own, sql) : 0;
+      Database database = new Database(source, framework(source, setUp, _ -> null), TIMEOUT);
+      SetAsideRetry retry = new SetAsideRetry(database, ServiceFixture::store, _ -> {});
+      assertThatThrownBy(retry::run).hasMessageContaining("try again");
+      assertThat(retry.run()).isEqualTo(2);
+    }
+  }
+
   private static void handle(
       Service service, Database database, ConsumerRecord<String, byte[]> record) throws Exception {
     Retries retries = new Retries(_ -> {});
