@@ -22,12 +22,17 @@ final class Outbox {
 
   private static final String SENT_AT = "(extract(epoch FROM at) * 1000000)::bigint";
 
+  /** Doesn't read the values, because a query asks for far more large messages than it returns. */
+  private static final String SIZE =
+      "octet_length(payload) + octet_length(type) + coalesce(octet_length(key), 0) + pg_column_size(headers) + 200 AS size";
+
   private static final String COLUMNS =
       "receiver, partition, id, number, "
           + SENT_AT
           + " AS sent_at, previous, "
           + StoredMessage.COLUMNS
-          + ", octet_length(payload) + octet_length(concat(type, key, headers)) + 200 AS size";
+          + ", "
+          + SIZE;
 
   /** Identifies the table and its server. If either of them changes, old ids may be reused. */
   private static final String PLACE =

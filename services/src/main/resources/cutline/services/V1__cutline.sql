@@ -49,6 +49,8 @@ CREATE TABLE cutline.outbox (
   number    bigint,
   previous  bigint                             -- the checksum of the earlier messages in the channel
 );
+-- Without compression, the relay can get the headers' size without reading them.
+ALTER TABLE cutline.outbox ALTER headers SET STORAGE EXTERNAL;
 CREATE INDEX outbox_new ON cutline.outbox (id) WHERE number IS NULL;
 CREATE UNIQUE INDEX outbox_channel ON cutline.outbox (receiver, partition, number)
   WHERE number IS NOT NULL;

@@ -84,6 +84,15 @@ class RelayTest extends ServiceFixture {
   }
 
   @Test
+  void headersCountWithTheirUncompressedSize() throws Exception {
+    DataSource database = database("large-headers");
+    execute(
+        database,
+        "DO $$ BEGIN PERFORM cutline.send('other', '', NULL, '', ARRAY['a', repeat('x', 600000)]) FROM generate_series(1, 3); END $$");
+    assertThat(look(database, new Horizon())).containsExactly(1L, 2L);
+  }
+
+  @Test
   void aMessageFromASlowTransactionIsNotSkipped() throws Exception {
     DataSource database = database("slow");
     Horizon horizon = new Horizon();
