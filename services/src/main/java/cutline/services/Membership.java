@@ -1,12 +1,13 @@
 package cutline.services;
 
+import static cutline.services.Join.CHOSEN;
+import static cutline.services.Join.NEW;
+
 import cutline.services.ControlTopic.Entry;
 import cutline.services.ServiceRow.Identity;
 import cutline.services.ServiceRow.RelayRight;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,62 +38,6 @@ final class Membership {
   private static final Duration OBJECTION_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
-
-  /** Written instead of a claim's number if this is the service's first database. */
-  private static final String NEW = "new";
-
-  /** Written instead of a claim's number if the administrator has chosen this database. */
-  private static final String CHOSEN = "chosen";
-
-  private static final String RESTORED =
-      ". If you have restored all services from a backup, run \"cutline backup restore\" to finish";
-
-  private static final String LOST_DATA =
-      "this database has lost its newest data"
-          + RESTORED
-          + ". After a failover, run \"cutline backup accept-loss\" to see what is lost, and to continue without it";
-
-  private static final String UNKNOWN_URL =
-      "this database may be a copy: its server has changed or restarted, and the service has never used the URL ";
-
-  private static final String TEST_COPY =
-      ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, delete any Cutline topics in the test cluster, and"
-          + " run \"UPDATE cutline.service SET joined = NULL, cluster = 'ID', stopped = NULL\" once in the copy, with that cluster's id";
-
-  private static final String CHOOSE =
-      "\"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL\"";
-
-  private static final String WAY_OUT =
-      TEST_COPY
-          + ". If it should replace the other database, stop everything that uses the other database,"
-          + " make sure that this one has all its data, including the schema cutline, and run "
-          + CHOOSE
-          + " in this one";
-
-  private static final String TOPIC_EXISTS =
-      " already uses another database, or its topic was created in advance. Only if no service with this name has ever run in this Kafka cluster,"
-          + " give the topic the settings from docs/services.md,"
-          + " and run \"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, control = 'none', stopped = NULL\"."
-          + " Otherwise, that statement could make the service handle old messages again";
-
-  private static final String EMPTY_SCHEMA =
-      "the cutline schema in this database is new, so the service would handle its old messages again."
-          + " Stop the application, save any rows in cutline.outbox, replace the schema with the one from the previous database,"
-          + " and send the saved messages with cutline.send. If you are starting over without the service's old data,"
-          + " run \"UPDATE cutline.service SET control = 'none', stopped = NULL\" and \"cutline backup accept-loss\" instead";
-
-  /**
-   * The entry that a database adds to the control topic when it joins. The database's id changes
-   * from {@code before} to {@code id}.
-   */
-  private record Join(
-      long number, String before, String server, String id, String claim, String address) {
-
-    static Join of(Entry entry) {
-      String[] words = entry.text().split(" ", -1);
-      return new Join(entry.number(), words[1], words[2], words[3], words[4], words[5]);
-    }
-  }
 
   private final String service;
   private final Database database;
@@ -126,10 +71,10 @@ final class Membership {
     String url = database.url();
     if (!identity.server().equals(identity.joined()) && !identity.urls().contains(url)) {
       throw stopped(
-          UNKNOWN_URL
+          Advice.UNKNOWN_URL
               + url
-              + RESTORED
-              + TEST_COPY
+              + Advice.RESTORED
+              + Advice.TEST_COPY
               + ". If it is the original, or the new primary after a failover, run"
               + " \"UPDATE cutline.service SET stopped = NULL, urls = array_prepend('%s', urls)\" in it"
                   .formatted(url.replace("'", "''")));
@@ -141,7 +86,7 @@ final class Membership {
    * Returns whether it did.
    */
   static boolean resumeIfUrlIsKnown(Database database, @Nullable String stopped) throws Exception {
-    if (stopped == null || !stopped.startsWith(UNKNOWN_URL)) {
+    if (stopped == null || !stopped.startsWith(Advice.UNKNOWN_URL)) {
       return false;
     }
     String url = database.url();
@@ -174,12 +119,12 @@ final class Membership {
     if (isChosen && !usesOfChoice(entries).allMatch(this::isOwn)) {
       throw stopped(
           "this database was copied after it was chosen, and the original or another copy started first"
-              + WAY_OUT);
+              + Advice.WAY_OUT);
     }
     if (isChosenWithEmptySchema()) {
-      throw stopped(EMPTY_SCHEMA);
+      throw stopped(Advice.EMPTY_SCHEMA);
     }
-    Join owner = owner(entries);
+    Join owner = Join.owner(entries);
     if (owner != null && mayStore(owner)) {
       store(owner, topic); // An earlier run, or the server, crashed before this entry was stored.
       if (!owner.server().equals(identity.server())) {
@@ -190,7 +135,7 @@ final class Membership {
     boolean isOther = before != null && owner != null && !owner.id().equals(identity.id());
     boolean isLost = isOther && owner != null && isOlder(owner, topic);
     if (before == null && isKnown && owner == null) {
-      throw stopped("service " + service + TOPIC_EXISTS + WAY_OUT);
+      throw stopped("service " + service + Advice.TOPIC_EXISTS + Advice.WAY_OUT);
     }
     if (before == null ? isKnown : !isChosen && isOther && !isLost) {
       throw belongsToAnother(topic);
@@ -210,7 +155,7 @@ final class Membership {
     if (entries.stream().noneMatch(entry -> entry.text().equals(text))) {
       throw new KafkaException("the control topic lost entries while this service was joining");
     }
-    owner = owner(entries);
+    owner = Join.owner(entries);
     // On a busy machine, another instance may have joined with the same database in the meantime.
     if (owner != null && owner.server().equals(identity.server())) {
       store(owner, topic);
@@ -281,8 +226,8 @@ final class Membership {
   private Service.Stopped copyRefused() {
     return stopped(
         "this database is a copy of the database of service %s".formatted(service)
-            + RESTORED
-            + WAY_OUT);
+            + Advice.RESTORED
+            + Advice.WAY_OUT);
   }
 
   /**
@@ -292,10 +237,10 @@ final class Membership {
    */
   void requireOwner(String topic) throws Exception {
     if (isChosenWithEmptySchema()) {
-      throw new IllegalStateException(service + ": " + EMPTY_SCHEMA);
+      throw new IllegalStateException(service + ": " + Advice.EMPTY_SCHEMA);
     }
     List<Entry> entries = entries(0, control.end());
-    Join owner = owner(entries);
+    Join owner = Join.owner(entries);
     // Kafka may have lost the owner's entry.
     String joined = owner == null ? identity.joined() : owner.server();
     if (joined == null
@@ -311,7 +256,7 @@ final class Membership {
           "another database has taken over service %s: connect to %s instead"
                   .formatted(service, owner.address())
               + ". If this is that database, reset to an earlier state, run "
-              + CHOOSE
+              + Advice.CHOOSE
               + " in it, start the service, and try again");
     }
     try {
@@ -359,7 +304,7 @@ final class Membership {
       requireNoOtherIsActive(); // If this is an old copy, nothing is lost.
       right.renew(); // Fails if the loss has been accepted in the meantime.
 
-      throw stopped(LOST_DATA);
+      throw stopped(Advice.LOST_DATA);
     }
   }
 
@@ -381,7 +326,7 @@ final class Membership {
                 ? ", or an instance has used this database with another Kafka cluster (compare the"
                     + " bootstrap.servers of all instances)"
                 : "")
-            + WAY_OUT);
+            + Advice.WAY_OUT);
   }
 
   /** Returns the entries that decide which database belongs to the service. */
@@ -393,34 +338,6 @@ final class Membership {
             entry.text().startsWith(service + " ")
                 && (entry.kind().equals(ControlTopic.JOIN)
                     || entry.kind().equals(ControlTopic.OBJECTION)));
-  }
-
-  /**
-   * Returns the entry with which the service's current database joined; {@code null} if none has.
-   * An original that a copy has replaced can't join again, because it lacks the id from this entry.
-   */
-  private @Nullable Join owner(List<Entry> entries) {
-    Join owner = null;
-    Set<String> choices = new HashSet<>(); // A frozen instance may repeat a choice much later.
-    for (Entry entry : entries) {
-      if (!entry.kind().equals(ControlTopic.JOIN)) {
-        continue;
-      }
-      Join join = Join.of(entry);
-      boolean isRefused =
-          entries.stream()
-              .anyMatch(objection ->
-                  objection.kind().equals(ControlTopic.OBJECTION)
-                      && objection.number() < join.number()
-                      && objection.text().startsWith(words(join.claim(), "")));
-      boolean isNewChoice = join.claim().equals(CHOSEN) && choices.add(join.before());
-      boolean isNext =
-          owner == null || (join.before().equals(owner.id()) && !join.claim().equals(NEW));
-      if (isNewChoice || (isNext && !isRefused)) {
-        owner = join;
-      }
-    }
-    return owner;
   }
 
   private long addClaim() throws Exception {
@@ -447,7 +364,8 @@ final class Membership {
   }
 
   /**
-   * Like {@link #owner}, ignores objections after the join. Otherwise, both databases would stop.
+   * Like {@link Join#owner}, ignores objections after the join. Otherwise, both databases would
+   * stop.
    */
   private void react(List<Entry> entries, String claim, long joined) throws Exception {
     for (Entry entry : entries) {
@@ -463,7 +381,7 @@ final class Membership {
       throw stopped(
           "another database is already active for service %s: %s"
                   .formatted(service, entry.text().split(" ", -1)[2])
-              + WAY_OUT);
+              + Advice.WAY_OUT);
     }
   }
 
@@ -493,11 +411,11 @@ final class Membership {
     } else if (entry.kind().equals(ControlTopic.JOIN)) {
       Join join = Join.of(entry);
       if (!join.server().equals(identity.server())
-          && join.equals(owner(entries(0, control.end())))) {
+          && join.equals(Join.owner(entries(0, control.end())))) {
         requireForeign(join);
         throw stopped(
             "another database has taken over service %s: %s".formatted(service, join.address())
-                + WAY_OUT);
+                + Advice.WAY_OUT);
       }
     }
   }
