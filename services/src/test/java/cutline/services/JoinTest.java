@@ -194,8 +194,10 @@ class JoinTest extends ServiceFixture {
   void aDatabaseStopsIfAnEarlierChoiceOverrulesItsOwn() throws Exception {
     try (Member member = new Member("two-choices", CHOOSE)) {
       member.addChoice(member.identity().id(), member.identity().server());
-      String late = "two-choices earlier-choice earlier/server %s chosen address";
-      member.control.add(ControlTopic.JOIN, late.formatted(beginJoin(member.database)));
+      String id = beginJoin(member.database);
+      member.control.add(
+          ControlTopic.JOIN,
+          "two-choices earlier-choice earlier/server %s chosen address".formatted(id));
       assertThatThrownBy(member::join).isInstanceOf(Service.Stopped.class);
     }
   }
