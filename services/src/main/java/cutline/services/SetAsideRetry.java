@@ -13,8 +13,22 @@ import java.util.function.Consumer;
 /** Passes the messages that were set aside to the handler again. */
 final class SetAsideRetry {
 
+  static final int PAGE_SIZE = 10_000;
+
   /** Messages with the same {@code order} must be handled in the order of their ids. */
   private record Waiting(long id, String sender, String order, String server) {}
+
+  /**
+   * One pass through the table, up to the id {@code last}. A newer message must wait for the next
+   * pass, because its predecessor may have been committed after its page was read.
+   */
+  private record Pass(long last, String server) {
+
+    static Pass begin(Connection connection) throws SQLException {
+      String sql = "SELECT max(id), %s FROM cutline.set_aside".formatted(ServiceRow.SERVER);
+      return Database.one(connection, row -> new Pass(row.getLong(1), row.getString(2)), sql);
+    }
+  }
 
   /** Ends the whole retry, for a reason that has nothing to do with the current message. */
   static final class Aborted extends IllegalStateException {
@@ -43,53 +57,62 @@ final class SetAsideRetry {
     int before;
     do { // Meanwhile, later messages with the same keys may have been set aside.
       before = taken;
-      for (Waiting each : database.transaction(SetAsideRetry::waiting)) {
-        if (refused.contains(each.order())) {
-          continue;
+      Pass pass = database.transaction(Pass::begin);
+      List<Waiting> page = page(pass, 0);
+      while (!page.isEmpty()) {
+        for (Waiting each : page) {
+          taken += refused.contains(each.order()) ? 0 : retry(each, refused);
         }
-        Attempt attempt = new Attempt(each);
-        // The caller's thread may carry state, such as JPA's cached entities, that handlers must
-        // not share.
-        Future<Integer> result = Database.THREADS.submit(attempt::run);
-        try {
-          taken += result.get(database.handlerTimeout().plusSeconds(5).toNanos(), NANOSECONDS);
-        } catch (InterruptedException e) {
-          throw e;
-        } catch (Throwable e) {
-          if (e.getCause() instanceof Aborted aborted) {
-            throw aborted;
-          }
-          database.requireReady(); // Otherwise, the message isn't to blame.
-          refused.add(each.order());
-          FrozenSessions.endAfter(e, database, log); // Otherwise, later calls would fail, too.
-          attempt.report(
-              result.state() == Future.State.FAILED && !attempt.isAbandoned
-                  ? Errors.text(result.exceptionNow())
-                  : "its handler did not return");
-        }
+        page = page(pass, page.getLast().id());
       }
     } while (taken > before);
     return taken;
   }
 
+  /** Returns 1 if the message is now handled. If it fails, adds its order to {@code refused}. */
+  private int retry(Waiting waiting, Set<String> refused) throws Exception {
+    Attempt attempt = new Attempt(waiting);
+    // The caller's thread may carry state, such as JPA's cached entities, that handlers must not
+    // share.
+    Future<Integer> result = Database.THREADS.submit(attempt::run);
+    try {
+      return result.get(database.handlerTimeout().plusSeconds(5).toNanos(), NANOSECONDS);
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Throwable e) {
+      if (e.getCause() instanceof Aborted aborted) {
+        throw aborted;
+      }
+      database.requireReady(); // Otherwise, the message isn't to blame.
+      refused.add(waiting.order());
+      FrozenSessions.endAfter(e, database, log); // Otherwise, later calls would fail, too.
+      attempt.report(
+          result.state() == Future.State.FAILED && !attempt.isAbandoned
+              ? Errors.text(result.exceptionNow())
+              : "its handler did not return");
+      return 0;
+    }
+  }
+
   /**
-   * Lists the messages, and makes the transaction's commit wait until they are on disk. Otherwise,
-   * a crash could undo their rows, and give their ids to other messages.
+   * Lists the next messages, and waits until they are on disk. Otherwise, a crash could undo their
+   * rows, and give their ids to other messages.
    */
-  private static List<Waiting> waiting(Connection connection) throws SQLException {
-    List<Waiting> all =
-        Database.query(
-            connection,
-            row ->
-                new Waiting(row.getLong(1), row.getString(2), row.getString(3), row.getString(4)),
-            "SELECT id, sender, coalesce(sender || ' ' || key, id::text), %s FROM cutline.set_aside ORDER BY id"
-                .formatted(ServiceRow.SERVER));
-    if (!all.isEmpty()) {
+  private List<Waiting> page(Pass pass, long after) throws Exception {
+    if (after >= pass.last()) {
+      return List.of();
+    }
+    String sql =
+        "SELECT id, sender, coalesce(sender || ' ' || key, id::text) FROM cutline.set_aside WHERE id > ? AND id <= ? ORDER BY id LIMIT ?";
+    Database.Row<Waiting> waiting =
+        row -> new Waiting(row.getLong(1), row.getString(2), row.getString(3), pass.server());
+    return database.transaction(connection -> {
+      List<Waiting> page = Database.query(connection, waiting, sql, after, pass.last(), PAGE_SIZE);
       // Don't wait for a standby, which may be offline. Each attempt notices a failover anyway.
       Database.update(connection, "SET LOCAL synchronous_commit = local");
       ServiceRow.durableState(connection);
-    }
-    return all;
+      return page;
+    });
   }
 
   private final class Attempt {

@@ -1,5 +1,6 @@
 package cutline.services;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,6 +39,22 @@ class SetAsideRetryTest extends ServiceFixture {
             .run();
     assertThat(handled).containsExactly("one", "two");
     assertThat(taken).isEqualTo(2);
+  }
+
+  @Test
+  void aFailureHoldsUpItsKeyOnLaterPages() throws Exception {
+    DataSource source = database("retried-pages");
+    setAside(source, "key", "bad");
+    setAside(source, "key", nCopies(SetAsideRetry.PAGE_SIZE, "later").toArray(String[]::new));
+    setAside(source, "other", "good");
+    List<String> handled = new ArrayList<>();
+    MessageHandler handler =
+        (connection, sender, message) -> {
+          handled.add(text(message));
+          assertThat(text(message)).isNotEqualTo("bad");
+        };
+    assertThat(new SetAsideRetry(new Database(source), handler, line -> {}).run()).isOne();
+    assertThat(handled).containsExactly("bad", "good");
   }
 
   /** A crash could undo a row that isn't on disk, and give its id to another message. */

@@ -95,9 +95,9 @@ class TransactionsTest extends ServiceFixture {
           "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '" + old + "'";
       Transactions.Work<?> setUp = own -> isFirst.getAndSet(false) ? Database.update(own, sql) : 0;
       Database database = new Database(source, framework(source, setUp, _ -> null), TIMEOUT);
-      SetAsideRetry retry = new SetAsideRetry(database, ServiceFixture::store, _ -> {});
-      assertThatThrownBy(retry::run).hasMessageContaining("try again");
-      assertThat(retry.run()).isEqualTo(2);
+      assertThatThrownBy(new SetAsideRetry(database, ServiceFixture::store, _ -> {})::run)
+          .hasMessageContaining("try again");
+      assertThat(new SetAsideRetry(database, ServiceFixture::store, _ -> {}).run()).isEqualTo(2);
     }
   }
 
