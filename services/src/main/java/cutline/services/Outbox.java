@@ -22,7 +22,10 @@ final class Outbox {
 
   private static final String SENT_AT = "(extract(epoch FROM at) * 1000000)::bigint";
 
-  /** Doesn't read the values, because a query asks for far more large messages than it returns. */
+  /**
+   * A message's size, computed without reading its values. A query sizes up to 1,000 messages, but
+   * may return only two.
+   */
   private static final String SIZE =
       "octet_length(payload) + octet_length(type) + coalesce(octet_length(key), 0) + pg_column_size(headers) + 200 AS size";
 

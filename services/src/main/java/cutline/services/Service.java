@@ -248,8 +248,9 @@ public final class Service implements AutoCloseable {
    *
    * @return how many messages succeeded
    * @throws IllegalStateException if a framework's application is starting or stopping, if the
-   *     database is restarted or replaced during the call, or if a message is waiting and the
-   *     service has {@linkplain Status#stopped stopped} or hasn't joined the others yet
+   *     database is restarted or replaced during the call, if the pool began a handler's
+   *     transaction before the message was set aside, or if a message is waiting and the service
+   *     has {@linkplain Status#stopped stopped} or hasn't joined the others yet
    */
   public int retry() throws Exception {
     return new SetAsideRetry(

@@ -19,14 +19,25 @@ final class SetAsideRetry {
   private record Waiting(long id, String sender, String order, String server) {}
 
   /**
-   * One pass through the table, up to the id {@code last}. A newer message must wait for the next
-   * pass, because its predecessor may have been committed after its page was read.
+   * One pass through the table, up to the id {@code last}. A message with a higher id waits for the
+   * next pass, because an earlier message with its key may be committed after we have read past its
+   * id.
    */
   private record Pass(long last, String server) {
 
+    /**
+     * Makes the transaction's commit wait until the messages are on disk. Otherwise, a crash could
+     * undo their rows, and give their ids to other messages.
+     */
     static Pass begin(Connection connection) throws SQLException {
       String sql = "SELECT max(id), %s FROM cutline.set_aside".formatted(ServiceRow.SERVER);
-      return Database.one(connection, row -> new Pass(row.getLong(1), row.getString(2)), sql);
+      Pass pass = Database.one(connection, row -> new Pass(row.getLong(1), row.getString(2)), sql);
+      if (pass.last() > 0) {
+        // Don't wait for a standby, which may be offline. Each attempt notices a failover anyway.
+        Database.update(connection, "SET LOCAL synchronous_commit = local");
+        ServiceRow.durableState(connection);
+      }
+      return pass;
     }
   }
 
@@ -94,10 +105,6 @@ final class SetAsideRetry {
     }
   }
 
-  /**
-   * Lists the next messages, and waits until they are on disk. Otherwise, a crash could undo their
-   * rows, and give their ids to other messages.
-   */
   private List<Waiting> page(Pass pass, long after) throws Exception {
     if (after >= pass.last()) {
       return List.of();
@@ -106,13 +113,8 @@ final class SetAsideRetry {
         "SELECT id, sender, coalesce(sender || ' ' || key, id::text) FROM cutline.set_aside WHERE id > ? AND id <= ? ORDER BY id LIMIT ?";
     Database.Row<Waiting> waiting =
         row -> new Waiting(row.getLong(1), row.getString(2), row.getString(3), pass.server());
-    return database.transaction(connection -> {
-      List<Waiting> page = Database.query(connection, waiting, sql, after, pass.last(), PAGE_SIZE);
-      // Don't wait for a standby, which may be offline. Each attempt notices a failover anyway.
-      Database.update(connection, "SET LOCAL synchronous_commit = local");
-      ServiceRow.durableState(connection);
-      return page;
-    });
+    return database.transaction(
+        connection -> Database.query(connection, waiting, sql, after, pass.last(), PAGE_SIZE));
   }
 
   private final class Attempt {
@@ -135,15 +137,13 @@ final class SetAsideRetry {
       try {
         if (taken > 0) {
           database.requireCommitted(transaction);
+        } else if (database.hasFramework() && database.transaction(this::isSetAside)) {
+          // At REPEATABLE READ, the transaction couldn't see the message. Later messages must wait.
+          throw new Aborted(
+              "the connection pool began a transaction before the message was set aside: try again");
         }
       } catch (SQLException e) {
         throw new Aborted("could not check whether a retry has committed: " + Errors.text(e));
-      }
-      if (taken == 0 && database.hasFramework() && database.transaction(this::isSetAside)) {
-        // At REPEATABLE READ, the transaction couldn't see the row. Later ones must not overtake
-        // it.
-        throw new Aborted(
-            "the connection pool began a transaction before the message was set aside: try again");
       }
       return taken;
     }
