@@ -166,7 +166,9 @@ CREATE TABLE cutline.inbox (
   payload   bytea       NOT NULL,
   retry_at  timestamptz                        -- set by the service if it couldn't handle the message
 );
-CREATE INDEX inbox_key ON cutline.inbox (sender, hashtext(key), id); -- Keys may be too long for a B-tree.
+-- Finds the message before another one with the same key, without reading the older, deleted ones. Keys may be too
+-- long for a B-tree. The id is negated, or PostgreSQL might use the primary key instead, and read other keys' rows.
+CREATE INDEX inbox_key ON cutline.inbox (sender, hashtext(key), (-id));
 
 -- Deletes and returns the oldest message that no other transaction has taken, if there is one. A message
 -- waits until the deletion of all earlier messages with its sender and key has been committed.
@@ -176,7 +178,8 @@ SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
     SELECT id FROM cutline.inbox m
     WHERE coalesce(retry_at <= clock_timestamp(), true) AND (
       SELECT true FROM cutline.inbox
-      WHERE sender = m.sender AND hashtext(key) = hashtext(m.key) AND key = m.key AND id < m.id LIMIT 1) IS NULL
+      WHERE sender = m.sender AND hashtext(key) = hashtext(m.key) AND key = m.key AND -id > -m.id
+      ORDER BY -id LIMIT 1) IS NULL
     ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED)
   RETURNING *
 $$;

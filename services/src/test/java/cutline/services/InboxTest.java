@@ -1,5 +1,6 @@
 package cutline.services;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -69,6 +70,20 @@ class InboxTest extends ServiceFixture {
       assertThat(receive(connection)).isEmpty();
       execute(database, "UPDATE cutline.inbox SET retry_at = now() WHERE id = 1");
       assertThat(receive(connection)).containsExactly("a1");
+    }
+  }
+
+  /** While a dump is running, the database keeps the rows of received messages. */
+  @Test
+  void waitingMessagesDoNotEachSearchTheReceivedOnes() throws Exception {
+    DataSource database = inbox("long-queue", nCopies(400, "a").toArray(String[]::new));
+    String rowsRead =
+        "SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid)) FROM pg_index WHERE indrelid = 'cutline.inbox'::regclass";
+    try (Connection connection = database.getConnection()) {
+      connection.setAutoCommit(false);
+      run(connection, "DELETE FROM cutline.inbox WHERE id <= 200; SELECT cutline.postpone(201)");
+      assertThat(receive(connection)).isEmpty();
+      assertThat(Database.number(connection, rowsRead)).isBetween(400L, 4_000L);
     }
   }
 
