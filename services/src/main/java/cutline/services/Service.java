@@ -244,7 +244,9 @@ public final class Service implements AutoCloseable {
 
   /**
    * Passes the set-aside messages to the handler again, on another thread. A message that fails
-   * again gets a new reason and stays set aside. Later messages with the same key stay, too.
+   * again gets a new reason and stays set aside. Later messages with the same key stay, too. If new
+   * messages with a set-aside key arrive faster than they are handled, this method doesn't return
+   * until they slow down.
    *
    * @return how many messages succeeded
    * @throws IllegalStateException if a framework's application is starting or stopping, if the

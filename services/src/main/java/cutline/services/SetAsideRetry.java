@@ -13,10 +13,14 @@ import java.util.function.Consumer;
 /** Passes the messages that were set aside to the handler again. */
 final class SetAsideRetry {
 
-  static final int PAGE_SIZE = 10_000;
+  /** The database has to read a page's keys, and each key may have almost a megabyte. */
+  static final int PAGE_SIZE = 500;
 
-  /** Messages with the same {@code order} must be handled in the order of their ids. */
-  private record Waiting(long id, String sender, String order, String server) {}
+  /**
+   * Messages with the same {@code order} must be handled in the order of their ids. It is a hash of
+   * the sender and the key, because long keys would fill the heap.
+   */
+  private record Waiting(long id, String sender, long order, String server) {}
 
   /**
    * One pass through the table, up to the id {@code last}. A message with a higher id waits for the
@@ -63,7 +67,7 @@ final class SetAsideRetry {
   /** Returns how many messages have been handled. */
   int run() throws Exception {
     database.requireReady();
-    Set<String> refused = new HashSet<>();
+    Set<Long> refused = new HashSet<>();
     int taken = 0;
     int before;
     do { // Meanwhile, later messages with the same keys may have been set aside.
@@ -81,7 +85,7 @@ final class SetAsideRetry {
   }
 
   /** Returns 1 if the message is now handled. If it fails, adds its order to {@code refused}. */
-  private int retry(Waiting waiting, Set<String> refused) throws Exception {
+  private int retry(Waiting waiting, Set<Long> refused) throws Exception {
     Attempt attempt = new Attempt(waiting);
     // The caller's thread may carry state, such as JPA's cached entities, that handlers must not
     // share.
@@ -110,9 +114,9 @@ final class SetAsideRetry {
       return List.of();
     }
     String sql =
-        "SELECT id, sender, coalesce(sender || ' ' || key, id::text) FROM cutline.set_aside WHERE id > ? AND id <= ? ORDER BY id LIMIT ?";
+        "SELECT id, sender, coalesce(hashtextextended(sender || ' ' || key, 0), id) FROM cutline.set_aside WHERE id > ? AND id <= ? ORDER BY id LIMIT ?";
     Database.Row<Waiting> waiting =
-        row -> new Waiting(row.getLong(1), row.getString(2), row.getString(3), pass.server());
+        row -> new Waiting(row.getLong(1), row.getString(2), row.getLong(3), pass.server());
     return database.transaction(
         connection -> Database.query(connection, waiting, sql, after, pass.last(), PAGE_SIZE));
   }
