@@ -41,7 +41,8 @@ final class Advice {
       "the cutline schema in this database is new, so the service would handle its old messages again."
           + " Stop the application, save any rows in cutline.outbox, replace the schema with the one from the previous database,"
           + " and send the saved messages with cutline.send. If you are starting over without the service's old data,"
-          + " run \"UPDATE cutline.service SET control = 'none', stopped = NULL\" and \"cutline backup accept-loss\" instead";
+          + " run \"UPDATE cutline.service SET control = 'none', stopped = NULL\" and \"cutline backup accept-loss\" instead."
+          + " The service then handles the old messages that Kafka still has";
 
   private Advice() {}
 }

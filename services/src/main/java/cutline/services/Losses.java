@@ -123,7 +123,11 @@ public final class Losses {
     ServiceSnapshots.requireNotReplaced(states, broker);
     for (ServiceRow.State state : states) {
       if (state.isActive() && !OwnCluster.hasControlTopic(state, broker)) {
-        throw new IllegalStateException(state.name() + ": " + StandIn.OTHER_KAFKA);
+        throw new IllegalStateException(
+            state.name()
+                + ": "
+                + StandIn.OTHER_KAFKA
+                + ". If the control topic has just been deleted, try again");
       }
     }
   }
@@ -227,12 +231,13 @@ public final class Losses {
    * An old primary or a copy doesn't know the service's newest messages, although they aren't lost.
    */
   private void requireOwners() throws Exception {
+    String topic = broker.createControl(epoch); // Stopped services don't replace a lost topic.
     try (ControlTopic control = new ControlTopic(broker, epoch)) {
       for (String service : databases.keySet()) {
         ServiceRow.Identity identity = database(service).transaction(ServiceRow::identity);
         servers.putIfAbsent(service, identity.server());
         RelayRight none = new RelayRight(database(service), "none");
-        new Membership(service, none, control, identity).requireOwner(broker.controlId(epoch));
+        new Membership(service, none, control, identity).requireOwner(topic);
       }
     }
   }

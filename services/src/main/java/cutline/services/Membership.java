@@ -376,8 +376,11 @@ final class Membership {
     }
   }
 
-  private void stopIfObjection(Entry entry, String claim) throws Service.Stopped {
+  private void stopIfObjection(Entry entry, String claim) throws Exception {
     if (entry.kind().equals(ControlTopic.OBJECTION) && entry.text().startsWith(words(claim, ""))) {
+      if (!database.transaction(ServiceRow::identity).server().equals(identity.server())) {
+        throw ServiceRow.serverChanged(); // After a restart, a database objects to its own claim.
+      }
       throw stopped(
           "another database is already active for service %s: %s"
                   .formatted(service, entry.text().split(" ", -1)[2])

@@ -328,6 +328,19 @@ class LossesTest extends ServiceFixture {
   }
 
   @Test
+  void aStoppedServiceCanContinueAlthoughTheControlTopicIsLost() throws Exception {
+    DataSource database = database("topicless");
+    long lost = newEpoch();
+    BROKER.ask(admin -> admin.deleteTopics(List.of(Broker.controlTopic(lost))).all());
+    await().atMost(TIMEOUT).until(() -> BROKER.controlId(lost).isEmpty());
+    execute(
+        database,
+        "UPDATE cutline.service SET name = 'topicless', stopped = 'a loss', epoch = " + lost);
+    Losses.between(Servers.KAFKA.settings(), Map.of("topicless", database)).accept();
+    assertThat(ServiceRow.state(new Database(database)).stopped()).isNull();
+  }
+
+  @Test
   void noServiceMayBeLeftOut() {
     assertThatThrownBy(() -> Losses.find(Servers.KAFKA.settings(), Map.of(from, sender)))
         .hasMessageContainingAll("must also include", to);
