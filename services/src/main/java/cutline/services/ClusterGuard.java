@@ -38,6 +38,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class ClusterGuard
     implements ClusterResourceListener, Serializer<byte[]>, Deserializer<byte[]> {
 
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
   /**
    * Starts the name of a header that ends with a cluster id. It has no value, so handlers never see
    * it.
@@ -89,6 +91,11 @@ final class ClusterGuard
           public Future<RecordMetadata> send(
               ProducerRecord<String, byte[]> record, Callback callback) {
             return super.send(checked(record), callback);
+          }
+
+          @Override
+          public void close() {
+            close(CLOSE_TIMEOUT); // If the clock is set back, waiting records expire much later.
           }
         };
     var unused = other.thenRun(() -> producer.close(Duration.ZERO)); // Drops the waiting records.
