@@ -42,7 +42,7 @@ final class Advice {
           + " Stop the application, save any rows in cutline.outbox, replace the schema with the one from the previous database,"
           + " and send the saved messages with cutline.send. If you are starting over without the service's old data,"
           + " run \"UPDATE cutline.service SET control = 'none', stopped = NULL\" and \"cutline backup accept-loss\" instead."
-          + " The service then handles the old messages that Kafka still has";
+          + " The service may then handle old messages again";
 
   private Advice() {}
 }

@@ -379,7 +379,10 @@ final class Membership {
   private void stopIfObjection(Entry entry, String claim) throws Exception {
     if (entry.kind().equals(ControlTopic.OBJECTION) && entry.text().startsWith(words(claim, ""))) {
       if (!database.transaction(ServiceRow::identity).server().equals(identity.server())) {
-        throw ServiceRow.serverChanged(); // After a restart, a database objects to its own claim.
+        // After a restart, a database objects to its own claim.
+        throw new IllegalStateException(
+            "the database of %s was restarted or replaced during the check for copies: try again"
+                .formatted(service));
       }
       throw stopped(
           "another database is already active for service %s: %s"

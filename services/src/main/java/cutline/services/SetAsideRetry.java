@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /** Passes the messages that were set aside to the handler again. */
 final class SetAsideRetry {
 
-  /** The database has to read a page's keys, and each key may have almost a megabyte. */
+  /** The database has to read a page's keys, and each key may be almost a megabyte long. */
   static final int PAGE_SIZE = 500;
 
   /**

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,24 @@ class ClusterGuardTest extends ServiceFixture {
           .hasMessageContaining("another cluster");
     }
     assertThatThrownBy(() -> broker.create(epoch, "stray")).hasMessageContaining("another cluster");
+  }
+
+  /** The long delivery timeout stands for a clock that has been set back. */
+  @Test
+  void aProducerClosesAlthoughItsRecordsDoNotExpire() throws Exception {
+    String topic = partition(newEpoch()).topic();
+    var last = new TopicPartition(topic, Broker.PARTITIONS - 1);
+    Map<String, Object> settings = new HashMap<>(Servers.KAFKA.settings());
+    settings.put("delivery.timeout.ms", Integer.MAX_VALUE);
+    var producer = new Broker(settings).producer();
+    producer.send(record(last, "one")).get();
+    broker.ask(admin -> admin.deleteTopics(List.of(topic)).all());
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> !broker.ask(admin -> admin.listTopics().names()).contains(topic));
+    var waiting = producer.send(record(last, "two"));
+    assertThat(CompletableFuture.runAsync(producer::close)).succeedsWithin(TIMEOUT);
+    assertThatThrownBy(waiting::get).hasMessageContaining("closed forcefully");
   }
 
   @Test

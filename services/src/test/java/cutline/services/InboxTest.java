@@ -73,7 +73,10 @@ class InboxTest extends ServiceFixture {
     }
   }
 
-  /** While a dump is running, the database keeps the rows of received messages. */
+  /**
+   * While a dump is running, the database keeps the rows of received messages. An uncommitted
+   * deletion has the same effect.
+   */
   @Test
   void waitingMessagesDoNotEachSearchTheReceivedOnes() throws Exception {
     DataSource database = inbox("long-queue", nCopies(400, "a").toArray(String[]::new));

@@ -328,7 +328,7 @@ class LossesTest extends ServiceFixture {
   }
 
   @Test
-  void aStoppedServiceCanContinueAlthoughTheControlTopicIsLost() throws Exception {
+  void aLossCanBeAcceptedAlthoughTheControlTopicIsLost() throws Exception {
     DataSource database = database("topicless");
     long lost = newEpoch();
     BROKER.ask(admin -> admin.deleteTopics(List.of(Broker.controlTopic(lost))).all());

@@ -188,6 +188,30 @@ class MembershipTest extends ServiceFixture {
   }
 
   @Test
+  void aDatabaseThatRestartsDuringTheCheckIsNotBlamedAsAnotherOne() throws Exception {
+    DataSource source = database("rechecked");
+    Service service = start("rechecked", source);
+    awaitJoined(source);
+    Database database = new Database(source);
+    String otherStart =
+        "CREATE FUNCTION pg_postmaster_start_time() RETURNS timestamptz RETURN 'epoch'::timestamptz; SET LOCAL search_path = public, pg_catalog";
+    ServiceRow.Identity beforeRestart =
+        database.transaction(connection -> {
+          run(connection, otherStart);
+          ServiceRow.Identity identity = ServiceRow.identity(connection);
+          connection.rollback();
+          return identity;
+        });
+    try (ControlTopic control = new ControlTopic(service.broker(), service.epoch())) {
+      Membership membership =
+          new Membership(
+              "rechecked", new ServiceRow.RelayRight(database, "none"), control, beforeRestart);
+      assertThatThrownBy(() -> membership.requireOwner("" + beforeRestart.control()))
+          .hasMessageContaining("was restarted");
+    }
+  }
+
+  @Test
   void aTestCopyNeverTakesOverFromTheOriginal() throws Exception {
     DataSource original = database("live");
     Service service = start("live", original);
