@@ -28,7 +28,11 @@ final class Database {
     T of(ResultSet row) throws SQLException;
   }
 
-  /** Plans each query once, with indexes, even if PostgreSQL thinks that a table is empty. */
+  /**
+   * Plans each query once, with indexes, even if PostgreSQL thinks that a table is empty. To join a
+   * table, write {@code id = ANY (ARRAY[other.id])}. With a plain {@code =}, PostgreSQL may still
+   * read the table's whole index, and compare each row with all others.
+   */
   static final String BY_INDEX =
       "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off;"
           + " SET LOCAL enable_hashjoin = off; SET LOCAL enable_mergejoin = off; SET LOCAL jit = off;"

@@ -158,7 +158,8 @@ final class Outbox {
             WITH changed AS (
               UPDATE cutline.outbox o
               SET partition = n.partition, number = coalesce(o.number, n.number), previous = n.previous
-              FROM unnest(?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[]) AS n (id, partition, number, previous) WHERE o.id = n.id
+              FROM unnest(?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[]) AS n (id, partition, number, previous)
+              WHERE o.id = ANY (ARRAY[n.id])
               RETURNING o.number = n.number AS is_new)
             SELECT count(*) FROM changed WHERE is_new
             """,

@@ -72,7 +72,7 @@ final class Sent {
             SET number = n.number, checksum = n.checksum, deleted = greatest(s.deleted, n.deleted)
             FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[])
               AS n (receiver, partition, before, number, checksum, deleted)
-            WHERE s.receiver = n.receiver AND s.partition = n.partition AND s.number = n.before
+            WHERE s.receiver = ANY (ARRAY[n.receiver]) AND s.partition = n.partition AND s.number = n.before
             """,
             ChannelName.peers(after.keySet()),
             ChannelName.partitions(after.keySet()),
