@@ -39,9 +39,6 @@ public final class Service implements AutoCloseable {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /** Short, because a clock that has jumped ahead may be corrected a moment later. */
-  private static final Duration CLOCK_INTERVAL = Duration.ofMillis(50);
-
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
   static final System.Logger LOG = System.getLogger(Service.class.getName());
 
@@ -136,7 +133,7 @@ public final class Service implements AutoCloseable {
     }
     service.startThread("relay", new Relay(service, database, UUID.randomUUID().toString()));
     service.startThread("receiver", service.receiver);
-    Database.THREADS.execute(service::watchClock);
+    ClockWatch.start(service::isOpen, service::replaceClients);
     return service;
   }
 
@@ -177,18 +174,12 @@ public final class Service implements AutoCloseable {
     thread.start();
   }
 
-  /** Kafka's clients hang if the clock is set back, so this makes the loops start new clients. */
-  private void watchClock() {
-    for (long before = System.currentTimeMillis(), now; isOpen; before = now) {
-      LockSupport.parkNanos(CLOCK_INTERVAL.toNanos());
-      now = System.currentTimeMillis();
-      if (before - now > RETRY_DELAY.toMillis()) { // After a smaller step, waiting is faster.
-        warn("this machine's clock was set back");
-        Objects.requireNonNull(threads.get("relay")).interrupt();
-        replaceReceiver();
-        cuts.wakeUp();
-      }
-    }
+  /** Makes the loops start new Kafka clients. */
+  private void replaceClients() {
+    warn(ClockWatch.SET_BACK);
+    Objects.requireNonNull(threads.get("relay")).interrupt();
+    replaceReceiver();
+    cuts.wakeUp();
   }
 
   private void repeat(String what, Loop loop) {
