@@ -7,8 +7,6 @@ import java.util.function.BooleanSupplier;
 /** Notices if this machine's clock is set back, which makes Kafka's clients hang. */
 final class ClockWatch {
 
-  static final String SET_BACK = "this machine's clock was set back";
-
   /** Short, because a clock that has jumped ahead may be corrected a moment later. */
   private static final Duration INTERVAL = Duration.ofMillis(50);
 

@@ -53,6 +53,7 @@ final class Participant implements AutoCloseable {
   long start() throws Exception {
     // A slow start may take longer than the right lasts.
     Thread renewing = Thread.ofPlatform().daemon().start(this::renew);
+    ClockWatch.start(renewing::isAlive, renewing::interrupt); // The start may hang for hours.
     try {
       cluster = OwnCluster.record(right.database(), broker);
       String topic = broker.createControl(state.epoch());

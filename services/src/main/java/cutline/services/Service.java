@@ -176,7 +176,7 @@ public final class Service implements AutoCloseable {
 
   /** Makes the loops start new Kafka clients. */
   private void replaceClients() {
-    warn(ClockWatch.SET_BACK);
+    warn("this machine's clock was set back");
     Objects.requireNonNull(threads.get("relay")).interrupt();
     replaceReceiver();
     cuts.wakeUp();

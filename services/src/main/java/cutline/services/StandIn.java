@@ -8,7 +8,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -41,15 +40,7 @@ final class StandIn implements AutoCloseable {
     this.service = service;
     right = new RelayRight(database, "backup " + UUID.randomUUID());
     this.broker = broker;
-    Future<?> running = Database.THREADS.submit(this::run);
-    // A start that hangs would keep renewing the right to relay.
-    ClockWatch.start(
-        () -> !running.isDone(),
-        () -> {
-          if (ready.completeExceptionally(new IllegalStateException(ClockWatch.SET_BACK))) {
-            running.cancel(true);
-          }
-        });
+    Database.THREADS.execute(this::run);
   }
 
   /** Keeps watching a running service, because its instances may crash before they make the cut. */
