@@ -186,7 +186,8 @@ $$;
 
 -- Makes receive() skip a message for a minute. Each further call extends the delay, up to an hour, so that a
 -- few messages that fail slowly can't take up all the time. Returns false if another instance has taken it.
-CREATE FUNCTION cutline.postpone(message_id bigint) RETURNS boolean LANGUAGE plpgsql SET lock_timeout = '1s' AS $$
+CREATE FUNCTION cutline.postpone(message_id bigint) RETURNS boolean LANGUAGE plpgsql
+SET enable_seqscan = off SET lock_timeout = '1s' AS $$
 BEGIN
   UPDATE cutline.inbox SET retry_at = now() + least('1 hour', greatest('1 min', retry_at - at)) WHERE id = message_id;
   RETURN FOUND;
