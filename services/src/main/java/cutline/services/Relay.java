@@ -8,6 +8,7 @@ import cutline.services.ServiceRow.RelayRight;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +65,7 @@ final class Relay implements Service.Loop {
     private volatile boolean isProbing;
 
     private long retryDelay = RETRY_DELAY.toNanos();
-    private long waitingSince;
+    private long waitingSince = System.nanoTime();
     private long maxBytes;
 
     private Channel(Position stored) {
@@ -80,6 +81,15 @@ final class Relay implements Service.Loop {
      */
     private boolean maySendAhead(long next) {
       return isProbing && next == sentBefore + 1 && next - deleted <= MAX_SENT_AHEAD;
+    }
+
+    private void probeIfLate(long now) {
+      if (sent > deleted && now - waitingSince >= retryDelay + maxBytes * DELAY_NANOS_PER_BYTE) {
+        isProbing = true;
+        sentBefore = Math.max(sentBefore, sent);
+        sent = deleted;
+        retryDelay = Math.min(2 * retryDelay, MAX_RETRY_DELAY.toNanos());
+      }
     }
 
     private void confirmed(long upTo, long now) {
@@ -195,9 +205,12 @@ final class Relay implements Service.Loop {
    */
   private static long pauseNanos(List<Row> batch, long batchNanos, long idleNanos) {
     long nanos = batch.isEmpty() ? idleNanos / 8 : Math.min(batch.size(), 10) * batchNanos;
-    long bytes = batch.stream().mapToLong(Row::bytes).sum();
-    boolean isFull = batch.size() == Outbox.MAX_ROWS || bytes >= Outbox.MAX_BYTES;
-    return isFull ? 0 : Math.clamp(nanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos());
+    return isFull(batch) ? 0 : Math.clamp(nanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos());
+  }
+
+  private static boolean isFull(List<Row> batch) {
+    return batch.size() >= Outbox.MAX_ROWS
+        || batch.stream().mapToLong(Row::bytes).sum() >= Outbox.MAX_BYTES;
   }
 
   /** Reloads the channels' positions, because those in memory may be outdated or uncommitted. */
@@ -356,36 +369,41 @@ final class Relay implements Service.Loop {
     database
         .transaction(connection -> Sent.of(connection, channels.keySet(), false))
         .forEach((name, position) -> channel(name).confirmed(position.deleted(), now));
-    for (Map.Entry<ChannelName, Channel> each : channels.entrySet()) {
-      Channel channel = each.getValue();
-      long delay = channel.retryDelay + channel.maxBytes * DELAY_NANOS_PER_BYTE;
-      boolean isLate = channel.sent > channel.deleted && now - channel.waitingSince >= delay;
-      if (isLate) {
-        channel.isProbing = true;
-        channel.sentBefore = Math.max(channel.sentBefore, channel.sent);
-        channel.sent = channel.deleted;
-        channel.retryDelay = Math.min(2 * channel.retryDelay, MAX_RETRY_DELAY.toNanos());
-      }
+    List<ChannelName> due = new ArrayList<>();
+    channels.forEach((name, channel) -> {
+      channel.probeIfLate(now);
       if (channel.sent == channel.deleted
           && channel.sent < channel.number
           && mayRead()
-          && exists(each.getKey().peer(), participant)) {
-        int max = isLate ? 1 : Outbox.MAX_ROWS;
-        for (Row row : unconfirmed(each.getKey(), channel.deleted, max)) {
-          send(producer, participant, row);
-        }
+          && exists(name.peer(), participant)) {
+        due.add(name);
+      }
+    });
+    if (!due.isEmpty()) {
+      due.sort(Comparator.comparingLong(name -> channel(name).waitingSince - now));
+      for (Row row : database.transaction(connection -> unconfirmed(connection, due))) {
+        send(producer, participant, row);
       }
     }
   }
 
-  private List<Row> unconfirmed(ChannelName name, long after, int max) throws Exception {
-    return database.transaction(connection -> {
-      // Read the rows before locking anything. If this process froze while it was receiving the
-      // rows, the server would not release the locks.
-      List<Row> rows = Outbox.numbered(connection, name, after, after + max);
-      // Cuts.skip may have raised the announced number since this relay's last transaction.
-      announced = right.keep(connection).announced();
-      return rows;
-    });
+  /** Leaves the later channels for the next call if there are many, so that cuts don't wait. */
+  private List<Row> unconfirmed(Connection connection, List<ChannelName> due) throws Exception {
+    List<Row> rows = new ArrayList<>();
+    long began = System.nanoTime();
+    for (ChannelName name : due) {
+      if (System.nanoTime() - began > MAX_PAUSE.toNanos() || isFull(rows)) {
+        checkAt = began;
+        break;
+      }
+      Channel channel = channel(name);
+      channel.waitingSince = began;
+      long last = channel.deleted + (channel.isProbing ? 1 : Outbox.MAX_ROWS);
+      rows.addAll(Outbox.numbered(connection, name, channel.deleted, last));
+    }
+    // Lock the service's row only now. If this process froze while it was receiving the messages,
+    // the server would not release the lock. Cuts.skip may have raised the announced number.
+    announced = right.keep(connection).announced();
+    return rows;
   }
 }

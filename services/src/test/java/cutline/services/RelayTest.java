@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.servers.KafkaBroker;
 import cutline.services.ServiceRow.RelayRight;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -237,6 +241,52 @@ class RelayTest extends ServiceFixture {
       send(source, "silent", "x");
       await().atMost(TIMEOUT).until(keys, all -> all.contains("x"));
     }
+  }
+
+  /** Otherwise, many stopped receivers would hold up new messages and cuts on a slow network. */
+  @Test
+  void resendingToManyChannelsTakesTurnsWithOtherWork() throws Exception {
+    DataSource source = database("resending");
+    read(source, "SELECT cutline.send('asleep', '', NULL, '') FROM generate_series(1, 8)");
+    Service idle = idle("resending", source);
+    idle.broker().create(idle.epoch(), "asleep");
+    new Database(source).transaction(new Relay(idle, new Database(source), "test")::number);
+    execute(source, "UPDATE cutline.service SET relay_until = '-infinity'");
+    StringBuffer queries = new StringBuffer();
+    start(
+        "resending",
+        spy(
+            DataSource.class,
+            source,
+            sql -> {
+              if (sql.contains("number > ? AND number <= ?")) {
+                queries.append("resend ");
+                LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
+              } else if (sql.contains("number IS NULL AND id >")) {
+                queries.append("search ");
+              }
+            }));
+    String topic = Broker.topic(idle.epoch(), "asleep");
+    var partitions = IntStream.range(0, 8).mapToObj(i -> new TopicPartition(topic, i)).toList();
+    try (KafkaConsumer<String, byte[]> consumer = idle.broker().consumer("none")) {
+      await().atMost(TIMEOUT).until(() -> !consumer.endOffsets(partitions).containsValue(0L));
+    }
+    assertThat(queries).contains("resend search resend").doesNotContain("resend ".repeat(8));
+  }
+
+  private static <T> T spy(Class<T> type, T target, Consumer<String> onSql) {
+    InvocationHandler handler =
+        (self, method, arguments) -> {
+          if (method.getName().equals("prepareStatement")) {
+            onSql.accept((String) arguments[0]);
+          }
+          Object result = method.invoke(target, arguments);
+          return method.getName().equals("getConnection")
+              ? spy(Connection.class, (Connection) result, onSql)
+              : result;
+        };
+    return type.cast(
+        Proxy.newProxyInstance(RelayTest.class.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   /** A service may have swapped the receiver and the key. */
