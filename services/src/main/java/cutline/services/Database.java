@@ -30,8 +30,9 @@ final class Database {
 
   /**
    * Plans each query once, with indexes, even if PostgreSQL thinks that a table is empty. To join a
-   * table, write {@code id = ANY (ARRAY[other.id])}. With a plain {@code =}, PostgreSQL may still
-   * read the table's whole index, and compare each row with all others.
+   * table, compare the first column of its index like this: {@code id = ANY (ARRAY[other.id])}.
+   * With a plain {@code =}, PostgreSQL may still read the table's whole index, and compare each row
+   * with all others.
    */
   static final String BY_INDEX =
       "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off;"

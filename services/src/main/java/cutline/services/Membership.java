@@ -381,7 +381,7 @@ final class Membership {
       if (!database.transaction(ServiceRow::identity).server().equals(identity.server())) {
         // After a restart, a database objects to its own claim.
         throw new IllegalStateException(
-            "the database of %s was restarted or replaced during the check for copies: try again"
+            "the database of %s was restarted or replaced during the check for copies: try again. If this continues, check that its address leads to only one server"
                 .formatted(service));
       }
       throw stopped(

@@ -53,7 +53,8 @@ final class Participant implements AutoCloseable {
   long start() throws Exception {
     // A slow start may take longer than the right lasts.
     Thread renewing = Thread.ofPlatform().daemon().start(this::renew);
-    ClockWatch.start(renewing::isAlive, renewing::interrupt); // The start may hang for hours.
+    // If the clock is set back, Kafka's clients may hang. Let another instance take over then.
+    ClockWatch.start(renewing::isAlive, renewing::interrupt);
     try {
       cluster = OwnCluster.record(right.database(), broker);
       String topic = broker.createControl(state.epoch());

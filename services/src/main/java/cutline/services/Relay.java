@@ -88,6 +88,7 @@ final class Relay implements Service.Loop {
         isProbing = true;
         sentBefore = Math.max(sentBefore, sent);
         sent = deleted;
+        waitingSince = now;
         retryDelay = Math.min(2 * retryDelay, MAX_RETRY_DELAY.toNanos());
       }
     }
@@ -192,8 +193,8 @@ final class Relay implements Service.Loop {
           send(producer, participant, row);
         }
         long now = System.nanoTime();
-        sendAgain(producer, participant, now);
-        dueAt = System.nanoTime() + pauseNanos(rows, now - began, now - sentAt);
+        boolean hasMore = sendAgain(producer, participant, now);
+        dueAt = System.nanoTime() + (hasMore ? 0 : pauseNanos(rows, now - began, now - sentAt));
       }
     }
   }
@@ -279,7 +280,7 @@ final class Relay implements Service.Loop {
     if (!(isNext || channel.maySendAhead(row.number())) || !exists(receiver, participant)) {
       return;
     }
-    if (channel.sent == channel.deleted) {
+    if (isNext && channel.sent == channel.deleted) {
       channel.waitingSince = System.nanoTime();
       channel.maxBytes = 0;
     }
@@ -358,14 +359,14 @@ final class Relay implements Service.Loop {
 
   /**
    * Resends the oldest message in each channel if its confirmation is overdue. Later messages in
-   * the channel are resent only after the oldest one has been confirmed.
+   * the channel are resent only after the oldest one has been confirmed. Returns whether more
+   * channels are waiting for their turn.
    */
-  private void sendAgain(KafkaProducer<String, byte[]> producer, Participant participant, long now)
-      throws Exception {
+  private boolean sendAgain(
+      KafkaProducer<String, byte[]> producer, Participant participant, long now) throws Exception {
     if (now - checkAt < 0 || channels.values().stream().allMatch(c -> c.deleted == c.number)) {
-      return;
+      return false;
     }
-    checkAt = now + CONFIRMATION_INTERVAL.toNanos();
     database
         .transaction(connection -> Sent.of(connection, channels.keySet(), false))
         .forEach((name, position) -> channel(name).confirmed(position.deleted(), now));
@@ -385,24 +386,26 @@ final class Relay implements Service.Loop {
         send(producer, participant, row);
       }
     }
+    checkAt = due.isEmpty() ? now + CONFIRMATION_INTERVAL.toNanos() : now;
+    return !due.isEmpty();
   }
 
-  /** Leaves the later channels for the next call if there are many, so that cuts don't wait. */
+  /**
+   * Reads the messages to resend, and removes their channels from {@code due}. Stops after {@link
+   * #MAX_PAUSE} or a full batch, so that cuts and new messages don't wait.
+   */
   private List<Row> unconfirmed(Connection connection, List<ChannelName> due) throws Exception {
     List<Row> rows = new ArrayList<>();
     long began = System.nanoTime();
-    for (ChannelName name : due) {
-      if (System.nanoTime() - began > MAX_PAUSE.toNanos() || isFull(rows)) {
-        checkAt = began;
-        break;
-      }
+    while (!due.isEmpty() && System.nanoTime() - began < MAX_PAUSE.toNanos() && !isFull(rows)) {
+      ChannelName name = due.removeFirst();
       Channel channel = channel(name);
       channel.waitingSince = began;
       long last = channel.deleted + (channel.isProbing ? 1 : Outbox.MAX_ROWS);
       rows.addAll(Outbox.numbered(connection, name, channel.deleted, last));
     }
-    // Lock the service's row only now. If this process froze while it was receiving the messages,
-    // the server would not release the lock. Cuts.skip may have raised the announced number.
+    // Cuts.skip may have raised the announced number. Read it last, because that takes a lock,
+    // which the server would not release if this process froze while it was receiving the messages.
     announced = right.keep(connection).announced();
     return rows;
   }

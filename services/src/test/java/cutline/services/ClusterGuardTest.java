@@ -47,7 +47,7 @@ class ClusterGuardTest extends ServiceFixture {
     assertThatThrownBy(() -> broker.create(epoch, "stray")).hasMessageContaining("another cluster");
   }
 
-  /** The long delivery timeout stands for a clock that has been set back. */
+  /** The long delivery timeout simulates a clock that has been set back. */
   @Test
   void aProducerClosesAlthoughItsRecordsDoNotExpire() throws Exception {
     String topic = partition(newEpoch()).topic();
