@@ -1,5 +1,6 @@
 package cutline.services;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -252,7 +254,7 @@ class RelayTest extends ServiceFixture {
     idle.broker().create(idle.epoch(), "asleep");
     new Database(source).transaction(new Relay(idle, new Database(source), "test")::number);
     execute(source, "UPDATE cutline.service SET relay_until = '-infinity'");
-    StringBuffer queries = new StringBuffer();
+    List<String> queries = new CopyOnWriteArrayList<>();
     start(
         "resending",
         spy(
@@ -260,10 +262,10 @@ class RelayTest extends ServiceFixture {
             source,
             sql -> {
               if (sql.contains("number > ? AND number <= ?")) {
-                queries.append("resend ");
+                queries.add("resend");
                 LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
               } else if (sql.contains("number IS NULL AND id >")) {
-                queries.append("search ");
+                queries.add("search");
               }
             }));
     String topic = Broker.topic(idle.epoch(), "asleep");
@@ -271,7 +273,9 @@ class RelayTest extends ServiceFixture {
     try (KafkaConsumer<String, byte[]> consumer = idle.broker().consumer("none")) {
       await().atMost(TIMEOUT).until(() -> !consumer.endOffsets(partitions).containsValue(0L));
     }
-    assertThat(queries).contains("resend search resend").doesNotContain("resend ".repeat(8));
+    assertThat(queries)
+        .containsSequence("resend", "search", "resend")
+        .doesNotContainSequence(nCopies(8, "resend"));
   }
 
   private static <T> T spy(Class<T> type, T target, Consumer<String> onSql) {
