@@ -10,17 +10,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,83 +31,13 @@ final class Relay implements Service.Loop {
   private static final Duration STANDBY_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
-  private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(20);
   private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
   static final int MAX_UNACKNOWLEDGED = 8 << 20;
 
-  /** Delays the resending of large messages, whose copies would otherwise fill a slow network. */
-  private static final long DELAY_NANOS_PER_BYTE = 50_000;
-
-  /** If an earlier message was lost, the receiver has to drop up to this many in a channel. */
-  private static final int MAX_SENT_AHEAD = 10_000;
-
-  /** If more topics are missing, the relay lists all topics instead of asking for each one. */
-  private static final int MAX_LOOKUPS = 10;
-
-  private static final class Channel {
-    private long number;
-    private long checksum;
-
-    /** The number of the last confirmed message. All rows up to this number have been deleted. */
-    private long deleted;
-
-    private long sent;
-
-    /** How far messages have been sent, if {@link #sent} has gone back to resend some. */
-    private long sentBefore;
-
-    /** Whether a confirmation is overdue, although nothing shows that a message was lost. */
-    private volatile boolean isProbing;
-
-    private long retryDelay = RETRY_DELAY.toNanos();
-    private long waitingSince = System.nanoTime();
-    private long maxBytes;
-
-    private Channel(Position stored) {
-      number = stored.number();
-      checksum = stored.checksum();
-      deleted = stored.deleted();
-      sent = stored.deleted();
-    }
-
-    /**
-     * Returns whether a new message may be sent although a confirmation is overdue. The
-     * confirmation may only be waiting in this service's topic, behind a backlog or a slow handler.
-     */
-    private boolean maySendAhead(long next) {
-      return isProbing && next == sentBefore + 1 && next - deleted <= MAX_SENT_AHEAD;
-    }
-
-    private void probeIfLate(long now) {
-      if (sent > deleted && now - waitingSince >= retryDelay + maxBytes * DELAY_NANOS_PER_BYTE) {
-        isProbing = true;
-        sentBefore = Math.max(sentBefore, sent);
-        sent = deleted;
-        waitingSince = now;
-        retryDelay = Math.min(2 * retryDelay, MAX_RETRY_DELAY.toNanos());
-      }
-    }
-
-    private void confirmed(long upTo, long now) {
-      if (upTo > deleted) {
-        isProbing = false;
-        deleted = upTo;
-        if (upTo > sent) { // More was confirmed than was resent, so the receiver is only slow.
-          sent = Math.max(upTo, sentBefore);
-        }
-        retryDelay = RETRY_DELAY.toNanos();
-        waitingSince = now;
-      }
-    }
-  }
-
   private final Service service;
   private final Database database;
-  private final Map<ChannelName, Channel> channels = new HashMap<>();
-  private final Map<String, Boolean> receivers = new ConcurrentHashMap<>();
-
-  private final Set<String> reportedMissing = new HashSet<>();
+  private final Map<ChannelName, OutgoingChannel> channels = new HashMap<>();
+  private final ReceiverTopics topics;
 
   /** The bytes that Kafka has not acknowledged yet. A limit keeps its client from blocking. */
   private final AtomicLong unacknowledged = new AtomicLong();
@@ -120,7 +46,6 @@ final class Relay implements Service.Loop {
   private @Nullable String urlAddedTo;
 
   private RelayRight right;
-  private @Nullable Set<String> topics;
   private Horizon horizon = new Horizon();
   private long announced;
   private long checkAt;
@@ -130,6 +55,7 @@ final class Relay implements Service.Loop {
   Relay(Service service, Database database, String instance) {
     this.service = service;
     this.database = database;
+    topics = new ReceiverTopics(service);
     right = new RelayRight(database, instance);
   }
 
@@ -178,8 +104,7 @@ final class Relay implements Service.Loop {
       long dueAt = System.nanoTime();
       while (service.isOpen()) {
         if (participant.renewIfDue()) {
-          receivers.values().removeIf(exists -> !exists);
-          topics = null;
+          topics.forgetMissing();
           Broker.requireLogin(producer);
         }
         Duration pause = Duration.ofNanos(Math.max(0, dueAt - System.nanoTime()));
@@ -218,11 +143,14 @@ final class Relay implements Service.Loop {
   void load() throws Exception {
     channels.clear();
     horizon = new Horizon();
-    database.transaction(Sent::all).forEach((name, at) -> channels.put(name, new Channel(at)));
+    database
+        .transaction(Sent::all)
+        .forEach((name, at) -> channels.put(name, new OutgoingChannel(at, System.nanoTime())));
   }
 
-  private Channel channel(ChannelName name) {
-    return channels.computeIfAbsent(name, unknown -> new Channel(Position.NONE));
+  private OutgoingChannel channel(ChannelName name) {
+    return channels.computeIfAbsent(
+        name, unknown -> new OutgoingChannel(Position.NONE, System.nanoTime()));
   }
 
   private boolean mayRead() {
@@ -239,14 +167,11 @@ final class Relay implements Service.Loop {
       int partition =
           Math.floorMod(key == null ? (int) row.id() : key.hashCode(), Broker.PARTITIONS);
       ChannelName name = new ChannelName(row.channel().peer(), partition);
-      Channel channel = channel(name);
-      before.putIfAbsent(name, new Position(channel.number, channel.checksum, 0));
-      Received.Position next =
-          new Received.Position(channel.number, channel.checksum).next(row.fingerprint());
-      rows.add(row.numbered(name, next.number(), channel.checksum));
-      channel.number = next.number();
-      channel.checksum = next.checksum();
-      after.put(name, new Position(channel.number, channel.checksum, 0));
+      OutgoingChannel channel = channel(name);
+      Position previous = channel.position();
+      before.putIfAbsent(name, previous);
+      rows.add(row.numbered(name, channel.append(row.fingerprint()), previous.checksum()));
+      after.put(name, channel.position());
     }
     if (!rows.isEmpty()) {
       announced = right.keep(connection).announced();
@@ -274,23 +199,13 @@ final class Relay implements Service.Loop {
 
   @SuppressWarnings("FutureReturnValueIgnored")
   private void send(KafkaProducer<String, byte[]> producer, Participant participant, Row row) {
-    Channel channel = channel(row.channel());
+    OutgoingChannel channel = channel(row.channel());
     String receiver = row.channel().peer();
-    boolean isNext = row.number() == channel.sent + 1;
-    if (!(isNext || channel.maySendAhead(row.number())) || !exists(receiver, participant)) {
+    if (!channel.maySend(row.number()) || !topics.exists(receiver, participant)) {
       return;
     }
-    if (isNext && channel.sent == channel.deleted) {
-      channel.waitingSince = System.nanoTime();
-      channel.maxBytes = 0;
-    }
-    channel.maxBytes = Math.max(channel.maxBytes, row.bytes());
-    if (isNext) {
-      channel.sent++;
-    } else {
-      channel.sentBefore++;
-    }
     sentAt = System.nanoTime();
+    channel.markSent(row.number(), row.bytes(), sentAt);
     Message message = row.message();
     String topic = Broker.topic(service.epoch(), receiver);
     ProducerRecord<String, byte[]> record =
@@ -303,7 +218,7 @@ final class Relay implements Service.Loop {
             row.id(),
             row.sentAt(),
             row.previous(),
-            channel.deleted,
+            channel.deleted(),
             announced,
             message.type());
     record.headers().add(Envelope.HEADER, envelope.bytes());
@@ -313,75 +228,33 @@ final class Relay implements Service.Loop {
         (metadata, failure) -> {
           unacknowledged.addAndGet(-bytes);
           if (failure != null) {
-            channel.isProbing = false;
-          }
-          // Log only one failure per receiver until its topic has been checked again.
-          if (failure != null && receivers.remove(receiver) != null) {
-            service.warn("Kafka did not accept a message: " + failure);
+            channel.markFailed();
+            if (topics.forget(receiver)) { // Log only one failure until the topic is checked again.
+              service.warn("Kafka did not accept a message: " + failure);
+            }
           }
         });
     unacknowledged.addAndGet(bytes); // Only now, because there is no callback if send throws.
   }
 
-  /**
-   * Returns whether a receiver's topic exists. If a message were sent to a missing topic, Kafka
-   * would create the topic with too few partitions.
-   */
-  private boolean exists(String receiver, Participant participant) {
-    Boolean exists = receivers.get(receiver);
-    if (exists == null) {
-      if (topics == null && reportedMissing.size() > MAX_LOOKUPS) {
-        topics = participant.topics(); // A faulty service may send to thousands of names.
-      }
-      String reason =
-          "service %s has never been started in epoch "
-              + service.epoch()
-              + ", or its topic was lost"
-              + (topics == null ? "" : " or is hidden by Kafka's ACLs");
-      try {
-        exists =
-            (topics == null || topics.contains(Broker.topic(service.epoch(), receiver)))
-                && participant.hasTopicOf(receiver);
-      } catch (TopicAuthorizationException e) { // Messages to other services must not wait.
-        exists = false;
-        reason = "Kafka's ACLs deny access to the topic of service %s";
-      }
-      receivers.put(receiver, exists);
-
-      if (exists) {
-        reportedMissing.remove(receiver);
-      } else if (reportedMissing.add(receiver)) {
-        service.warn(reason.formatted(receiver) + ", so messages to it are waiting");
-      }
-    }
-    return exists;
-  }
-
-  /**
-   * Resends the oldest message in each channel if its confirmation is overdue. Later messages in
-   * the channel are resent only after the oldest one has been confirmed. Returns whether more
-   * channels are waiting for their turn.
-   */
+  /** Resends unconfirmed messages. Returns whether more channels are waiting for their turn. */
   private boolean sendAgain(
       KafkaProducer<String, byte[]> producer, Participant participant, long now) throws Exception {
-    if (now - checkAt < 0 || channels.values().stream().allMatch(c -> c.deleted == c.number)) {
+    if (now - checkAt < 0 || channels.values().stream().allMatch(OutgoingChannel::isConfirmed)) {
       return false;
     }
     database
         .transaction(connection -> Sent.of(connection, channels.keySet(), false))
-        .forEach((name, position) -> channel(name).confirmed(position.deleted(), now));
+        .forEach((name, position) -> channel(name).markConfirmed(position.deleted(), now));
     List<ChannelName> due = new ArrayList<>();
     channels.forEach((name, channel) -> {
       channel.probeIfLate(now);
-      if (channel.sent == channel.deleted
-          && channel.sent < channel.number
-          && mayRead()
-          && exists(name.peer(), participant)) {
+      if (channel.needsResending() && mayRead() && topics.exists(name.peer(), participant)) {
         due.add(name);
       }
     });
     if (!due.isEmpty()) {
-      due.sort(Comparator.comparingLong(name -> channel(name).waitingSince - now));
+      due.sort(Comparator.comparingLong(name -> channel(name).waitingSince() - now));
       for (Row row : database.transaction(connection -> unconfirmed(connection, due))) {
         send(producer, participant, row);
       }
@@ -399,10 +272,9 @@ final class Relay implements Service.Loop {
     long began = System.nanoTime();
     while (!due.isEmpty() && System.nanoTime() - began < MAX_PAUSE.toNanos() && !isFull(rows)) {
       ChannelName name = due.removeFirst();
-      Channel channel = channel(name);
-      channel.waitingSince = began;
-      long last = channel.deleted + (channel.isProbing ? 1 : Outbox.MAX_ROWS);
-      rows.addAll(Outbox.numbered(connection, name, channel.deleted, last));
+      OutgoingChannel channel = channel(name);
+      long last = channel.beginResending(began);
+      rows.addAll(Outbox.numbered(connection, name, channel.deleted(), last));
     }
     // Cuts.skip may have raised the announced number. Read it last, because that takes a lock,
     // which the server would not release if this process froze while it was receiving the messages.
