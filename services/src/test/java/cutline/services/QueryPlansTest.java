@@ -3,8 +3,10 @@ package cutline.services;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.services.Envelope.Confirmation;
+import java.sql.Connection;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,5 +49,23 @@ class QueryPlansTest extends ServiceFixture {
               return Database.number(connection, ROWS_READ) - before;
             });
     assertThat(rows).isBetween(1L, 500L);
+  }
+
+  @Test
+  void aMessageIsPostponedWithoutReadingTheBacklog() throws Exception {
+    DataSource source = database("plans-inbox");
+    String fill =
+        "INSERT INTO cutline.inbox (sender, type, headers, payload) SELECT 'a', '', '{}', '' FROM generate_series(1, ?)";
+    String postpone = "SELECT count(*) FROM generate_series(1, ?) id WHERE cutline.postpone(id)";
+    try (OpenTransaction transaction = new Database(source).open()) {
+      Connection connection = transaction.connection();
+      Database.update(connection, fill, 1);
+      Database.update(connection, "ANALYZE cutline.inbox");
+      Database.number(connection, postpone, 10); // PostgreSQL keeps the plan after five calls.
+      Database.update(connection, fill, 2_000);
+      long before = Database.number(connection, ROWS_READ);
+      assertThat(Database.number(connection, postpone, 1)).isOne();
+      assertThat(Database.number(connection, ROWS_READ) - before).isBetween(1L, 500L);
+    }
   }
 }
