@@ -153,7 +153,11 @@ public record Services(Map<String, String> kafka, SortedMap<String, Database> se
     try {
       read = JsonMapper.shared().readValue(file, Services.class);
     } catch (JacksonException e) {
-      throw wrong(file, Files.exists(file) ? e.getOriginalMessage() : "no such file");
+      throw wrong(
+          file,
+          Files.exists(file)
+              ? e.getOriginalMessage()
+              : "no such file (docs/services.md shows what it should contain)");
     }
     if (read == null
         || read.kafka == null

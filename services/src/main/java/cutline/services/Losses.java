@@ -133,7 +133,8 @@ public final class Losses {
   }
 
   /**
-   * Compares what all services have sent and received. The services may be running.
+   * Compares what all services have sent and received. The services may be running. If Kafka has
+   * lost the control topic, this method creates it again.
    *
    * @param databases each service's database. The user needs the privileges of a service
    * @throws IllegalStateException if a service is missing, if a database belongs to another
