@@ -230,6 +230,15 @@ class ListenersTest {
           .hasSize(2)
           .allSatisfy(refusal -> assertThat(refusal).hasMessageContaining("has already ended"));
       send(application, "in time");
+      TransactionTemplate other =
+          new TransactionTemplate(new JdbcTransactionManager(application.getBean(DataSource.class)));
+      other.setPropagationBehavior(PROPAGATION_REQUIRES_NEW);
+      Runnable unwatched = () -> other.executeWithoutResult(status -> send(application, "other"));
+      assertThatThrownBy(unwatched::run).hasMessageContaining("primary transaction manager");
+      transaction.executeWithoutResult(status -> {
+        assertThatThrownBy(unwatched::run).hasMessageContaining("primary transaction manager");
+        send(application, "outer");
+      });
     }
   }
 

@@ -36,12 +36,14 @@ public class Messages {
   private final DataSource source;
   private final JdbcTemplate database;
   private final TransactionTemplate transaction;
+  private final boolean hasListener;
 
   Messages(DataSource source, PlatformTransactionManager transactions) {
     this.source = source;
     database = new JdbcTemplate(source);
     transaction = new TransactionTemplate(transactions);
     transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_MANDATORY);
+    hasListener = transactions instanceof ConfigurableTransactionManager;
     if (transactions instanceof ConfigurableTransactionManager manager) {
       manager.addListener(new Listener());
     }
@@ -80,6 +82,7 @@ public class Messages {
 
     private final TransactionExecution transaction;
     private final @Nullable End outer;
+    private final @Nullable Object connection = boundConnection();
     private boolean isReached;
 
     private End(TransactionExecution transaction, @Nullable End outer) {
@@ -119,13 +122,17 @@ public class Messages {
    * @throws org.springframework.transaction.IllegalTransactionStateException if there is no
    *     transaction, or if the transaction has already ended, as in a {@code
    *     TransactionalEventListener} that runs after the commit
-   * @throws IllegalStateException if the transaction doesn't use the service's database
+   * @throws IllegalStateException if the transaction doesn't use the service's database, or if it
+   *     wasn't begun by the application's primary transaction manager
    */
   public void send(String receiver, Message message) {
     End end = innermost.get();
     if (end != null && end.isReached) {
       throw alreadyEnded();
     }
+    // If a wrapper hides the transaction manager, this is the only sign of a transaction's end.
+    boolean seemsEnded =
+        !hasListener && !TransactionSynchronizationManager.isSynchronizationActive();
     ConnectionCallback<Boolean> send =
         connection -> {
           Service.send(connection, receiver, message);
@@ -133,11 +140,27 @@ public class Messages {
         };
     transaction.execute(status -> {
       HandlerTransactions.requireTransactionIn(source);
-      if (hasEndedInJpa()) {
+      if (hasEndedInJpa() || seemsEnded) {
         throw alreadyEnded();
+      } else if (isBegunByOtherManager(end)) {
+        throw new IllegalStateException(
+            "messages can be sent only in transactions of the application's primary transaction manager");
       }
       return database.execute(send);
     });
+  }
+
+  /** The {@link Listener} wouldn't notice the end of such a transaction. */
+  @SuppressWarnings("ReferenceEquality")
+  private boolean isBegunByOtherManager(@Nullable End end) {
+    Object connection = boundConnection();
+    return hasListener
+        && !(connection instanceof SpringHandler.Holder)
+        && (end == null || end.connection != connection);
+  }
+
+  private @Nullable Object boundConnection() {
+    return TransactionSynchronizationManager.getResource(source);
   }
 
   /** Hibernate runs its listeners after the commit, but before Spring learns of the commit. */

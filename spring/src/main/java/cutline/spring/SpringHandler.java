@@ -24,6 +24,13 @@ record SpringHandler(
     DataSource database, PlatformTransactionManager transactions, MessageHandler handler)
     implements MessageHandler {
 
+  /** Holds the connection of a message's transaction while the handler is running. */
+  static final class Holder extends ConnectionHolder {
+    private Holder(Connection connection) {
+      super(connection, true);
+    }
+  }
+
   /** Listeners that have done their work before the commit, and must not repeat it. */
   private record Prepared(List<TransactionSynchronization> listeners)
       implements TransactionSynchronization {
@@ -56,7 +63,7 @@ record SpringHandler(
 
   @Override
   public void handle(Connection connection, String sender, Message message) throws Exception {
-    ConnectionHolder own = new ConnectionHolder(connection, true);
+    ConnectionHolder own = new Holder(connection);
     ConnectionHolder original = bind(own);
     try {
       if (original.hasTimeout()) {
