@@ -84,7 +84,7 @@ final class Database {
 
   /** Runs work that mostly waits, while the caller does something else. */
   static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("cutline").factory());
+      Executors.newCachedThreadPool(work -> newThread("cutline", work));
 
   private final DataSource source;
 
@@ -120,6 +120,19 @@ final class Database {
             .formatted(LIMITS, millis);
     settingColumns =
         settings.replaceAll("SET LOCAL (\\w+) = '?(.*?)'?;", "set_config('$1', '$2', true),");
+  }
+
+  /** Handlers must not inherit thread-local values, such as a web request's tenant. */
+  static Thread newThread(String name, Runnable work) {
+    Thread thread =
+        Thread.ofPlatform()
+            .daemon()
+            .name(name)
+            .inheritInheritableThreadLocals(false)
+            .unstarted(work);
+    // That option also drops the class loader, without which Spring Boot's classes can't be found.
+    thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
+    return thread;
   }
 
   Duration handlerTimeout() {

@@ -168,8 +168,7 @@ public final class Service implements AutoCloseable {
   }
 
   private void startThread(String what, Loop loop) {
-    Thread.Builder builder = Thread.ofPlatform().daemon().name("%s-%s".formatted(name, what));
-    Thread thread = builder.unstarted(() -> repeat(what, loop));
+    Thread thread = Database.newThread(name + "-" + what, () -> repeat(what, loop));
     threads.put(what, thread);
     thread.start();
   }

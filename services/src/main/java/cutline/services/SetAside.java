@@ -50,6 +50,13 @@ final class SetAside {
         number);
   }
 
+  /** Keeps the warning if an earlier attempt has {@link #COMMITTED} some of its changes. */
+  static int setReason(Connection connection, long id, String reason) throws SQLException {
+    String sql =
+        "UPDATE cutline.set_aside SET reason = CASE WHEN starts_with(reason, ?) THEN ? ELSE ? END WHERE id = ?";
+    return Database.update(connection, sql, COMMITTED, COMMITTED + reason, reason, id);
+  }
+
   /**
    * Inserts a row again if it was deleted. Its id keeps it ahead of later messages with the same
    * key.

@@ -98,6 +98,10 @@ final class SetAsideRetry {
       if (e.getCause() instanceof Aborted aborted) {
         throw aborted;
       }
+      if (!result.isDone()) { // The handler may hold something that other messages need.
+        attempt.isAbandoned = true;
+        result.cancel(true);
+      }
       database.requireReady(); // Otherwise, the message isn't to blame.
       refused.add(waiting.order());
       FrozenSessions.endAfter(e, database, log); // Otherwise, later calls would fail, too.
@@ -126,7 +130,6 @@ final class SetAsideRetry {
     private volatile long transaction;
     private volatile boolean isLocked;
     private volatile boolean isAbandoned;
-    private volatile boolean isPutBack;
 
     private Attempt(Waiting waiting) {
       this.waiting = waiting;
@@ -193,6 +196,9 @@ final class SetAsideRetry {
       boolean hasReturned = false;
       try {
         database.call(handler, connection, waiting.sender(), copy, false);
+        if (isAbandoned) { // The handler may have stopped halfway.
+          throw new InterruptedException("the handler was interrupted");
+        }
         hasReturned = true;
         database.handled(connection, true);
       } catch (Throwable e) {
@@ -201,8 +207,7 @@ final class SetAsideRetry {
               connection,
               session,
               transaction,
-              own ->
-                  isPutBack = SetAside.putBack(own, waiting.id(), waiting.sender(), message) > 0);
+              own -> SetAside.putBack(own, waiting.id(), waiting.sender(), message));
         }
         throw e;
       }
@@ -220,11 +225,9 @@ final class SetAsideRetry {
         log.accept(failed + "it is locked, perhaps because another instance is retrying it");
         return;
       }
-      String sql = "UPDATE cutline.set_aside SET reason = ? WHERE id = ?";
-      String reason = isPutBack ? SetAside.COMMITTED + why : why;
       try {
         database.transaction(
-            own -> Database.update(own, sql, database.storable(own, reason), waiting.id()));
+            own -> SetAside.setReason(own, waiting.id(), database.storable(own, why)));
       } catch (SQLException e) {
         if (!Errors.LOCK_TIMEOUT.equals(e.getSQLState())) {
           throw e;

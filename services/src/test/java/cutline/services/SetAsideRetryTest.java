@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages that were set aside can be handled later, once and in order. */
 class SetAsideRetryTest extends ServiceFixture {
+
+  private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
 
   @Test
   void aRetryLeavesNothingSetAside() throws Exception {
@@ -55,6 +58,34 @@ class SetAsideRetryTest extends ServiceFixture {
         };
     assertThat(new SetAsideRetry(new Database(source), handler, line -> {}).run()).isOne();
     assertThat(handled).containsExactly("bad", "good");
+  }
+
+  @Test
+  void aHandlerDoesNotInheritTheCallersTenant() throws Exception {
+    DataSource source = database("retried-tenant");
+    setAside(source, null, "one");
+    MessageHandler handler = (connection, sender, message) -> assertThat(TENANT.get()).isNull();
+    Semaphore busy = new Semaphore(0);
+    for (int i = 0; i < 100; i++) { // Make the pool start a new thread.
+      Database.THREADS.execute(busy::acquireUninterruptibly);
+    }
+    TENANT.set("caller");
+    try {
+      assertThat(new SetAsideRetry(new Database(source), handler, line -> {}).run()).isOne();
+    } finally {
+      TENANT.remove();
+      busy.release(100);
+    }
+  }
+
+  @Test
+  void aNewReasonStillSaysThatChangesWereCommitted() throws Exception {
+    DataSource source = database("retried-committed");
+    setAside(source, null, "one");
+    execute(source, "UPDATE cutline.set_aside SET reason = '%s'".formatted(SetAside.COMMITTED));
+    MessageHandler failing = (connection, sender, message) -> run(connection, "SELECT 1 / 0");
+    new SetAsideRetry(new Database(source), failing, line -> {}).run();
+    assertThat(reasons(source).getFirst()).startsWith(SetAside.COMMITTED).contains("by zero");
   }
 
   /** A crash could undo a row that isn't on disk, and give its id to another message. */

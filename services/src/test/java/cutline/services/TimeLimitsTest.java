@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -99,14 +98,17 @@ class TimeLimitsTest extends ServiceFixture {
   }
 
   @Test
-  void aRetryContinuesAfterAHandlerThatNeverReturns() throws Exception {
+  void aRetryInterruptsAHandlerThatNeverReturnsAndContinues() throws Exception {
     DataSource source = database("stuck");
     setAside(source, null, "hangs", "good");
-    CountDownLatch never = new CountDownLatch(1);
     MessageHandler handler =
-        (_, _, message) -> {
-          if (text(message).equals("hangs")) {
-            assertThat(never.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        new MessageHandler() {
+          @Override // The second message needs the lock that the first one holds.
+          public synchronized void handle(Connection connection, String sender, Message message)
+              throws InterruptedException {
+            if (text(message).equals("hangs")) {
+              Thread.sleep(TIMEOUT);
+            }
           }
         };
     assertThat(
@@ -114,7 +116,6 @@ class TimeLimitsTest extends ServiceFixture {
                     new Database(source, null, Duration.ofSeconds(3)), handler, line -> {})
                 .run())
         .isOne();
-    never.countDown();
     assertThat(reasons(source)).containsExactly("its handler did not return");
   }
 
