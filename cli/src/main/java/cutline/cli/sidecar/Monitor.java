@@ -14,16 +14,24 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Serves a sidecar's health, and its metrics in Prometheus's text format. */
 final class Monitor {
 
   record Reply(int status, String text) {}
 
+  /** A little longer than the pool's timeout, whose error says more. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
   private final Map<String, Callable<Reply>> pages;
-  private final Map<String, FutureTask<Reply>> running = new ConcurrentHashMap<>();
+  private final Map<String, Future<Reply>> running = new ConcurrentHashMap<>();
 
   Monitor(Callable<Status> status, Callable<Inbox> inbox) {
     pages =
@@ -37,7 +45,7 @@ final class Monitor {
     System.setProperty("jdk.httpserver.maxConnections", "64");
     System.setProperty("sun.net.httpserver.maxReqTime", "5");
     HttpServer server = HttpServer.create(address, 0, "/", this::handle);
-    server.setExecutor(Executors.newCachedThreadPool());
+    server.setExecutor(threads);
     server.start();
   }
 
@@ -65,15 +73,23 @@ final class Monitor {
     if (page == null) {
       return new Reply(404, "try /health or /metrics");
     }
-    FutureTask<Reply> query = running.computeIfAbsent(path, _ -> new FutureTask<>(page));
     try {
-      query.run(); // Does nothing if another request is running it.
-      return query.get();
+      return running
+          .computeIfAbsent(path, _ -> threads.submit(() -> query(path, page)))
+          .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       return new Reply(
           503, "the database can't be read: " + Objects.requireNonNull(e.getCause()).getMessage());
+    } catch (TimeoutException e) {
+      return new Reply(503, "the database did not answer in time");
+    }
+  }
+
+  private Reply query(String path, Callable<Reply> page) throws Exception {
+    try {
+      return page.call();
     } finally {
-      running.remove(path, query);
+      running.remove(path);
     }
   }
 
@@ -87,11 +103,11 @@ final class Monitor {
     return new Reply(
         200,
         """
-        cutline_inbox_waiting %d
-        cutline_inbox_oldest_seconds %d
-        cutline_messages_unconfirmed %d
-        cutline_messages_oldest_seconds %d
-        cutline_messages_set_aside %d
+        cutline_inbox_waiting %s
+        cutline_inbox_oldest_seconds %s
+        cutline_messages_unconfirmed %s
+        cutline_messages_oldest_seconds %s
+        cutline_messages_set_aside %s
         cutline_backup_age_seconds %s\
         """
             .formatted(
