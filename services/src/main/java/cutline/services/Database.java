@@ -130,7 +130,7 @@ final class Database {
             .name(name)
             .inheritInheritableThreadLocals(false)
             .unstarted(work);
-    // That option also drops the class loader, without which Spring Boot's classes can't be found.
+    // Turning off inheritance also resets the context class loader, which Spring Boot needs.
     thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
     return thread;
   }

@@ -55,7 +55,7 @@ final class OutgoingChannel {
     return waitingSince;
   }
 
-  /** Gives the next number to a message, and returns that number. */
+  /** Assigns the next number to a message, and returns that number. */
   long append(long fingerprint) {
     last = last.next(fingerprint);
     return last.number();

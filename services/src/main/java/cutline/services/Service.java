@@ -239,6 +239,7 @@ public final class Service implements AutoCloseable {
    * until they slow down.
    *
    * @return how many messages succeeded
+   * @throws InterruptedException if the caller is interrupted, which also interrupts the handler
    * @throws IllegalStateException if a framework's application is starting or stopping, if the
    *     database is restarted or replaced during the call, if the pool began a handler's
    *     transaction before the message was set aside, or if a message is waiting and the service

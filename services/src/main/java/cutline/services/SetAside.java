@@ -50,7 +50,7 @@ final class SetAside {
         number);
   }
 
-  /** Keeps the warning if an earlier attempt has {@link #COMMITTED} some of its changes. */
+  /** Replaces a message's reason, but keeps a {@link #COMMITTED} prefix. */
   static int setReason(Connection connection, long id, String reason) throws SQLException {
     String sql =
         "UPDATE cutline.set_aside SET reason = CASE WHEN starts_with(reason, ?) THEN ? ELSE ? END WHERE id = ?";

@@ -93,15 +93,13 @@ final class SetAsideRetry {
     try {
       return result.get(database.handlerTimeout().plusSeconds(5).toNanos(), NANOSECONDS);
     } catch (InterruptedException e) {
+      attempt.interrupt(result);
       throw e;
     } catch (Throwable e) {
       if (e.getCause() instanceof Aborted aborted) {
         throw aborted;
       }
-      if (!result.isDone()) { // The handler may hold something that other messages need.
-        attempt.isAbandoned = true;
-        result.cancel(true);
-      }
+      attempt.interrupt(result);
       database.requireReady(); // Otherwise, the message isn't to blame.
       refused.add(waiting.order());
       FrozenSessions.endAfter(e, database, log); // Otherwise, later calls would fail, too.
@@ -210,6 +208,14 @@ final class SetAsideRetry {
               own -> SetAside.putBack(own, waiting.id(), waiting.sender(), message));
         }
         throw e;
+      }
+    }
+
+    /** A handler that hangs may hold something that other messages need. */
+    private void interrupt(Future<?> result) {
+      if (!result.isDone()) {
+        isAbandoned = true;
+        result.cancel(true);
       }
     }
 

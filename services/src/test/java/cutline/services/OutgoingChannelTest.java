@@ -35,7 +35,7 @@ class OutgoingChannelTest {
   }
 
   @Test
-  void aSilentReceiverGetsOnlyTheOldestMessageAgainAndLessAndLessOften() {
+  void onlyTheOldestMessageIsResentWithGrowingDelays() {
     send(3, 0);
     assertThat(LongStream.range(0, 60).filter(second -> resendAt(second) == 1))
         .containsExactly(5L, 15L, 35L, 55L);

@@ -3,6 +3,7 @@ package cutline.services;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,23 @@ class SetAsideRetryTest extends ServiceFixture {
       TENANT.remove();
       busy.release(100);
     }
+  }
+
+  @Test
+  void aHandlerThatHidesAnInterruptDoesNotCommit() throws Exception {
+    DataSource source = database("retried-interrupted");
+    setAside(source, null, "one");
+    Thread caller = Thread.currentThread();
+    MessageHandler handler =
+        (connection, sender, message) -> {
+          caller.interrupt();
+          catchThrowable(() -> Thread.sleep(TIMEOUT));
+        };
+    assertThatThrownBy(new SetAsideRetry(new Database(source), handler, line -> {})::run)
+        .isInstanceOf(InterruptedException.class);
+    // The row stays locked until the handler's transaction has ended.
+    assertThat(read(source, "SELECT reason FROM cutline.set_aside FOR UPDATE"))
+        .containsExactly("a bug");
   }
 
   @Test
