@@ -24,9 +24,13 @@ final class StatusMetrics implements MeterBinder {
   /** Prometheus waits 10 seconds by default. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** The gauges are read one after another, and must not repeat a query that has just failed. */
+  private static final Duration MAX_AGE = Duration.ofMillis(500);
+
   private final Service service;
   private @Nullable FutureTask<Status> query;
   private long until;
+  private volatile long endedAt;
 
   StatusMetrics(Service service) {
     this.service = service;
@@ -52,9 +56,17 @@ final class StatusMetrics implements MeterBinder {
     return last == null ? Double.NaN : Duration.between(last, Instant.now()).toSeconds();
   }
 
+  private Status status() throws Exception {
+    try {
+      return service.status();
+    } finally {
+      endedAt = System.nanoTime();
+    }
+  }
+
   private synchronized double read(ToDoubleFunction<Status> figure) {
-    if (query == null || query.isDone()) {
-      query = new FutureTask<>(service::status);
+    if (query == null || (query.isDone() && System.nanoTime() - endedAt > MAX_AGE.toNanos())) {
+      query = new FutureTask<>(this::status);
       until = System.nanoTime() + TIMEOUT.toNanos();
       Thread.ofPlatform().daemon().start(query);
     }
