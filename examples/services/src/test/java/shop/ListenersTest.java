@@ -32,11 +32,13 @@ import org.hibernate.engine.spi.SessionImplementor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.ConnectionCallback;
@@ -239,6 +241,25 @@ class ListenersTest {
         assertThatThrownBy(unwatched::run).hasMessageContaining("primary transaction manager");
         send(application, "outer");
       });
+    }
+  }
+
+  /** Messages that are sent after a commit would be lost. */
+  @Test
+  void theStarterRefusesATransactionManagerThatItCannotWatch() throws Exception {
+    try (PostgresCluster postgres = new PostgresCluster();
+        KafkaBroker kafka = new KafkaBroker()) {
+      assertThatThrownBy(() -> start(postgres, kafka, true, Wrapper.class).close())
+          .hasMessageContaining("without a wrapper");
+    }
+  }
+
+  static class Wrapper {
+    @Bean
+    PlatformTransactionManager transactionManager(DataSource database) {
+      ProxyFactory wrapper = new ProxyFactory(new JdbcTransactionManager(database));
+      wrapper.setInterfaces(PlatformTransactionManager.class);
+      return (PlatformTransactionManager) wrapper.getProxy();
     }
   }
 

@@ -36,17 +36,22 @@ public class Messages {
   private final DataSource source;
   private final JdbcTemplate database;
   private final TransactionTemplate transaction;
-  private final boolean hasListener;
+  private final ResourceTransactionManager manager;
 
   Messages(DataSource source, PlatformTransactionManager transactions) {
     this.source = source;
     database = new JdbcTemplate(source);
     transaction = new TransactionTemplate(transactions);
     transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_MANDATORY);
-    hasListener = transactions instanceof ConfigurableTransactionManager;
-    if (transactions instanceof ConfigurableTransactionManager manager) {
-      manager.addListener(new Listener());
+    if (!(transactions instanceof ConfigurableTransactionManager configurable
+        && transactions instanceof ResourceTransactionManager own)) {
+      // Messages that are sent after the end of a transaction would be lost without an error.
+      throw new IllegalStateException(
+          "Cutline can't watch the transactions of %s: make Spring's manager for JDBC or JPA the primary transaction manager, without a wrapper"
+              .formatted(transactions.getClass().getName()));
     }
+    manager = own;
+    configurable.addListener(new Listener());
   }
 
   private final class Listener implements TransactionExecutionListener {
@@ -130,9 +135,6 @@ public class Messages {
     if (end != null && end.isReached) {
       throw alreadyEnded();
     }
-    // If a wrapper hides the transaction manager, this is the only sign of a transaction's end.
-    boolean seemsEnded =
-        !hasListener && !TransactionSynchronizationManager.isSynchronizationActive();
     ConnectionCallback<Boolean> send =
         connection -> {
           Service.send(connection, receiver, message);
@@ -140,22 +142,21 @@ public class Messages {
         };
     transaction.execute(status -> {
       HandlerTransactions.requireTransactionIn(source);
-      if (hasEndedInJpa() || seemsEnded) {
+      if (hasEndedInJpa()) {
         throw alreadyEnded();
       } else if (isBegunByOtherManager(end)) {
         throw new IllegalStateException(
-            "messages can be sent only in transactions of the application's primary transaction manager");
+            "messages can be sent only in a transaction that the primary transaction manager began after the Messages bean was created");
       }
       return database.execute(send);
     });
   }
 
-  /** The {@link Listener} wouldn't notice the end of such a transaction. */
+  /** The {@link Listener} wouldn't notice the end of another manager's transaction. */
   @SuppressWarnings("ReferenceEquality")
   private boolean isBegunByOtherManager(@Nullable End end) {
     Object connection = boundConnection();
-    return hasListener
-        && !(connection instanceof SpringHandler.Holder)
+    return !(connection instanceof SpringHandler.Holder)
         && (end == null || end.connection != connection);
   }
 
@@ -166,7 +167,6 @@ public class Messages {
   /** Hibernate runs its listeners after the commit, but before Spring learns of the commit. */
   private boolean hasEndedInJpa() {
     return HAS_JPA
-        && transaction.getTransactionManager() instanceof ResourceTransactionManager manager
         && TransactionSynchronizationManager.getResource(manager.getResourceFactory())
             instanceof EntityManagerHolder holder
         && !holder.getEntityManager().getTransaction().isActive();
