@@ -166,6 +166,16 @@ final class Database {
     }
   }
 
+  /** In simple mode, PostgreSQL's driver may not escape the backslash that starts binary data. */
+  void requireExactBytes() throws Exception {
+    byte[] two = {'1', '2'};
+    if (transaction(connection -> number(connection, "SELECT length(?::bytea)", two))
+        != two.length) {
+      throw new IllegalStateException(
+          "the JDBC driver would corrupt payloads: turn on standard_conforming_strings, or remove preferQueryMode=simple from the URL");
+    }
+  }
+
   OpenTransaction open() throws SQLException {
     return OpenTransaction.begin(source);
   }

@@ -90,8 +90,8 @@ public final class Service implements AutoCloseable {
    * @param kafka settings for Kafka's clients; {@code bootstrap.servers} is required
    * @throws IllegalArgumentException if the name is invalid, or if {@code database} is Spring's
    *     {@code TransactionAwareDataSourceProxy}
-   * @throws IllegalStateException if Cutline's tables are missing, or if the database belongs to
-   *     another service
+   * @throws IllegalStateException if Cutline's tables are missing, if the database belongs to
+   *     another service, or if the driver's settings would corrupt payloads
    */
   public static Service start(
       String name, DataSource database, Map<String, ?> kafka, MessageHandler handler)
@@ -146,6 +146,7 @@ public final class Service implements AutoCloseable {
     this.broker = broker;
     this.handler = handler;
     this.database = database;
+    database.requireExactBytes();
     if (database.transaction(connection -> ServiceRow.isNew(connection, name))) {
       // The other services may have been restored from a backup, so join their epoch.
       long newest = broker.newestEpoch(true);

@@ -98,6 +98,16 @@ class ServiceTest extends ServiceFixture {
     awaitEffects(simple, "one", "two");
   }
 
+  /** The driver would store the payload "12" as "132". */
+  @Test
+  void aServiceRefusesSettingsThatWouldCorruptPayloads() throws Exception {
+    database("corrupt");
+    DataSource source =
+        Servers.POSTGRES.database(
+            "corrupt?preferQueryMode=simple&options=-c%20standard_conforming_strings=off");
+    assertThatThrownBy(() -> start("corrupt", source)).hasMessageContaining("corrupt payloads");
+  }
+
   @Test
   void ordinaryRolesMayHandleMessages() throws Exception {
     assertThat(
