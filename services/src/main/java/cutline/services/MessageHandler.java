@@ -7,7 +7,8 @@ public interface MessageHandler {
 
   /**
    * Handles a message. This method may be called several times for the same message, but only one
-   * call's changes to the database are committed.
+   * call's changes to the database are committed. It must be thread-safe, because {@link
+   * Service#retry} calls it while other messages are being handled.
    *
    * <p>Let serialization failures, deadlocks and lock timeouts propagate ({@link
    * java.sql.SQLException#getSQLState} 40... and 55P03), so that Cutline can retry the message.
