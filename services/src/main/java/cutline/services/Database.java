@@ -281,7 +281,7 @@ final class Database {
     connection.setNetworkTimeout(Runnable::run, 2 * (int) handlerTimeout.toMillis());
     try (AutoCloseable unused = () -> DriverConnection.refuseOpenCopy(connection);
         HandlerConnection own = new HandlerConnection(connection, isBatch)) {
-      handler.handle(own.connection(), sender, message);
+      own.call(handler, sender, message);
     } catch (VirtualMachineError e) {
       connection.abort(Runnable::run); // The driver may have sent only half of a statement.
       throw e;

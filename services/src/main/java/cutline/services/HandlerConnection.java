@@ -34,6 +34,7 @@ final class HandlerConnection implements AutoCloseable {
   private static final String REFUSED_COMMIT = "2D000";
 
   private static final String CONNECTION_FAILURE = "08006";
+  private static final String LOST = "the message's transaction has lost its connection";
   private static final String MUST_NOT_END = "a message handler must not end its own transaction";
 
   private final Connection connection;
@@ -82,8 +83,20 @@ final class HandlerConnection implements AutoCloseable {
    */
   private void requireSameSession() throws SQLException {
     if (session.isClosed() && !connection.isClosed()) {
-      throw new SQLException(
-          "the message's transaction has lost its connection", CONNECTION_FAILURE);
+      throw new SQLException(LOST, CONNECTION_FAILURE);
+    }
+  }
+
+  /**
+   * Reports a lost connection even if the handler hides it. For example, Hibernate's {@code find}
+   * then returns {@code null}, and the handler's own exception would look permanent.
+   */
+  void call(MessageHandler handler, String sender, Message message) throws Exception {
+    try {
+      handler.handle(connection(), sender, message);
+    } catch (Exception e) {
+      boolean isHidden = reason == null && session.isClosed() && Errors.state(e).isEmpty();
+      throw isHidden ? new SQLException(LOST, CONNECTION_FAILURE, e) : e;
     }
   }
 

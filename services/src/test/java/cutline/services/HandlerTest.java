@@ -2,6 +2,7 @@ package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -83,6 +84,29 @@ class HandlerTest extends ServiceFixture {
         default -> statement.execute(way);
       }
     }
+  }
+
+  /** Hibernate's {@code find} returns {@code null} if it loses its connection. */
+  @Test
+  void aLostConnectionIsTemporaryEvenIfTheHandlerHidesIt() throws Exception {
+    DataSource database = database("hides-outage");
+    AtomicInteger attempts = new AtomicInteger();
+    Service service =
+        start(
+            "hides-outage",
+            database,
+            (connection, sender, message) -> {
+              if (attempts.incrementAndGet() <= 5) {
+                catchThrowable(
+                    () -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())"));
+                throw new IllegalArgumentException("no such account");
+              }
+              store(connection, sender, message);
+            });
+    send(database, "hides-outage", "one");
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> service.status().unconfirmed() == 0);
+    assertThat(reasons(database)).isEmpty();
+    awaitEffects(database, "one");
   }
 
   @Test
