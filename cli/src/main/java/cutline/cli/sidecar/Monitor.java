@@ -73,10 +73,13 @@ final class Monitor {
     if (page == null) {
       return new Reply(404, "try /health or /metrics");
     }
-    try {
-      return running
-          .computeIfAbsent(path, _ -> threads.submit(() -> query(path, page)))
-          .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    Future<Reply> reply =
+        running.computeIfAbsent(path, _ -> threads.submit(() -> query(path, page)));
+    try { // Counting a large inbox for the metrics may take longer, and Prometheus has its own
+      // limit.
+      return path.equals("/health")
+          ? reply.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+          : reply.get();
     } catch (ExecutionException e) {
       return new Reply(
           503, "the database can't be read: " + Objects.requireNonNull(e.getCause()).getMessage());
