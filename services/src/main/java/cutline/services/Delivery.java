@@ -186,7 +186,8 @@ final class Delivery {
     Numbered numbered = incoming.numbered();
     String reason = retries.verdict(record.partition(), numbered.fingerprint());
     String sentence = SET_ASIDE.formatted(numbered.sender(), reason);
-    Throwable trace = why instanceof SQLException ? null : why; // Its message says enough.
+    // An SQL error's message says enough.
+    Throwable trace = why instanceof SQLException ? why.getCause() : why;
     service.log(Level.WARNING, sentence, trace);
     database.handling(connection -> take(connection, incoming, reason));
   }

@@ -128,6 +128,7 @@ final class SetAsideRetry {
     private volatile long transaction;
     private volatile boolean isLocked;
     private volatile boolean isAbandoned;
+    private boolean hasReturned;
 
     private Attempt(Waiting waiting) {
       this.waiting = waiting;
@@ -191,13 +192,9 @@ final class SetAsideRetry {
       Message copy = // The handler may change the payload.
           new Message(message.type(), message.key(), message.headers(), message.payload().clone());
       Connection session = DriverConnection.of(connection);
-      boolean hasReturned = false;
       try {
         database.call(handler, connection, waiting.sender(), copy, false);
-        if (isAbandoned) { // The handler may have stopped halfway.
-          throw new InterruptedException("the handler was interrupted");
-        }
-        hasReturned = true;
+        markReturned();
         database.handled(connection, true);
       } catch (Throwable e) {
         if (!hasReturned || Database.hasSkippedCommit(e)) {
@@ -211,9 +208,19 @@ final class SetAsideRetry {
       }
     }
 
-    /** A handler that hangs may hold something that other messages need. */
-    private void interrupt(Future<?> result) {
-      if (!result.isDone()) {
+    private synchronized void markReturned() throws InterruptedException {
+      if (isAbandoned) { // The handler may have stopped halfway.
+        throw new InterruptedException("the handler was interrupted");
+      }
+      hasReturned = true;
+    }
+
+    /**
+     * Interrupts the handler, because it may hold something that other messages need. Spares a
+     * framework's listeners that run after the commit, because nothing would repeat their work.
+     */
+    private synchronized void interrupt(Future<?> result) {
+      if (!hasReturned && !result.isDone()) {
         isAbandoned = true;
         result.cancel(true);
       }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +95,36 @@ class SetAsideRetryTest extends ServiceFixture {
     // The row stays locked until the handler's transaction has ended.
     assertThat(read(source, "SELECT reason FROM cutline.set_aside FOR UPDATE"))
         .containsExactly("a bug");
+  }
+
+  @Test
+  void anInterruptSparesListenersThatRunAfterTheCommit() throws Exception {
+    DataSource source = database("retried-listener");
+    setAside(source, null, "one");
+    Thread caller = Thread.currentThread();
+    CompletableFuture<Boolean> hasThrown = new CompletableFuture<>();
+    CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
+    Transactions framework =
+        new Transactions() {
+          @Override
+          public boolean isReady() {
+            return true;
+          }
+
+          @Override
+          public <T> T run(Work<T> work) throws Exception {
+            T result = new Database(source).transaction(work);
+            caller.interrupt();
+            hasThrown.join();
+            wasInterrupted.complete(Thread.interrupted());
+            return result;
+          }
+        };
+    Database database = new Database(source, framework, TIMEOUT);
+    assertThatThrownBy(new SetAsideRetry(database, ServiceFixture::store, line -> {})::run)
+        .isInstanceOf(InterruptedException.class);
+    hasThrown.complete(true);
+    assertThat(wasInterrupted).succeedsWithin(TIMEOUT).isEqualTo(false);
   }
 
   @Test

@@ -146,7 +146,7 @@ public class Messages {
         throw alreadyEnded();
       } else if (isBegunByOtherManager(end)) {
         throw new IllegalStateException(
-            "messages can be sent only in a transaction that the primary transaction manager began after the Messages bean was created");
+            "send messages only in the primary transaction manager's transactions, and not in one that started before the Messages bean was created");
       }
       return database.execute(send);
     });

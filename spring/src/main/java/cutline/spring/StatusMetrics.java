@@ -24,7 +24,7 @@ final class StatusMetrics implements MeterBinder {
   /** Prometheus waits 10 seconds by default. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The gauges are read one after another, and must not repeat a query that has just failed. */
+  /** How long the gauges reuse a query's result or failure, so that one scrape runs one query. */
   private static final Duration MAX_AGE = Duration.ofMillis(500);
 
   private final Service service;
