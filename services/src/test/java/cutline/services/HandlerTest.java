@@ -2,7 +2,6 @@ package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -97,7 +96,7 @@ class HandlerTest extends ServiceFixture {
             database,
             (connection, sender, message) -> {
               if (attempts.incrementAndGet() <= 5) {
-                catchThrowable(
+                assertThatThrownBy(
                     () -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())"));
                 throw new IllegalArgumentException("no such account");
               }

@@ -3,13 +3,13 @@ package cutline.services;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -88,7 +88,7 @@ class SetAsideRetryTest extends ServiceFixture {
     MessageHandler handler =
         (connection, sender, message) -> {
           caller.interrupt();
-          catchThrowable(() -> Thread.sleep(TIMEOUT));
+          assertThatThrownBy(() -> Thread.sleep(TIMEOUT));
         };
     assertThatThrownBy(new SetAsideRetry(new Database(source), handler, line -> {})::run)
         .isInstanceOf(InterruptedException.class);
@@ -112,7 +112,7 @@ class SetAsideRetryTest extends ServiceFixture {
           }
 
           @Override
-          public <T> T run(Work<T> work) throws Exception {
+          public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
             T result = new Database(source).transaction(work);
             caller.interrupt();
             hasThrown.join();
