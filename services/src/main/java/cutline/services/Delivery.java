@@ -186,7 +186,7 @@ final class Delivery {
     Numbered numbered = incoming.numbered();
     String reason = retries.verdict(record.partition(), numbered.fingerprint());
     String sentence = SET_ASIDE.formatted(numbered.sender(), reason);
-    // An SQL error's message says enough.
+    // An SQL error's message says enough, but it may wrap the handler's own exception.
     Throwable trace = why instanceof SQLException ? why.getCause() : why;
     service.log(Level.WARNING, sentence, trace);
     database.handling(connection -> take(connection, incoming, reason));

@@ -75,8 +75,8 @@ final class Monitor {
     }
     Future<Reply> reply =
         running.computeIfAbsent(path, _ -> threads.submit(() -> query(path, page)));
-    try { // Counting a large inbox for the metrics may take longer, and Prometheus has its own
-      // limit.
+    try {
+      // Counting a large inbox may take longer, and Prometheus has its own limit.
       return path.equals("/health")
           ? reply.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
           : reply.get();
