@@ -101,13 +101,13 @@ final class Batch {
     List<@Nullable String> keys = new ArrayList<>();
     for (Incoming entry : entries) {
       String key = entry.record().key();
-      keys.add(key == null ? null : database.storable(connection, key));
+      keys.add(key == null ? null : database.encoding().storable(connection, key));
     }
     List<ChannelName> origins = entries.stream().map(Incoming::origin).toList();
     List<Object> arguments = new ArrayList<>(move(before, after));
     arguments.add(ChannelName.peers(origins));
     arguments.add(ChannelName.partitions(origins));
-    arguments.add(Database.column(entries, each -> each.numbered().number()));
+    arguments.add(Sql.column(entries, each -> each.numbered().number()));
     arguments.add(keys.toArray(String[]::new));
     return database.begin(connection, Received.Arrival::of, ARRIVE, arguments.toArray()).getFirst();
   }
@@ -120,7 +120,7 @@ final class Batch {
     entries.subList(count, entries.size()).clear();
     Map<ChannelName, Position> reached = new TreeMap<>(before);
     entries.forEach(each -> reached.put(each.origin(), each.numbered().position()));
-    if (!Database.one(connection, row -> row.getBoolean(1), MOVE, move(after, reached).toArray())) {
+    if (!Sql.one(connection, row -> row.getBoolean(1), MOVE, move(after, reached).toArray())) {
       throw new IllegalStateException("a message handler has changed cutline.received");
     }
   }
@@ -129,9 +129,9 @@ final class Batch {
     return List.of(
         ChannelName.peers(from.keySet()),
         ChannelName.partitions(from.keySet()),
-        Database.column(from.values(), Position::number),
-        Database.column(from.values(), Position::checksum),
-        Database.column(to.values(), Position::number),
-        Database.column(to.values(), Position::checksum));
+        Sql.column(from.values(), Position::number),
+        Sql.column(from.values(), Position::checksum),
+        Sql.column(to.values(), Position::number),
+        Sql.column(to.values(), Position::checksum));
   }
 }

@@ -102,7 +102,7 @@ final class Chain {
             && System.nanoTime() - began <= maxNanos
             && Envelope.of(record) instanceof Numbered numbered
             && numbered.snapshot() <= state.cut()
-            && !database.hasNewCharacters(record.key())
+            && !database.encoding().hasNewCharacters(record.key())
             && !retries.isSuspect(record.partition(), numbered.fingerprint())
         ? new Incoming(record, numbered)
         : null;

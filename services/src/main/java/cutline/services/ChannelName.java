@@ -27,7 +27,7 @@ record ChannelName(String peer, int partition) implements Comparable<ChannelName
   }
 
   static long[] partitions(Collection<ChannelName> names) {
-    return Database.column(names, ChannelName::partition);
+    return Sql.column(names, ChannelName::partition);
   }
 
   @Override

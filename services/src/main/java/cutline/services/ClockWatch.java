@@ -16,7 +16,7 @@ final class ClockWatch {
   private ClockWatch() {}
 
   static void start(BooleanSupplier isNeeded, Runnable onSetBack) {
-    Database.THREADS.execute(() -> {
+    Threads.POOL.execute(() -> {
       for (long before = System.currentTimeMillis(), now; isNeeded.getAsBoolean(); before = now) {
         LockSupport.parkNanos(INTERVAL.toNanos());
         now = System.currentTimeMillis();

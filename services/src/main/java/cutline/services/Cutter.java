@@ -123,7 +123,7 @@ final class Cutter implements AutoCloseable {
     try {
       Pin pin = Pin.take(right.database(), dump > 0);
       pins.add(new Kept(pin, dump, System.nanoTime() + PIN_TIMEOUT.toNanos()));
-      return Database.THREADS.submit(() -> pin.read(service));
+      return Threads.POOL.submit(() -> pin.read(service));
     } catch (SQLException e) {
       return completedFuture(Pin.failed(service, e));
     }

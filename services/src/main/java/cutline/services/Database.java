@@ -1,32 +1,18 @@
 package cutline.services;
 
+import cutline.services.Sql.Row;
 import cutline.services.Transactions.Work;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
+/** Runs transactions for the library and for handlers, and limits how long they can hold locks. */
 final class Database {
-
-  @FunctionalInterface
-  interface Row<T> {
-    T of(ResultSet row) throws SQLException;
-  }
 
   /**
    * Plans each query once, with indexes, even if PostgreSQL thinks that a table is empty. To join a
@@ -75,16 +61,7 @@ final class Database {
 
   static final String NO_SUCH_CURSOR = "34000";
 
-  /** How the SQLSTATEs of errors in the data begin. */
-  private static final String INVALID_DATA = "22";
-
-  private static final int MAX_ASCII = 127;
-
   static final Duration HANDLER_TIMEOUT = Duration.ofMinutes(5);
-
-  /** Runs work that mostly waits, while the caller does something else. */
-  static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(work -> newThread("cutline", work));
 
   private final DataSource source;
 
@@ -99,10 +76,7 @@ final class Database {
   /** The settings as {@code set_config} calls. One query is faster than several statements. */
   private final String settingColumns;
 
-  /** Which characters outside ASCII the database can store. Its encoding may lack some. */
-  private final Map<Integer, Boolean> storable = new ConcurrentHashMap<>();
-
-  private volatile boolean isUtf8;
+  private final Encoding encoding = new Encoding();
   private volatile @Nullable String url;
 
   Database(DataSource source) {
@@ -122,17 +96,8 @@ final class Database {
         settings.replaceAll("SET LOCAL (\\w+) = '?(.*?)'?;", "set_config('$1', '$2', true),");
   }
 
-  /** Handlers must not inherit thread-local values, such as a web request's tenant. */
-  static Thread newThread(String name, Runnable work) {
-    Thread thread =
-        Thread.ofPlatform()
-            .daemon()
-            .name(name)
-            .inheritInheritableThreadLocals(false)
-            .unstarted(work);
-    // Turning off inheritance also resets the context class loader, which Spring Boot needs.
-    thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
-    return thread;
+  Encoding encoding() {
+    return encoding;
   }
 
   Duration handlerTimeout() {
@@ -169,7 +134,7 @@ final class Database {
   /** In simple mode, PostgreSQL's driver may not escape the backslash that starts binary data. */
   void requireExactBytes() throws Exception {
     byte[] two = {'1', '2'};
-    if (transaction(connection -> number(connection, "SELECT length(?::bytea)", two))
+    if (transaction(connection -> Sql.number(connection, "SELECT length(?::bytea)", two))
         != two.length) {
       throw new IllegalStateException(
           "the JDBC driver would corrupt payloads: turn on standard_conforming_strings, or remove preferQueryMode=simple from the URL");
@@ -190,14 +155,14 @@ final class Database {
 
   <T extends @Nullable Object> T transaction(Work<T> work) throws Exception {
     return run(connection -> {
-      update(connection, OWN + "; " + BY_INDEX);
+      Sql.update(connection, OWN + "; " + BY_INDEX);
       return work.in(connection);
     });
   }
 
-  /** Runs a {@link #query} as a whole transaction, in a single round trip. */
+  /** Runs a {@link Sql#query} as a whole transaction, in a single round trip. */
   <T> List<T> atOnce(Row<T> row, String sql, Object... arguments) throws Exception {
-    return run(connection -> query(connection, row, OWN + "; " + sql + "; COMMIT", arguments));
+    return run(connection -> Sql.query(connection, row, OWN + "; " + sql + "; COMMIT", arguments));
   }
 
   /**
@@ -229,9 +194,9 @@ final class Database {
     String sql =
         "SET LOCAL ROLE NONE; SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity"
             + " WHERE datname = current_database() AND backend_xid = ?::text::xid8::xid";
-    THREADS.execute(() -> {
+    Threads.POOL.execute(() -> {
       try {
-        transaction(connection -> number(connection, sql, transaction));
+        transaction(connection -> Sql.number(connection, sql, transaction));
       } catch (Exception e) {
         log.accept("could not end the transaction of a handler that did not return: " + e);
       }
@@ -253,18 +218,18 @@ final class Database {
       log.accept(FrozenSessions.ENDED);
     }
     String locks = "SELECT count(*) FROM pg_locks WHERE transactionid = ?::text::xid8::xid";
-    return transaction(other -> number(other, locks, transaction) == 0);
+    return transaction(other -> Sql.number(other, locks, transaction) == 0);
   }
 
-  /** Begins a {@link #handling} transaction with a {@link #query}, in a single round trip. */
+  /** Begins a {@link #handling} transaction with a {@link Sql#query}, in a single round trip. */
   <T> List<T> begin(Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
       throws SQLException {
     String all = settings + HANDLING + sql;
     if (framework != null) {
-      return query(connection, row, all, arguments);
+      return Sql.query(connection, row, all, arguments);
     }
     connection.setAutoCommit(true); // Otherwise, the driver sends BEGIN in a packet of its own.
-    List<T> rows = query(connection, row, "BEGIN; " + all, arguments);
+    List<T> rows = Sql.query(connection, row, "BEGIN; " + all, arguments);
     connection.setAutoCommit(false);
     return rows;
   }
@@ -298,7 +263,7 @@ final class Database {
   void handled(Connection connection, boolean isDurable) throws SQLException {
     try {
       String durable = isDurable || framework != null ? "SET LOCAL synchronous_commit = on; " : "";
-      update(connection, HANDLED + durable + (framework == null ? "COMMIT" : ""));
+      Sql.update(connection, HANDLED + durable + (framework == null ? "COMMIT" : ""));
     } catch (SQLException e) {
       requireCursor(e);
       throw e;
@@ -315,7 +280,7 @@ final class Database {
       throws SQLException {
     String sql = HANDLED + "COMMIT AND CHAIN; SELECT " + settingColumns + columns + "; " + HANDLING;
     try {
-      return one(connection, row, sql, arguments);
+      return Sql.one(connection, row, sql, arguments);
     } catch (SQLException e) {
       requireCursor(e);
       throw e;
@@ -344,7 +309,7 @@ final class Database {
   static boolean hasCommitted(Connection connection, Connection session, long transaction) {
     String sql = "ROLLBACK; SELECT count(*) WHERE pg_xact_status(?::text::xid8) = 'committed'";
     try {
-      return number(connection, sql, transaction) > 0 && !session.isClosed();
+      return Sql.number(connection, sql, transaction) > 0 && !session.isClosed();
     } catch (SQLException e) {
       return false;
     }
@@ -359,9 +324,9 @@ final class Database {
       Connection connection, Connection session, long transaction, Work<?> repair)
       throws Exception {
     if (hasCommitted(connection, session, transaction)) {
-      update(connection, OWN);
+      Sql.update(connection, OWN);
       repair.in(connection);
-      update(connection, "COMMIT");
+      Sql.update(connection, "COMMIT");
     }
   }
 
@@ -382,118 +347,5 @@ final class Database {
       throw new IllegalStateException(
           "the transaction was rolled back: a listener may have caught an SQL error during the commit");
     }
-  }
-
-  /** Returns the rows of the only statement in {@code sql} that has any. */
-  static <T> List<T> query(
-      Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
-      throws SQLException {
-    try (PreparedStatement statement = prepared(connection, sql, arguments)) {
-      boolean hasRows = statement.execute();
-      while (!hasRows && statement.getUpdateCount() >= 0) {
-        hasRows = statement.getMoreResults();
-      }
-      List<T> result = new ArrayList<>();
-      for (ResultSet rows = statement.getResultSet(); rows.next(); ) {
-        result.add(row.of(rows));
-      }
-      return result;
-    }
-  }
-
-  /** Returns the first row of a query that always has one. */
-  static <T> T one(Connection connection, Row<T> row, String sql, @Nullable Object... arguments)
-      throws SQLException {
-    return query(connection, row, sql, arguments).getFirst();
-  }
-
-  /** Returns the number that a query selects; 0 for {@code NULL}. */
-  static long number(Connection connection, String sql, Object... arguments) throws SQLException {
-    return one(connection, row -> row.getLong(1), sql, arguments);
-  }
-
-  static <K, V> Map<K, V> map(
-      Connection connection, Row<K> key, Row<V> value, String sql, Object... arguments)
-      throws SQLException {
-    Map<K, V> map = new TreeMap<>();
-    query(connection, row -> map.put(key.of(row), value.of(row)) == null, sql, arguments);
-    return map;
-  }
-
-  static int update(Connection connection, String sql, @Nullable Object... arguments)
-      throws SQLException {
-    try (PreparedStatement statement = prepared(connection, sql, arguments)) {
-      return statement.executeUpdate();
-    }
-  }
-
-  /** Returns whether {@link #storable} would have to ask the database. */
-  boolean hasNewCharacters(@Nullable String text) {
-    return text != null && !isAscii(text) && text.codePoints().anyMatch(this::isNew);
-  }
-
-  private static boolean isAscii(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) > MAX_ASCII) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean isNew(int character) {
-    return character > MAX_ASCII && !isUtf8 && !storable.containsKey(character);
-  }
-
-  /** Replaces the characters that this database can't store. */
-  String storable(Connection connection, String text) throws SQLException {
-    if (isAscii(text)) {
-      return text.replace('\0', '?');
-    } else if (hasNewCharacters(text)) {
-      isUtf8 = one(connection, row -> row.getString(1), "SHOW server_encoding").equals("UTF8");
-    }
-    StringBuilder stored = new StringBuilder();
-    for (int character : text.codePoints().toArray()) {
-      if (isNew(character)) {
-        storable.put(character, accepts(connection, Character.toString(character)));
-      }
-      stored.appendCodePoint(storable.getOrDefault(character, character != 0) ? character : '?');
-    }
-    return stored.toString();
-  }
-
-  /** Uses a savepoint, because an error would end the transaction. */
-  private static boolean accepts(Connection connection, String text) throws SQLException {
-    Savepoint before = connection.setSavepoint();
-    try {
-      query(connection, row -> true, "SELECT ?::text", text);
-      connection.releaseSavepoint(before);
-      return true;
-    } catch (SQLException e) {
-      if (("" + e.getSQLState()).startsWith(INVALID_DATA)) {
-        connection.rollback(before);
-        return false;
-      }
-      throw e;
-    }
-  }
-
-  /** Returns an argument for {@code unnest(?::bigint[])}. */
-  static <T> long[] column(Collection<T> rows, ToLongFunction<T> value) {
-    return rows.stream().mapToLong(value).toArray();
-  }
-
-  private static PreparedStatement prepared(
-      Connection connection, String sql, @Nullable Object... arguments) throws SQLException {
-    PreparedStatement statement = connection.prepareStatement(sql);
-    statement.setFetchSize(0); // Fetch all rows at once, because sql may end with a COMMIT.
-    for (int i = 0; i < arguments.length; i++) {
-      if (arguments[i] == null) {
-        statement.setString(i + 1, null); // Without a type, the driver may need another round trip.
-      } else {
-        statement.setObject(i + 1, arguments[i]);
-      }
-    }
-    return statement;
   }
 }

@@ -125,7 +125,7 @@ final class Delivery {
     try {
       return database.transaction(connection -> {
         requireActive(ServiceRow.state(connection), all.getFirst());
-        Database.update(connection, Received.SHORT_LOCK_TIMEOUT);
+        Sql.update(connection, Received.SHORT_LOCK_TIMEOUT);
         return Confirmations.apply(connection, all);
       });
     } catch (SQLException e) {
@@ -253,9 +253,9 @@ final class Delivery {
     boolean isFirst = last == 0 && numbered.number() == 1;
     if (isFirst && !arrival.isNext()) {
       // Another instance may be handling this message for minutes.
-      Database.update(connection, Received.SHORT_LOCK_TIMEOUT);
+      Sql.update(connection, Received.SHORT_LOCK_TIMEOUT);
       Received.start(connection, origin, numbered.position());
-      Database.update(connection, Database.LOCK_TIMEOUT);
+      Sql.update(connection, Database.LOCK_TIMEOUT);
     }
     boolean isNext = arrival.isNext() || isFirst;
     if (isNext) {
@@ -393,7 +393,7 @@ final class Delivery {
   /** Spares a message that any instance has handled, or whose transaction was lost in an outage. */
   private boolean markHanging(Connection connection, Running hanging) throws SQLException {
     String sql = "SELECT concat(pg_xact_status(?::text::xid8))";
-    String status = Database.one(connection, row -> row.getString(1), sql, hanging.transaction());
+    String status = Sql.one(connection, row -> row.getString(1), sql, hanging.transaction());
     boolean isToBlame =
         status.equals("in progress") || (status.equals("aborted") && !hanging.equals(disconnected));
     long number = hanging.message().number();

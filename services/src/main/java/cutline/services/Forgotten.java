@@ -72,8 +72,8 @@ record Forgotten(ChannelName channel, Position last, List<Entry> handled) {
   /** Returns the sender's messages with numbers up to {@code last}, and those that may be known. */
   private List<Summary> outbox(Connection connection, long last) throws SQLException {
     connection.setNetworkTimeout(Runnable::run, 2 * (int) TIMEOUT.toMillis());
-    Database.update(connection, "SET LOCAL statement_timeout = " + TIMEOUT.toMillis());
-    long[] times = Database.column(handled, entry -> entry.content().sentAt());
+    Sql.update(connection, "SET LOCAL statement_timeout = " + TIMEOUT.toMillis());
+    long[] times = Sql.column(handled, entry -> entry.content().sentAt());
     return Outbox.find(connection, channel, last, times);
   }
 

@@ -60,7 +60,7 @@ final class FrozenSessions {
 
   /** Ends the sessions for which the library may be waiting, and returns how many there were. */
   static long end(Connection connection) throws SQLException {
-    return Database.number(
+    return Sql.number(
         connection, END, "{service, hanging, sent, topic, received, set_aside, outbox}");
   }
 
@@ -69,12 +69,12 @@ final class FrozenSessions {
     String sql =
         "SELECT count(*) FROM pg_locks WHERE NOT granted AND pid IN"
             + " (SELECT pid FROM pg_locks WHERE granted AND transactionid = ?::text::xid8::xid)";
-    return Database.number(connection, sql, transaction) > 0 && end(connection) > 0;
+    return Sql.number(connection, sql, transaction) > 0 && end(connection) > 0;
   }
 
   /** Ends the sessions that hold a message from the inbox, and returns how many there were. */
   static long endInInbox(Connection connection) throws SQLException {
-    return Database.number(connection, END, "{inbox}");
+    return Sql.number(connection, END, "{inbox}");
   }
 
   /**
@@ -90,6 +90,6 @@ final class FrozenSessions {
           AND state_change NOT BETWEEN now() - interval '10 s' AND clock_timestamp()
           AND pid NOT IN (SELECT pid FROM pg_stat_progress_copy)
         """;
-    return Database.number(connection, sql, transaction) > 0;
+    return Sql.number(connection, sql, transaction) > 0;
   }
 }

@@ -17,7 +17,7 @@ public record Inbox(long waiting, Duration oldest) {
   /** A {@link MessageHandler} that adds the message to the table, and wakes up the service. */
   public static void add(Connection connection, String sender, Message message)
       throws SQLException {
-    Database.query(
+    Sql.query(
         connection,
         row -> row,
         """
@@ -49,7 +49,7 @@ public record Inbox(long waiting, Duration oldest) {
   }
 
   static Inbox read(Connection connection) throws SQLException {
-    return Database.one(
+    return Sql.one(
         connection,
         row -> new Inbox(row.getLong(1), Duration.ofMillis(row.getLong(2))),
         """

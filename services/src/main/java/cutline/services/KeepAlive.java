@@ -74,13 +74,13 @@ final class KeepAlive implements AutoCloseable {
   private void tick() {
     try {
       if (++ticks * TICK_MILLIS > timeout.toMillis() && RUNNING.remove(this)) {
-        Database.THREADS.execute(this::giveUp);
+        Threads.POOL.execute(this::giveUp);
       } else if (ticks % TICKS_PER_CHECK == 0) {
         boolean isSilent = ping != null && !ping.isDone();
-        Database.THREADS.execute(() -> check(isSilent));
+        Threads.POOL.execute(() -> check(isSilent));
       } else if (ticks > 1 && (ping == null || ping.isDone())) {
         // A ping waits until the current statement ends. If it fails, the next statement does, too.
-        ping = Database.THREADS.submit(this::ping);
+        ping = Threads.POOL.submit(this::ping);
       }
     } catch (OutOfMemoryError e) {
       // No thread could be started. Passing the error on would stop the timer for all handlers.
@@ -113,7 +113,7 @@ final class KeepAlive implements AutoCloseable {
     try {
       Connection used = isLost.call() && isSilent ? connection : null;
       if (used != null) {
-        Database.THREADS
+        Threads.POOL
             .submit(() -> {
               used.abort(Runnable::run);
               return used;

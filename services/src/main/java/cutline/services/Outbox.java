@@ -95,10 +95,9 @@ final class Outbox {
     String[] headers = StoredMessage.headers(message);
     @Nullable Object[] values = {to, message.type(), message.key(), message.payload(), headers};
     if (isClearlyValid(to, message, headers)) {
-      Database.update(connection, INSERT, values);
+      Sql.update(connection, INSERT, values);
     } else {
-      Database.one(
-          connection, row -> row, "SELECT cutline.send(?, ?, ?, ?::bytea, ?::text[])", values);
+      Sql.one(connection, row -> row, "SELECT cutline.send(?, ?, ?, ?::bytea, ?::text[])", values);
     }
   }
 
@@ -116,7 +115,7 @@ final class Outbox {
   private static List<Row> rows(
       Connection connection, String condition, String order, Object... arguments)
       throws SQLException {
-    return Database.query(
+    return Sql.query(
         connection,
         Row::of,
         """
@@ -133,7 +132,7 @@ final class Outbox {
   static List<Row> unnumbered(Connection connection, Horizon horizon, long now)
       throws SQLException {
     if (horizon.isDue(now)) {
-      Database.query(
+      Sql.query(
           connection,
           row -> horizon.look(row.getString(1), row.getLong(2), row.getLong(3)),
           "SELECT %s, pg_snapshot_xmin(s)::text::bigint, pg_snapshot_xmax(s)::text::bigint"
@@ -152,7 +151,7 @@ final class Outbox {
    */
   static void number(Connection connection, List<Row> rows) throws SQLException {
     long numbered =
-        Database.number(
+        Sql.number(
             connection,
             """
             WITH changed AS (
@@ -163,10 +162,10 @@ final class Outbox {
               RETURNING o.number = n.number AS is_new)
             SELECT count(*) FROM changed WHERE is_new
             """,
-            Database.column(rows, Row::id),
-            Database.column(rows, row -> row.channel().partition()),
-            Database.column(rows, Row::number),
-            Database.column(rows, Row::previous));
+            Sql.column(rows, Row::id),
+            Sql.column(rows, row -> row.channel().partition()),
+            Sql.column(rows, Row::number),
+            Sql.column(rows, Row::previous));
     if (numbered < rows.size()) {
       throw new IllegalStateException(
           "outdated rows were read from cutline.outbox: if this continues, check that no proxy sends queries to a standby");
@@ -186,7 +185,7 @@ final class Outbox {
    */
   static Map<ChannelName, Position> positions(
       Connection connection, Map<ChannelName, Position> messages) throws SQLException {
-    return Database.map(
+    return Sql.map(
         connection,
         ChannelName::of,
         row ->
@@ -200,7 +199,7 @@ final class Outbox {
             .formatted(SENT_AT),
         ChannelName.peers(messages.keySet()),
         ChannelName.partitions(messages.keySet()),
-        Database.column(messages.values(), Position::number));
+        Sql.column(messages.values(), Position::number));
   }
 
   /** Deletes the messages confirmed between two positions of the same, sorted channels. */
@@ -209,7 +208,7 @@ final class Outbox {
       Map<ChannelName, Sent.Position> before,
       Map<ChannelName, Sent.Position> after)
       throws SQLException {
-    Database.update(
+    Sql.update(
         connection,
         """
         DELETE FROM cutline.outbox WHERE id = ANY (ARRAY(
@@ -219,8 +218,8 @@ final class Outbox {
         """,
         ChannelName.peers(before.keySet()),
         ChannelName.partitions(before.keySet()),
-        Database.column(before.values(), Sent.Position::deleted),
-        Database.column(after.values(), Sent.Position::deleted));
+        Sql.column(before.values(), Sent.Position::deleted),
+        Sql.column(after.values(), Sent.Position::deleted));
   }
 
   /**
@@ -229,7 +228,7 @@ final class Outbox {
    */
   static List<Summary> find(Connection connection, ChannelName channel, long last, long[] times)
       throws SQLException {
-    return Database.query(
+    return Sql.query(
         connection,
         row ->
             new Summary(
@@ -259,14 +258,14 @@ final class Outbox {
    */
   static void renumber(Connection connection, ChannelName channel, List<Summary> deleted)
       throws SQLException {
-    Database.update(
+    Sql.update(
         connection,
         """
         DELETE FROM cutline.outbox WHERE id = ANY (?::bigint[]);
         UPDATE cutline.outbox SET partition = NULL, number = NULL, previous = NULL
         WHERE receiver = ? AND partition = ?
         """,
-        Database.column(deleted, message -> message.content().id()),
+        Sql.column(deleted, message -> message.content().id()),
         channel.peer(),
         channel.partition());
   }

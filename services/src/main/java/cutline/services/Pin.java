@@ -32,9 +32,9 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
   static Pin take(Database database, boolean isExported) throws SQLException {
     OpenTransaction transaction = database.open();
     try {
-      Database.Row<Pin> pin =
+      Sql.Row<Pin> pin =
           row -> new Pin(transaction, row.getString(1), row.getString(2), row.getInt(3));
-      return Database.one(transaction.connection(), pin, PIN, isExported);
+      return Sql.one(transaction.connection(), pin, PIN, isExported);
     } catch (SQLException | RuntimeException e) {
       transaction.close();
       throw e;
@@ -46,7 +46,7 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
       ServicePart part =
           ServicePart.read(transaction.connection(), service, exported, lsn, timeline);
       if (exported != null) { // The pin stays open, and its locks would hold up VACUUM FULL.
-        Database.update(transaction.connection(), "ROLLBACK TO unlocked");
+        Sql.update(transaction.connection(), "ROLLBACK TO unlocked");
       }
       return part;
     } catch (SQLException e) {

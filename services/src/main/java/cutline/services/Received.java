@@ -114,7 +114,7 @@ final class Received {
       origin.peer(),
       origin.partition(),
       numbered.number(),
-      key == null ? null : database.storable(connection, key)
+      key == null ? null : database.encoding().storable(connection, key)
     };
   }
 
@@ -128,29 +128,28 @@ final class Received {
       throws SQLException {
     String sql =
         "SELECT count(*) FROM cutline.received WHERE (sender, partition, number) = (?, ?, ?) AND xmin = ?::text::xid8::xid";
-    return Database.number(connection, sql, origin.peer(), origin.partition(), number, transaction)
-        > 0;
+    return Sql.number(connection, sql, origin.peer(), origin.partition(), number, transaction) > 0;
   }
 
   /** Like {@link #last}, but keeps the channel at that message until the transaction ends. */
   static long lock(Connection connection, ChannelName origin) throws SQLException {
     String sql =
         "SELECT max(number) FROM (SELECT * FROM cutline.received WHERE sender = ? AND partition = ? FOR UPDATE) r";
-    return Database.number(connection, sql, origin.peer(), origin.partition());
+    return Sql.number(connection, sql, origin.peer(), origin.partition());
   }
 
   /** Starts a channel at a message. Fails if another instance was faster. */
   static int start(Connection connection, ChannelName origin, Position at) throws SQLException {
     String sql =
         "INSERT INTO cutline.received SELECT ?, ?, n * ?, n * ? FROM unnest(ARRAY[0, 1]) n";
-    return Database.update(
+    return Sql.update(
         connection, sql, origin.peer(), origin.partition(), at.number(), at.checksum());
   }
 
   /** Returns the positions of those channels in which a message has been handled. */
   static Map<ChannelName, Position> positions(
       Connection connection, Collection<ChannelName> origins) throws SQLException {
-    return Database.map(
+    return Sql.map(
         connection,
         ChannelName::of,
         Position::of,
@@ -166,7 +165,7 @@ final class Received {
   /** Returns the positions of all channels in which a message has been handled. */
   static Map<ChannelName, Position> positions(Connection connection) throws SQLException {
     String sql = "SELECT * FROM cutline.received WHERE number > 0";
-    return Database.map(connection, ChannelName::of, Position::of, sql);
+    return Sql.map(connection, ChannelName::of, Position::of, sql);
   }
 
   /** Continues a channel after a message that will never arrive, unless it is past that message. */
@@ -176,7 +175,7 @@ final class Received {
       return 0;
     }
     String sql = "DELETE FROM cutline.received WHERE sender = ? AND partition = ?";
-    Database.update(connection, sql, origin.peer(), origin.partition());
+    Sql.update(connection, sql, origin.peer(), origin.partition());
     return start(connection, origin, position);
   }
 }

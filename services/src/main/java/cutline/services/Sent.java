@@ -28,14 +28,14 @@ final class Sent {
   private Sent() {}
 
   static Map<ChannelName, Position> all(Connection connection) throws SQLException {
-    return Database.map(connection, ChannelName::of, Position::of, "SELECT * FROM cutline.sent");
+    return Sql.map(connection, ChannelName::of, Position::of, "SELECT * FROM cutline.sent");
   }
 
   /** Returns the positions of those channels in which the service has sent something. */
   static Map<ChannelName, Position> of(
       Connection connection, Collection<ChannelName> channels, boolean isLocked)
       throws SQLException {
-    return Database.map(
+    return Sql.map(
         connection,
         ChannelName::of,
         Position::of,
@@ -65,7 +65,7 @@ final class Sent {
       }
     }
     int changed =
-        Database.update(
+        Sql.update(
             connection,
             """
             UPDATE cutline.sent s
@@ -76,11 +76,10 @@ final class Sent {
             """,
             ChannelName.peers(after.keySet()),
             ChannelName.partitions(after.keySet()),
-            Database.column(
-                after.keySet(), name -> before.getOrDefault(name, Position.NONE).number()),
-            Database.column(after.values(), Position::number),
-            Database.column(after.values(), Position::checksum),
-            Database.column(after.values(), Position::deleted));
+            Sql.column(after.keySet(), name -> before.getOrDefault(name, Position.NONE).number()),
+            Sql.column(after.values(), Position::number),
+            Sql.column(after.values(), Position::checksum),
+            Sql.column(after.values(), Position::deleted));
     if (changed < after.size()) {
       throw new IllegalStateException("the database has lost committed data");
     }
@@ -90,14 +89,14 @@ final class Sent {
   static void continueAfter(Connection connection, ChannelName channel, Received.Position handled)
       throws SQLException {
     String sql = "DELETE FROM cutline.sent WHERE receiver = ? AND partition = ?";
-    Database.update(connection, sql, channel.peer(), channel.partition());
+    Sql.update(connection, sql, channel.peer(), channel.partition());
     add(connection, channel, new Position(handled.number(), handled.checksum(), handled.number()));
   }
 
   private static void add(Connection connection, ChannelName name, Position at)
       throws SQLException {
     String sql = "INSERT INTO cutline.sent VALUES (?, ?, ?, ?, ?)";
-    Database.update(
+    Sql.update(
         connection, sql, name.peer(), name.partition(), at.number(), at.checksum(), at.deleted());
   }
 }

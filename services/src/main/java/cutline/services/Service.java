@@ -169,7 +169,7 @@ public final class Service implements AutoCloseable {
   }
 
   private void startThread(String what, Loop loop) {
-    Thread thread = Database.newThread(name + "-" + what, () -> repeat(what, loop));
+    Thread thread = Threads.create(name + "-" + what, () -> repeat(what, loop));
     threads.put(what, thread);
     thread.start();
   }
@@ -325,7 +325,7 @@ public final class Service implements AutoCloseable {
         ServiceRow.State.and("current_setting('transaction_read_only')::boolean AS read_only");
     ServiceRow.State state =
         database.transaction(connection ->
-            Database.one(
+            Sql.one(
                 connection,
                 row -> {
                   if (row.getBoolean("read_only")) {

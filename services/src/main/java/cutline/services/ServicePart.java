@@ -70,7 +70,7 @@ public record ServicePart(
           checksums.put("" + origin, position.checksum());
         });
     long unsent =
-        Database.number(connection, "SELECT count(*) FROM cutline.outbox WHERE number IS NULL");
+        Sql.number(connection, "SELECT count(*) FROM cutline.outbox WHERE number IS NULL");
     long waiting = Inbox.read(connection).waiting();
     return new ServicePart(
         service, exported, lsn, timeline, sent, deleted, received, checksums, unsent, waiting,

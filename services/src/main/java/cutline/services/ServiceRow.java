@@ -135,7 +135,7 @@ final class ServiceRow {
   private ServiceRow() {}
 
   static State state(Connection connection) throws SQLException {
-    return Database.one(connection, State::of, State.QUERY);
+    return Sql.one(connection, State::of, State.QUERY);
   }
 
   static State state(Database database) throws Exception {
@@ -148,7 +148,7 @@ final class ServiceRow {
    * row. The lock blocks nobody.
    */
   static State durableState(Connection connection) throws SQLException {
-    return Database.one(connection, State::of, State.QUERY + " FOR KEY SHARE");
+    return Sql.one(connection, State::of, State.QUERY + " FOR KEY SHARE");
   }
 
   /**
@@ -159,12 +159,12 @@ final class ServiceRow {
    */
   static boolean isNew(Connection connection, String service) throws SQLException {
     String file = "run V%s__cutline.sql from cutline-services";
-    if (Database.number(connection, "SELECT to_regclass('cutline.service')::oid") == 0) {
+    if (Sql.number(connection, "SELECT to_regclass('cutline.service')::oid") == 0) {
       throw new IllegalStateException(
           "Cutline's tables are missing from the database of %s: ".formatted(service)
               + file.formatted(1));
     }
-    long version = Database.number(connection, "SELECT version FROM cutline.service");
+    long version = Sql.number(connection, "SELECT version FROM cutline.service");
     if (version != VERSION) {
       throw new IllegalStateException(
           "the database of %s has version %s of Cutline's tables, not %s"
@@ -181,7 +181,7 @@ final class ServiceRow {
   }
 
   static Identity identity(Connection connection) throws SQLException {
-    return Database.one(
+    return Sql.one(
         connection,
         row ->
             new Identity(
@@ -217,7 +217,7 @@ final class ServiceRow {
   }
 
   static int set(Connection connection, String changes, Object... arguments) throws SQLException {
-    return Database.update(connection, "UPDATE cutline.service SET " + changes, arguments);
+    return Sql.update(connection, "UPDATE cutline.service SET " + changes, arguments);
   }
 
   /**
@@ -264,7 +264,7 @@ final class ServiceRow {
 
   /** Starts a new epoch, with new topics, from the state that was restored from a backup. */
   static int restart(Connection connection, long epoch, String backup) throws SQLException {
-    Database.update(connection, "DELETE FROM cutline.topic");
+    Sql.update(connection, "DELETE FROM cutline.topic");
     String changes =
         "epoch = ?, restored = ?, joined = NULL, announced = 0, cut = 0, stopped = NULL, ";
     return set(connection, changes + NO_RELAY, epoch, backup);
@@ -327,10 +327,10 @@ final class ServiceRow {
       // Change the row rarely: while a dump is running, the database keeps all versions of the row.
       String sql =
           LOCK + " AND relay_until > clock_timestamp() + 0.8 * " + INTERVAL + " FOR NO KEY UPDATE";
-      List<State> fresh = Database.query(connection, State::of, sql, instance);
+      List<State> fresh = Sql.query(connection, State::of, sql, instance);
       return require(
           fresh.isEmpty()
-              ? Database.query(connection, State::of, extension("", IS_KEPT), instance, 0)
+              ? Sql.query(connection, State::of, extension("", IS_KEPT), instance, 0)
               : fresh);
     }
 

@@ -194,7 +194,7 @@ public final class ServiceSnapshots implements AutoCloseable {
           connection ->
               Forgotten.unknown(connection, handled).isEmpty()
                   && ServiceRow.state(connection).accepted() == accepted;
-      checks.put(sender, Database.THREADS.submit(() -> database.transaction(isCurrent)));
+      checks.put(sender, Threads.POOL.submit(() -> database.transaction(isCurrent)));
     });
     try {
       for (Map.Entry<String, Future<Boolean>> check : checks.entrySet()) {

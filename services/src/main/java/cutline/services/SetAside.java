@@ -17,7 +17,7 @@ final class SetAside {
   static int addHanging(Connection connection, ChannelName origin, long number)
       throws SQLException {
     String sql = "INSERT INTO cutline.hanging VALUES (?, ?, ?) ON CONFLICT DO NOTHING";
-    return Database.update(connection, sql, origin.peer(), origin.partition(), number);
+    return Sql.update(connection, sql, origin.peer(), origin.partition(), number);
   }
 
   static void put(
@@ -30,9 +30,9 @@ final class SetAside {
       throws SQLException {
     String[] headers = StoredMessage.headers(message);
     for (int i = 0; i < headers.length; i++) {
-      headers[i] = database.storable(connection, headers[i]);
+      headers[i] = database.encoding().storable(connection, headers[i]);
     }
-    Database.update(
+    Sql.update(
         connection,
         """
         INSERT INTO cutline.set_aside (sender, %s, reason) VALUES (?, ?, ?, ?::text[], ?, ?);
@@ -40,11 +40,11 @@ final class SetAside {
         """
             .formatted(StoredMessage.COLUMNS),
         origin.peer(),
-        message.key() == null ? null : database.storable(connection, message.key()),
-        database.storable(connection, message.type()),
+        message.key() == null ? null : database.encoding().storable(connection, message.key()),
+        database.encoding().storable(connection, message.type()),
         headers,
         message.payload(),
-        database.storable(connection, reason),
+        database.encoding().storable(connection, reason),
         origin.peer(),
         origin.partition(),
         number);
@@ -54,7 +54,7 @@ final class SetAside {
   static int setReason(Connection connection, long id, String reason) throws SQLException {
     String sql =
         "UPDATE cutline.set_aside SET reason = CASE WHEN starts_with(reason, ?) THEN ? ELSE ? END WHERE id = ?";
-    return Database.update(connection, sql, COMMITTED, COMMITTED + reason, reason, id);
+    return Sql.update(connection, sql, COMMITTED, COMMITTED + reason, reason, id);
   }
 
   /**
@@ -63,7 +63,7 @@ final class SetAside {
    */
   static int putBack(Connection connection, long id, String sender, Message message)
       throws SQLException {
-    return Database.update(
+    return Sql.update(
         connection,
         "INSERT INTO cutline.set_aside (id, sender, %s, reason) OVERRIDING SYSTEM VALUE VALUES (?, ?, ?, ?, ?::text[], ?, ?) ON CONFLICT DO NOTHING"
             .formatted(StoredMessage.COLUMNS),

@@ -35,10 +35,10 @@ final class SetAsideRetry {
      */
     static Pass begin(Connection connection) throws SQLException {
       String sql = "SELECT max(id), %s FROM cutline.set_aside".formatted(ServiceRow.SERVER);
-      Pass pass = Database.one(connection, row -> new Pass(row.getLong(1), row.getString(2)), sql);
+      Pass pass = Sql.one(connection, row -> new Pass(row.getLong(1), row.getString(2)), sql);
       if (pass.last() > 0) {
         // Don't wait for a standby, which may be offline. Each attempt notices a failover anyway.
-        Database.update(connection, "SET LOCAL synchronous_commit = local");
+        Sql.update(connection, "SET LOCAL synchronous_commit = local");
         ServiceRow.durableState(connection);
       }
       return pass;
@@ -89,7 +89,7 @@ final class SetAsideRetry {
     Attempt attempt = new Attempt(waiting);
     // The caller's thread may carry state, such as JPA's cached entities, that handlers must not
     // share.
-    Future<Integer> result = Database.THREADS.submit(attempt::run);
+    Future<Integer> result = Threads.POOL.submit(attempt::run);
     try {
       return result.get(database.handlerTimeout().plusSeconds(5).toNanos(), NANOSECONDS);
     } catch (InterruptedException e) {
@@ -117,10 +117,10 @@ final class SetAsideRetry {
     }
     String sql =
         "SELECT id, sender, coalesce(hashtextextended(sender || ' ' || key, 0), id) FROM cutline.set_aside WHERE id > ? AND id <= ? ORDER BY id LIMIT ?";
-    Database.Row<Waiting> waiting =
+    Sql.Row<Waiting> waiting =
         row -> new Waiting(row.getLong(1), row.getString(2), row.getLong(3), pass.server());
     return database.transaction(
-        connection -> Database.query(connection, waiting, sql, after, pass.last(), PAGE_SIZE));
+        connection -> Sql.query(connection, waiting, sql, after, pass.last(), PAGE_SIZE));
   }
 
   private final class Attempt {
@@ -156,7 +156,7 @@ final class SetAsideRetry {
 
     private boolean isSetAside(Connection connection) throws SQLException {
       String sql = "SELECT count(*) FROM cutline.set_aside WHERE id = ?";
-      return Database.number(connection, sql, waiting.id()) > 0;
+      return Sql.number(connection, sql, waiting.id()) > 0;
     }
 
     private int take(Connection connection) throws Exception {
@@ -164,7 +164,7 @@ final class SetAsideRetry {
           "LOCK cutline.hanging IN ROW SHARE MODE; " // See FrozenSessions.
               + "DELETE FROM cutline.set_aside WHERE id = ? RETURNING pg_current_xact_id(), "
               + StoredMessage.COLUMNS;
-      Database.Row<Message> stored =
+      Sql.Row<Message> stored =
           row -> {
             transaction = row.getLong(1);
             return StoredMessage.read(row, 2);
@@ -240,7 +240,7 @@ final class SetAsideRetry {
       }
       try {
         database.transaction(
-            own -> SetAside.setReason(own, waiting.id(), database.storable(own, why)));
+            own -> SetAside.setReason(own, waiting.id(), database.encoding().storable(own, why)));
       } catch (SQLException e) {
         if (!Errors.LOCK_TIMEOUT.equals(e.getSQLState())) {
           throw e;

@@ -40,7 +40,7 @@ final class StandIn implements AutoCloseable {
     this.service = service;
     right = new RelayRight(database, "backup " + UUID.randomUUID());
     this.broker = broker;
-    Database.THREADS.execute(this::run);
+    Threads.POOL.execute(this::run);
   }
 
   /** Keeps watching a running service, because its instances may crash before they make the cut. */

@@ -46,7 +46,7 @@ public record Status(
               """);
 
   static Status of(Database database, @Nullable String blocked) throws Exception {
-    Database.Row<Status> status =
+    Sql.Row<Status> status =
         row -> {
           ServiceRow.State state = ServiceRow.State.of(row);
           Timestamp backedUp = row.getTimestamp("backed_up");

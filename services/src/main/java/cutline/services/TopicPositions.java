@@ -48,7 +48,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
   /** Returns the offset of the next record to read in each partition that has been read before. */
   static Map<Integer, Long> read(Connection connection) throws SQLException {
     String sql = "SELECT partition, next FROM cutline.topic";
-    return Database.map(connection, row -> row.getInt(1), row -> row.getLong(2), sql);
+    return Sql.map(connection, row -> row.getInt(1), row -> row.getLong(2), sql);
   }
 
   @Override
@@ -87,8 +87,8 @@ final class TopicPositions implements ConsumerRebalanceListener {
       boolean isSame = state.hasJoined() && state.id().equals(id);
       if (isSame && !positions.equals(stored)) {
         handled.checkAll(connection);
-        long[] partitions = Database.column(positions.keySet(), Integer::longValue);
-        Database.update(connection, STORE, partitions, Database.column(positions.values(), n -> n));
+        long[] partitions = Sql.column(positions.keySet(), Integer::longValue);
+        Sql.update(connection, STORE, partitions, Sql.column(positions.values(), n -> n));
         stored = positions;
       }
       return isSame;

@@ -116,10 +116,10 @@ class BatchTest extends ServiceFixture {
         "hanging-batch",
         database,
         MessageHandler.batched((connection, sender, message) -> {
-          if (Database.number(connection, earlier) > 0 && !hasHung.getAndSet(true)) {
+          if (Sql.number(connection, earlier) > 0 && !hasHung.getAndSet(true)) {
             new CountDownLatch(1).await();
           }
-          Database.update(
+          Sql.update(
               connection,
               "INSERT INTO effect SELECT ? || count(*) FROM effect",
               text(message) + "=");
@@ -142,7 +142,7 @@ class BatchTest extends ServiceFixture {
         "cut-batch",
         database,
         MessageHandler.batched((connection, sender, message) -> {
-          if (Database.number(connection, isBatch) > 0) {
+          if (Sql.number(connection, isBatch) > 0) {
             batches.incrementAndGet();
             new CountDownLatch(1).await();
           }

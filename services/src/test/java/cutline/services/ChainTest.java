@@ -57,7 +57,7 @@ class ChainTest extends ServiceFixture {
     MessageHandler handler =
         (connection, sender, message) -> {
           settings.add(
-              Database.query(
+              Sql.query(
                   connection,
                   row -> row.getString(1),
                   "SELECT name || setting FROM pg_settings WHERE source = 'session' AND name !~ '^transaction'"));

@@ -92,7 +92,7 @@ class ConfirmationsTest extends ServiceFixture {
     assertThat(lines).singleElement().asString().contains("for sender", "not authorized");
     assertThat(confirmations.needsNewProducer()).isFalse();
 
-    Database.THREADS.submit(() -> producer.errorNext(new TimeoutException("expired"))).get();
+    Threads.POOL.submit(() -> producer.errorNext(new TimeoutException("expired"))).get();
     assertThat(confirmations.needsNewProducer()).isTrue();
     assertThat(confirmations.needsNewProducer()).isFalse();
   }

@@ -115,7 +115,7 @@ class CutsTest extends ServiceFixture {
         """
         SET LOCAL synchronous_commit = off; SELECT cutline.send('other', 'text', NULL, 'one')
         """;
-    own.transaction(connection -> Database.one(connection, row -> row, insert));
+    own.transaction(connection -> Sql.one(connection, row -> row, insert));
     String committed = read(database, "SELECT pg_current_wal_insert_lsn()").getFirst();
     try (Pin pin = Pin.take(own, false)) {
       assertThat(read(database, "SELECT '%s'::pg_lsn >= '%s'".formatted(pin.lsn(), committed)))
@@ -277,7 +277,7 @@ class CutsTest extends ServiceFixture {
           dump.connection(),
           "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '%s'"
               .formatted(pin.exported()));
-      assertThat(Database.number(dump.connection(), "SELECT count(*) FROM effect")).isZero();
+      assertThat(Sql.number(dump.connection(), "SELECT count(*) FROM effect")).isZero();
     }
   }
 
@@ -294,7 +294,7 @@ class CutsTest extends ServiceFixture {
     List<Future<?>> relays = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       relays.add(
-          Database.THREADS.submit(() -> {
+          Threads.POOL.submit(() -> {
             try (ControlTopic control = new ControlTopic(broker, epoch)) {
               control.fillUpTo(2_000);
               return null;

@@ -140,7 +140,7 @@ class FrozenSessionsTest extends ServiceFixture {
       PreparedStatement upload =
           frozen.prepareStatement("SELECT /* not a copy statement */ length(?)");
       upload.setBinaryStream(1, half, 1_000_000);
-      Future<Boolean> uploaded = Database.THREADS.submit(() -> upload.execute());
+      Future<Boolean> uploaded = Threads.POOL.submit(() -> upload.execute());
       try {
         Callable<Long> end =
             () -> hasSidecar ? Inbox.endFrozen(database) : FrozenSessions.end(other);
@@ -208,8 +208,8 @@ class FrozenSessionsTest extends ServiceFixture {
     Database database = new Database(database("late-timeout"));
     Connection frozen = freeze("late-timeout", "SELECT FROM cutline.service FOR UPDATE");
     try (OpenTransaction handler = database.open()) {
-      long id = Database.number(handler.connection(), "SELECT pg_current_xact_id()");
-      var update = Database.THREADS.submit(() -> ServiceRow.set(handler.connection(), "cut = 1"));
+      long id = Sql.number(handler.connection(), "SELECT pg_current_xact_id()");
+      var update = Threads.POOL.submit(() -> ServiceRow.set(handler.connection(), "cut = 1"));
       await().atMost(TIMEOUT).until(() -> !database.isLost(id, _ -> {}) && update.isDone());
       assertThat(update.get()).isOne();
     } finally {

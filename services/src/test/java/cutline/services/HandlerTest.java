@@ -352,8 +352,7 @@ class HandlerTest extends ServiceFixture {
             run(connection, "SET LOCAL synchronous_commit = off");
             run(connection, "INSERT INTO effect VALUES ('%s')".formatted(isDurable));
             String position =
-                Database.query(
-                        connection, row -> row.getString(1), "SELECT pg_current_wal_insert_lsn()")
+                Sql.query(connection, row -> row.getString(1), "SELECT pg_current_wal_insert_lsn()")
                     .getFirst();
             database.handled(connection, isDurable);
             return position;
@@ -440,8 +439,8 @@ class HandlerTest extends ServiceFixture {
       Connection connection = transaction.connection();
       Database database = new Database(source);
       Received.arrive(database, connection, Incoming.of(record(0, 2, 0)));
-      assertThat(Database.number(connection, scans)).isEqualTo(2);
-      assertThat(Database.query(connection, row -> row.getString(1), "SHOW enable_seqscan"))
+      assertThat(Sql.number(connection, scans)).isEqualTo(2);
+      assertThat(Sql.query(connection, row -> row.getString(1), "SHOW enable_seqscan"))
           .containsExactly("on");
     }
   }

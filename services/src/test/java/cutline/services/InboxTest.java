@@ -26,7 +26,7 @@ class InboxTest extends ServiceFixture {
 
   private static List<String> receive(Connection connection) throws SQLException {
     connection.setAutoCommit(false);
-    return Database.query(
+    return Sql.query(
         connection,
         row -> row.getString(1),
         "SELECT convert_from(payload, 'UTF8') FROM cutline.receive()");
@@ -86,7 +86,7 @@ class InboxTest extends ServiceFixture {
       connection.setAutoCommit(false);
       run(connection, "DELETE FROM cutline.inbox WHERE id <= 200; SELECT cutline.postpone(201)");
       assertThat(receive(connection)).isEmpty();
-      assertThat(Database.number(connection, rowsRead)).isBetween(400L, 4_000L);
+      assertThat(Sql.number(connection, rowsRead)).isBetween(400L, 4_000L);
     }
   }
 

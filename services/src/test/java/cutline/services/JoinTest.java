@@ -116,7 +116,7 @@ class JoinTest extends ServiceFixture {
               return false; // Another instance was faster.
             }
           };
-      for (Future<Boolean> each : Database.THREADS.invokeAll(Collections.nCopies(4, join))) {
+      for (Future<Boolean> each : Threads.POOL.invokeAll(Collections.nCopies(4, join))) {
         each.get();
       }
       assertThat(ServiceRow.state(member.database).hasJoined()).isTrue();
@@ -165,7 +165,7 @@ class JoinTest extends ServiceFixture {
     try (Member member = new Member("thawed", CHOOSE)) {
       member.addChoice(member.identity().id(), member.identity().server());
       Membership frozen = member.membership(member.control);
-      member.database.transaction(connection -> Database.update(connection, CHOOSE));
+      member.database.transaction(connection -> Sql.update(connection, CHOOSE));
       assertThatThrownBy(() -> frozen.join(member.topic)).isInstanceOf(RelayRight.Lost.class);
       assertThat(member.identity().joined()).isEqualTo("chosen");
     }

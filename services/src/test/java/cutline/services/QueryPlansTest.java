@@ -40,13 +40,13 @@ class QueryPlansTest extends ServiceFixture {
     long rows =
         new Database(source)
             .transaction(connection -> {
-              long before = Database.number(connection, ROWS_READ);
+              long before = Sql.number(connection, ROWS_READ);
               Outbox.Row row = relay.number(connection).getFirst();
               long checksum = Received.Position.NONE.next(row.fingerprint()).checksum();
               Confirmations.apply(
                   connection,
                   List.of(new Confirmation("other", row.channel().partition(), 1, checksum, 0)));
-              return Database.number(connection, ROWS_READ) - before;
+              return Sql.number(connection, ROWS_READ) - before;
             });
     assertThat(rows).isBetween(1L, 500L);
   }
@@ -59,13 +59,13 @@ class QueryPlansTest extends ServiceFixture {
     String postpone = "SELECT count(*) FROM generate_series(1, ?) id WHERE cutline.postpone(id)";
     try (OpenTransaction transaction = new Database(source).open()) {
       Connection connection = transaction.connection();
-      Database.update(connection, fill, 1);
-      Database.update(connection, "ANALYZE cutline.inbox");
-      Database.number(connection, postpone, 10); // PostgreSQL keeps the plan after five calls.
-      Database.update(connection, fill, 2_000);
-      long before = Database.number(connection, ROWS_READ);
-      assertThat(Database.number(connection, postpone, 1)).isOne();
-      assertThat(Database.number(connection, ROWS_READ) - before).isBetween(1L, 500L);
+      Sql.update(connection, fill, 1);
+      Sql.update(connection, "ANALYZE cutline.inbox");
+      Sql.number(connection, postpone, 10); // PostgreSQL keeps the plan after five calls.
+      Sql.update(connection, fill, 2_000);
+      long before = Sql.number(connection, ROWS_READ);
+      assertThat(Sql.number(connection, postpone, 1)).isOne();
+      assertThat(Sql.number(connection, ROWS_READ) - before).isBetween(1L, 500L);
     }
   }
 }

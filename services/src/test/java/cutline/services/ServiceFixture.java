@@ -97,7 +97,7 @@ abstract class ServiceFixture {
     DataSource database = Servers.POSTGRES.database(name);
     new Database(database)
         .transaction(connection ->
-            Database.update(
+            Sql.update(
                 connection,
                 "SET LOCAL ROLE pg_database_owner; GRANT CREATE ON SCHEMA public TO "
                     + PostgresCluster.SERVICE));
@@ -120,7 +120,7 @@ abstract class ServiceFixture {
 
   static void execute(DataSource database, String sql) throws SQLException {
     try (Connection connection = database.getConnection()) {
-      Database.update(connection, sql);
+      Sql.update(connection, sql);
     }
   }
 
@@ -132,7 +132,7 @@ abstract class ServiceFixture {
 
   static List<String> read(DataSource database, String sql) throws Exception {
     return new Database(database)
-        .transaction(connection -> Database.query(connection, row -> row.getString(1), sql));
+        .transaction(connection -> Sql.query(connection, row -> row.getString(1), sql));
   }
 
   Service start(String name, DataSource database) throws Exception {
@@ -182,7 +182,7 @@ abstract class ServiceFixture {
   }
 
   static void store(Connection connection, String sender, Message message) throws SQLException {
-    Database.update(connection, "INSERT INTO effect VALUES (?)", text(message));
+    Sql.update(connection, "INSERT INTO effect VALUES (?)", text(message));
   }
 
   static void send(DataSource database, String receiver, String... texts) throws Exception {
@@ -201,7 +201,7 @@ abstract class ServiceFixture {
     String sql =
         "INSERT INTO cutline.set_aside (sender, key, type, headers, payload, reason)"
             + " SELECT 'a', ?, 'text', '{}', unnest(?::text[])::bytea, 'a bug'";
-    new Database(database).transaction(connection -> Database.update(connection, sql, key, texts));
+    new Database(database).transaction(connection -> Sql.update(connection, sql, key, texts));
   }
 
   static List<String> reasons(DataSource database) throws Exception {

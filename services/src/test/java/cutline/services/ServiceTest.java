@@ -285,7 +285,7 @@ class ServiceTest extends ServiceFixture {
                       "other",
                       new Message("", "", Collections.singletonMap("trace", null), new byte[0])))) {
         assertThatThrownBy(send);
-        assertThatThrownBy(() -> Database.number(connection, "SELECT 1"))
+        assertThatThrownBy(() -> Sql.number(connection, "SELECT 1"))
             .hasMessageContaining("aborted");
         connection.rollback();
       }
@@ -409,8 +409,7 @@ class ServiceTest extends ServiceFixture {
         "ALTER TABLE cutline.received ADD CHECK (current_setting('lock_timeout') = '100ms')");
     MessageHandler handler =
         (connection, sender, message) ->
-            Database.update(
-                connection, "INSERT INTO effect SELECT current_setting('lock_timeout')");
+            Sql.update(connection, "INSERT INTO effect SELECT current_setting('lock_timeout')");
     take(
         database,
         delivery(idle("first-lock", database), database, handler),
@@ -422,8 +421,9 @@ class ServiceTest extends ServiceFixture {
   @Test
   void aUtf8DatabaseIsNotAskedAboutEachCharacter() throws Exception {
     Database database = new Database(database("unicode", "ENCODING UTF8"));
-    String stored = database.transaction(connection -> database.storable(connection, "é\0"));
+    String stored =
+        database.transaction(connection -> database.encoding().storable(connection, "é\0"));
     assertThat(stored).isEqualTo("é?");
-    assertThat(database.hasNewCharacters("銀行")).isFalse();
+    assertThat(database.encoding().hasNewCharacters("銀行")).isFalse();
   }
 }

@@ -69,7 +69,7 @@ class SetAsideRetryTest extends ServiceFixture {
     MessageHandler handler = (connection, sender, message) -> assertThat(TENANT.get()).isNull();
     Semaphore busy = new Semaphore(0);
     for (int i = 0; i < 100; i++) { // Make the pool start a new thread.
-      Database.THREADS.execute(busy::acquireUninterruptibly);
+      Threads.POOL.execute(busy::acquireUninterruptibly);
     }
     TENANT.set("caller");
     try {

@@ -255,7 +255,7 @@ class TimeLimitsTest extends ServiceFixture {
             try (OpenTransaction own = OpenTransaction.begin(source)) {
               T result = work.in(own.connection());
               String limit = "SHOW idle_in_transaction_session_timeout";
-              assertThat(Database.query(own.connection(), row -> row.getString(1), limit))
+              assertThat(Sql.query(own.connection(), row -> row.getString(1), limit))
                   .containsExactly("3s");
               execute(source, "DO $$ BEGIN PERFORM pg_sleep(4); END $$");
               own.connection().commit();

@@ -88,12 +88,12 @@ class TransactionsTest extends ServiceFixture {
     try (OpenTransaction early = OpenTransaction.begin(source)) {
       run(early.connection(), "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
       String old =
-          Database.one(early.connection(), row -> row.getString(1), "SELECT pg_export_snapshot()");
+          Sql.one(early.connection(), row -> row.getString(1), "SELECT pg_export_snapshot()");
       setAside(source, "key", "one", "two");
       AtomicBoolean isFirst = new AtomicBoolean(true);
       String sql =
           "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '" + old + "'";
-      Transactions.Work<?> setUp = own -> isFirst.getAndSet(false) ? Database.update(own, sql) : 0;
+      Transactions.Work<?> setUp = own -> isFirst.getAndSet(false) ? Sql.update(own, sql) : 0;
       Database database = new Database(source, framework(source, setUp, _ -> null), TIMEOUT);
       assertThatThrownBy(new SetAsideRetry(database, ServiceFixture::store, _ -> {})::run)
           .hasMessageContaining("try again");
