@@ -29,10 +29,10 @@ final class UnfinishedBackup implements AutoCloseable {
 
   UnfinishedBackup(Path parent, String id) throws IOException {
     path = parent.resolve(id + Backup.UNFINISHED);
-    Files.createDirectories(path);
-    // Delete abandoned backups before locking the new directory. Otherwise, this process would also
-    // open and close the new lock file, which would release the lock.
+    // Delete abandoned backups first, because they may have filled the disk. Later, this process
+    // would also open and close the new lock file, which would release the lock.
     deleteAbandoned(parent);
+    Files.createDirectories(path);
     PrivateFiles.restrict(path);
     lock =
         FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -136,6 +136,8 @@ class ManifestTest {
   void deletesWhatAKilledBackupLeftBehind() throws Exception {
     Path left = Files.createDirectories(directory.resolve("1.1.unfinished"));
     Files.createFile(left.resolve("lock"));
+    // The new directory may need the space, or the name, of an abandoned one.
+    Files.createFile(Files.createDirectory(directory.resolve("1.2.unfinished")).resolve("lock"));
     try (UnfinishedBackup running = new UnfinishedBackup(directory, "1.2");
         UnfinishedBackup another = new UnfinishedBackup(directory, "1.3")) {
       assertThat(left).doesNotExist();
