@@ -33,6 +33,13 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
         AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND deptype = 'e')
       """;
 
+  /** Returns a row if commits would wait. Without privileges, a standby's state is null. */
+  private static final String LACKS_STANDBY =
+      """
+      SELECT WHERE current_setting('synchronous_standby_names') <> ''
+        AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state IS DISTINCT FROM 'async')
+      """;
+
   /** Returns the number of the epoch that starts. */
   long run() throws Exception {
     if (!services.services().keySet().equals(manifest.services().keySet())) {
@@ -107,7 +114,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
     }
   }
 
-  private static void requireRecovered(String name, Services.Database database)
+  private void requireRecovered(String name, Services.Database database)
       throws SQLException, BackupException {
     try (Connection connection = database.connect();
         Statement statement = connection.createStatement()) {
@@ -116,6 +123,11 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
             name,
             "is still recovering, or is a standby",
             "try again when \"SELECT pg_is_in_recovery()\" returns f");
+      }
+      if (statement.executeQuery(LACKS_STANDBY).next()) {
+        progress.say(
+            "The server of %s is waiting for a synchronous standby. Start one, or clear synchronous_standby_names"
+                .formatted(name));
       }
     }
   }

@@ -1,6 +1,7 @@
 package cutline.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -228,10 +229,31 @@ class BackupTest {
     for (Map.Entry<String, Manifest.Service> part : backup.manifest().services().entrySet()) {
       Objects.requireNonNull(each.get(part.getKey())).recover(part.getValue().lsn());
     }
-    backup.restore(target, false, Progress.NONE);
+    // A base backup contains the primary's settings, but the standby is gone.
+    PostgresCluster first = Objects.requireNonNull(each.get("a"));
+    requireStandby(first, "offline");
+    Progress obeying =
+        new Progress() {
+          @Override
+          public void say(String sentence) {
+            if (sentence.startsWith("The server of a is waiting for a synchronous standby")) {
+              requireStandby(first, "");
+            }
+          }
+        };
+    backup.restore(target, false, obeying);
     try (ServiceBank restored = new ServiceBank(databases, kafka.settings())) {
       assertThat(restored.state().total()).isEqualTo(restored.total());
       assertRunsWithAllTheMoney(restored);
     }
+  }
+
+  private static void requireStandby(PostgresCluster server, String name) {
+    assertThatCode(
+            () -> {
+              server.execute("ALTER SYSTEM SET synchronous_standby_names = '%s'".formatted(name));
+              server.execute("SELECT pg_reload_conf()");
+            })
+        .doesNotThrowAnyException();
   }
 }
