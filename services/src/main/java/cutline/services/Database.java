@@ -148,7 +148,7 @@ final class Database {
   private <T extends @Nullable Object> T run(Work<T> work) throws Exception {
     try (OpenTransaction transaction = open()) {
       T result = work.in(transaction.connection());
-      transaction.connection().commit();
+      transaction.commit();
       return result;
     }
   }

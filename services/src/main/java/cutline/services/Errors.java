@@ -108,7 +108,7 @@ final class Errors {
    * Returns the server function that raised an error, or an empty string if the driver doesn't
    * report it. Unlike the message, its name is never translated.
    */
-  private static String routine(SQLException failure) {
+  static String routine(SQLException failure) {
     try { // The application brings its own driver.
       Object details = failure.getClass().getMethod("getServerErrorMessage").invoke(failure);
       return details == null ? "" : "" + details.getClass().getMethod("getRoutine").invoke(details);

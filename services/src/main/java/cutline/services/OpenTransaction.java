@@ -2,6 +2,7 @@ package cutline.services;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.time.Duration;
 import javax.sql.DataSource;
 
@@ -28,6 +29,20 @@ record OpenTransaction(Connection connection, boolean autoCommit, int oldTimeout
     } catch (SQLException e) {
       connection.close();
       throw e;
+    }
+  }
+
+  /**
+   * Commits, and throws if somebody has canceled the wait for a synchronous standby. PostgreSQL
+   * only warns about that, although a failover could still undo the commit.
+   */
+  void commit() throws SQLException {
+    connection.clearWarnings();
+    connection.commit();
+    for (SQLWarning each = connection.getWarnings(); each != null; each = each.getNextWarning()) {
+      if (Errors.routine(each).equals("SyncRepWaitForLSN")) {
+        throw new SQLException("a synchronous standby has not confirmed the commit", "08007", each);
+      }
     }
   }
 

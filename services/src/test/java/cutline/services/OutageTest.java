@@ -66,6 +66,22 @@ class OutageTest extends ServiceFixture {
   }
 
   @Test
+  void aCommitFailsIfItsWaitForASynchronousStandbyIsCanceled() throws Exception {
+    database("canceled");
+    try (PostgresCluster server = Servers.POSTGRES.standby()) {
+      server.execute("ALTER SYSTEM SET synchronous_standby_names = 'offline'");
+      server.execute("SELECT pg_reload_conf(), pg_promote()");
+      DataSource source = server.database("canceled");
+      var commit =
+          Threads.POOL.submit(() -> new Database(source).transaction(ServiceRow::durableState));
+      String cancel =
+          "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+      await().atMost(TIMEOUT).until(() -> !read(source, cancel).isEmpty());
+      assertThatThrownBy(commit::get).hasMessageContaining("synchronous standby has not confirmed");
+    }
+  }
+
+  @Test
   void aMessageIsNotBlamedIfItsHandlerHangsBecauseOfAnOutage() throws Exception {
     DataSource source = database("outage");
     AtomicBoolean hasHung = new AtomicBoolean();
