@@ -27,7 +27,7 @@ final class Advice {
   static final String WAY_OUT =
       TEST_COPY
           + ". If it should replace the other database, stop everything that uses the other database,"
-          + " make sure that this one has all its data, including the schema cutline, and run "
+          + " make sure that this one has all its data, including the schema cutline and its sequences, and run "
           + CHOOSE
           + " in this one";
 

@@ -164,7 +164,13 @@ final class ServiceRow {
           "Cutline's tables are missing from the database of %s: ".formatted(service)
               + file.formatted(1));
     }
-    long version = Sql.number(connection, "SELECT version FROM cutline.service");
+    long version = Sql.number(connection, "SELECT max(version) FROM cutline.service");
+    if (version == 0) {
+      throw new IllegalStateException(
+          "cutline.service is empty in the database of %s: if you have copied only the tables' definitions, copy their rows, too"
+                  .formatted(service)
+              + ". For a new service, run \"INSERT INTO cutline.service DEFAULT VALUES\"");
+    }
     if (version != VERSION) {
       throw new IllegalStateException(
           "the database of %s has version %s of Cutline's tables, not %s"

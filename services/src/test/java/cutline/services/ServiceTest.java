@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -425,5 +426,19 @@ class ServiceTest extends ServiceFixture {
         database.transaction(connection -> database.encoding().storable(connection, "é\0"));
     assertThat(stored).isEqualTo("é?");
     assertThat(database.encoding().hasNewCharacters("銀行")).isFalse();
+  }
+
+  @Test
+  void aServiceExplainsWhatIsWrongWithItsTables() throws Exception {
+    DataSource database = database("tables");
+    Map<String, String> reasons = new LinkedHashMap<>();
+    reasons.put("UPDATE cutline.service SET name = 'other'", "this is the database of other");
+    reasons.put("UPDATE cutline.service SET version = 99", "has version 99");
+    reasons.put("DELETE FROM cutline.service", "cutline.service is empty");
+    reasons.put("DROP SCHEMA cutline CASCADE", "tables are missing");
+    for (Map.Entry<String, String> each : reasons.entrySet()) {
+      execute(database, each.getKey());
+      assertThatThrownBy(() -> start("tables", database)).hasMessageContaining(each.getValue());
+    }
   }
 }
