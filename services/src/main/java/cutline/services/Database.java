@@ -250,7 +250,28 @@ final class Database {
     } catch (VirtualMachineError e) {
       connection.abort(Runnable::run); // The driver may have sent only half of a statement.
       throw e;
+    } catch (Exception e) {
+      throw Errors.state(e).isEmpty() ? withHiddenError(connection, e) : e;
     }
+  }
+
+  /**
+   * Reveals a temporary error that a handler has hidden before it failed. For example, Hibernate's
+   * {@code find} may return {@code null} instead of throwing. The driver remembers which error has
+   * aborted the transaction.
+   */
+  private static Exception withHiddenError(Connection connection, Exception failure) {
+    try {
+      Sql.number(connection, "SELECT 1");
+    } catch (SQLException e) {
+      String state = Errors.state(e);
+      if (Errors.ALREADY_ABORTED.equals(e.getSQLState())
+          && state.matches(Errors.TEMPORARY)
+          && !state.equals(Errors.CANCELED)) { // The handler may have canceled a COPY on purpose.
+        return new SQLException(Errors.text(e.getCause()), state, failure);
+      }
+    }
+    return failure;
   }
 
   /**

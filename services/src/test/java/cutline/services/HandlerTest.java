@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Whatever a handler does, each message must take effect exactly once or be set aside, and must not
@@ -85,24 +87,27 @@ class HandlerTest extends ServiceFixture {
     }
   }
 
-  /** Hibernate's {@code find} returns {@code null} if it loses its connection. */
-  @Test
-  void aLostConnectionIsTemporaryEvenIfTheHandlerHidesIt() throws Exception {
-    DataSource database = database("hides-outage");
+  /** Hibernate's {@code find} returns {@code null} after such errors. */
+  @ParameterizedTest
+  @CsvSource({
+    "hides-outage, SELECT pg_terminate_backend(pg_backend_pid())",
+    "hides-full-disk, DO $$ BEGIN RAISE disk_full; END $$"
+  })
+  void anErrorIsTemporaryEvenIfTheHandlerHidesIt(String name, String sql) throws Exception {
+    DataSource database = database(name);
     AtomicInteger attempts = new AtomicInteger();
     Service service =
         start(
-            "hides-outage",
+            name,
             database,
             (connection, sender, message) -> {
               if (attempts.incrementAndGet() <= 5) {
-                assertThatThrownBy(
-                    () -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())"));
+                assertThatThrownBy(() -> run(connection, sql));
                 throw new IllegalArgumentException("no such account");
               }
               store(connection, sender, message);
             });
-    send(database, "hides-outage", "one");
+    send(database, name, "one");
     await().atMost(TIMEOUT).ignoreExceptions().until(() -> service.status().unconfirmed() == 0);
     assertThat(reasons(database)).isEmpty();
     awaitEffects(database, "one");
