@@ -77,6 +77,9 @@ public final class Service implements AutoCloseable {
   private final long epoch;
   private volatile boolean isOpen = true;
 
+  /** The application's class loader, which the caller of {@link #retry} may not have. */
+  private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
   /**
    * Starts an instance of a service. The instance runs until it is closed, but its threads don't
    * keep the JVM alive. A service's very first start needs Kafka, and fails if Kafka doesn't answer
@@ -170,6 +173,7 @@ public final class Service implements AutoCloseable {
 
   private void startThread(String what, Loop loop) {
     Thread thread = Threads.create(name + "-" + what, () -> repeat(what, loop));
+    thread.setContextClassLoader(loader);
     threads.put(what, thread);
     thread.start();
   }
@@ -256,6 +260,7 @@ public final class Service implements AutoCloseable {
               } catch (IllegalStateException e) {
                 throw new SetAsideRetry.Aborted("" + e.getMessage());
               }
+              Thread.currentThread().setContextClassLoader(loader);
               handler.handle(connection, sender, message);
             },
             this::warn)

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** Passes the messages that were set aside to the handler again. */
@@ -100,6 +101,10 @@ final class SetAsideRetry {
         throw aborted;
       }
       attempt.interrupt(result);
+      if (e instanceof TimeoutException && attempt.hasCommitted()) {
+        log.accept("a listener did not return after a retried message was committed");
+        return 1;
+      }
       database.requireReady(); // Otherwise, the message isn't to blame.
       refused.add(waiting.order());
       FrozenSessions.endAfter(e, database, log); // Otherwise, later calls would fail, too.
@@ -128,7 +133,7 @@ final class SetAsideRetry {
     private volatile long transaction;
     private volatile boolean isLocked;
     private volatile boolean isAbandoned;
-    private boolean hasReturned;
+    private volatile boolean hasReturned;
 
     private Attempt(Waiting waiting) {
       this.waiting = waiting;
@@ -152,6 +157,10 @@ final class SetAsideRetry {
         throw new Aborted("could not check whether a retry has committed: " + Errors.text(e));
       }
       return taken;
+    }
+
+    private boolean hasCommitted() throws Exception {
+      return hasReturned && !database.transaction(this::isSetAside);
     }
 
     private boolean isSetAside(Connection connection) throws SQLException {

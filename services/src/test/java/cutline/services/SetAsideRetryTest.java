@@ -4,9 +4,11 @@ import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -105,26 +107,68 @@ class SetAsideRetryTest extends ServiceFixture {
     CompletableFuture<Boolean> hasThrown = new CompletableFuture<>();
     CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
     Transactions framework =
-        new Transactions() {
-          @Override
-          public boolean isReady() {
-            return true;
-          }
-
-          @Override
-          public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
-            T result = new Database(source).transaction(work);
-            caller.interrupt();
-            hasThrown.join();
-            wasInterrupted.complete(Thread.interrupted());
-            return result;
-          }
-        };
+        withListener(
+            source,
+            () -> {
+              caller.interrupt();
+              hasThrown.join();
+              wasInterrupted.complete(Thread.interrupted());
+            });
     Database database = new Database(source, framework, TIMEOUT);
     assertThatThrownBy(new SetAsideRetry(database, ServiceFixture::store, line -> {})::run)
         .isInstanceOf(InterruptedException.class);
     hasThrown.complete(true);
     assertThat(wasInterrupted).succeedsWithin(TIMEOUT).isEqualTo(false);
+  }
+
+  @Tag("long")
+  @Test
+  void aMessageCountsAsHandledIfItsListenerHangs() throws Exception {
+    DataSource source = database("hanging-listener");
+    setAside(source, "key", "one", "two");
+    Semaphore turns = new Semaphore(0);
+    Transactions framework = withListener(source, turns::acquireUninterruptibly);
+    Database database = new Database(source, framework, Duration.ofSeconds(5));
+    assertThat(new SetAsideRetry(database, ServiceFixture::store, line -> {}).run()).isEqualTo(2);
+    turns.release(2);
+    awaitEffects(source, "one", "two");
+  }
+
+  /** Returns a framework that runs {@code listener} after each commit. */
+  private static Transactions withListener(DataSource source, Runnable listener) {
+    return new Transactions() {
+      @Override
+      public boolean isReady() {
+        return true;
+      }
+
+      @Override
+      public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+        T result = new Database(source).transaction(work);
+        listener.run();
+        return result;
+      }
+    };
+  }
+
+  @Test
+  void aRetriedHandlerGetsTheClassLoaderWithWhichItsServiceStarted() throws Exception {
+    DataSource source = database("retried-loader");
+    setAside(source, null, "one");
+    ClassLoader application = new ClassLoader(getClass().getClassLoader()) {};
+    CompletableFuture<ClassLoader> seen = new CompletableFuture<>();
+    MessageHandler handler =
+        (connection, sender, message) ->
+            seen.complete(Thread.currentThread().getContextClassLoader());
+    Broker broker = idle("retried-loader", source).broker();
+    FutureTask<Service> service =
+        new FutureTask<>(
+            () -> new Service("retried-loader", new Database(source), broker, handler));
+    Thread starter = Threads.create("starter", service);
+    starter.setContextClassLoader(application);
+    starter.start();
+    assertThat(service.get().retry()).isOne();
+    assertThat(seen).isCompletedWithValue(application);
   }
 
   @Test
