@@ -36,6 +36,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.flyway.autoconfigure.FlywayConfigurationCustomizer;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -251,6 +252,23 @@ class ListenersTest {
         KafkaBroker kafka = new KafkaBroker()) {
       assertThatThrownBy(() -> start(postgres, kafka, true, Wrapper.class).close())
           .hasMessageContaining("without a wrapper");
+    }
+  }
+
+  @Test
+  void theStarterAcceptsTablesThatTheApplicationHasCreated() throws Exception {
+    try (PostgresCluster postgres = new PostgresCluster();
+        KafkaBroker kafka = new KafkaBroker();
+        ConfigurableApplicationContext application =
+            start(postgres, kafka, false, OwnMigration.class)) {
+      assertThat(application.getBean(Service.class).status().stopped()).isNull();
+    }
+  }
+
+  static class OwnMigration {
+    @Bean
+    FlywayConfigurationCustomizer ownMigration() {
+      return flyway -> flyway.locations("classpath:cutline/services");
     }
   }
 

@@ -26,6 +26,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.PlatformTransactionManager;
 
@@ -82,12 +83,16 @@ public class CutlineAutoConfiguration {
     FlywayMigrationStrategy cutlineMigrations() {
       return application -> {
         application.migrate();
+        // The tables may have been created by hand, or by one of the application's migrations.
+        String baseline =
+            new JdbcTemplate(application.getConfiguration().getDataSource())
+                .queryForObject("SELECT count(to_regnamespace('cutline'))", String.class);
         Flyway.configure()
             .configuration(application.getConfiguration())
             .locations("classpath:cutline/services")
             .table("cutline_history")
             .baselineOnMigrate(true)
-            .baselineVersion("0")
+            .baselineVersion(baseline)
             .javaMigrations()
             .callbacks(new Callback[0])
             .target("latest")
