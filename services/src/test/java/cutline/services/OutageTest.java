@@ -67,7 +67,7 @@ class OutageTest extends ServiceFixture {
 
   @Test
   void aCommitFailsIfItsWaitForASynchronousStandbyIsCanceled() throws Exception {
-    database("canceled");
+    execute(database("canceled"), "ALTER DATABASE canceled SET client_min_messages = error");
     try (PostgresCluster server = Servers.POSTGRES.standby()) {
       server.execute("ALTER SYSTEM SET synchronous_standby_names = 'offline'");
       server.execute("SELECT pg_reload_conf(), pg_promote()");
