@@ -33,7 +33,10 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
         AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND deptype = 'e')
       """;
 
-  /** Returns a row if commits would wait. Without privileges, a standby's state is null. */
+  /**
+   * Returns a row if a synchronous standby is required, but none is connected. Without privileges,
+   * a standby's state is null.
+   */
   private static final String LACKS_STANDBY =
       """
       SELECT WHERE current_setting('synchronous_standby_names') <> ''
@@ -126,7 +129,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
       }
       if (statement.executeQuery(LACKS_STANDBY).next()) {
         progress.say(
-            "The server of %s is waiting for a synchronous standby. Start one, or clear synchronous_standby_names"
+            "The server of %s has no synchronous standby, so the restore may have to wait. Start one, or clear synchronous_standby_names"
                 .formatted(name));
       }
     }

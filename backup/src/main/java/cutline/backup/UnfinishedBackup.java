@@ -29,8 +29,8 @@ final class UnfinishedBackup implements AutoCloseable {
 
   UnfinishedBackup(Path parent, String id) throws IOException {
     path = parent.resolve(id + Backup.UNFINISHED);
-    // Delete abandoned backups first, because they may have filled the disk. Later, this process
-    // would also open and close the new lock file, which would release the lock.
+    // Delete abandoned backups first, because they may have filled the disk. If we did it after
+    // locking, we would also open and close our own lock file, which releases the lock.
     deleteAbandoned(parent);
     Files.createDirectories(path);
     PrivateFiles.restrict(path);

@@ -236,7 +236,7 @@ class BackupTest {
         new Progress() {
           @Override
           public void say(String sentence) {
-            if (sentence.startsWith("The server of a is waiting for a synchronous standby")) {
+            if (sentence.startsWith("The server of a has no synchronous standby")) {
               requireStandby(first, "");
             }
           }

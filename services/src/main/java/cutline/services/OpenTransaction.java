@@ -34,7 +34,8 @@ record OpenTransaction(Connection connection, boolean autoCommit, int oldTimeout
 
   /**
    * Commits, and throws if somebody has canceled the wait for a synchronous standby. PostgreSQL
-   * only warns about that, although a failover could still undo the commit.
+   * only warns about that, although a failover could still undo the commit. A {@code COMMIT} in a
+   * statement isn't checked, so don't use one before you send or confirm messages.
    */
   void commit() throws SQLException {
     connection.clearWarnings();

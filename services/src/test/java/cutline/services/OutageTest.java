@@ -73,7 +73,11 @@ class OutageTest extends ServiceFixture {
       server.execute("SELECT pg_reload_conf(), pg_promote()");
       DataSource source = server.database("canceled");
       var commit =
-          Threads.POOL.submit(() -> new Database(source).transaction(ServiceRow::durableState));
+          Threads.POOL.submit(() -> {
+            while (true) { // The server may not have applied the setting yet.
+              new Database(source).transaction(ServiceRow::durableState);
+            }
+          });
       String cancel =
           "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
       await().atMost(TIMEOUT).until(() -> !read(source, cancel).isEmpty());

@@ -86,7 +86,9 @@ public class CutlineAutoConfiguration {
         // The tables may have been created by hand, or by one of the application's migrations.
         String baseline =
             new JdbcTemplate(application.getConfiguration().getDataSource())
-                .queryForObject("SELECT count(to_regnamespace('cutline'))", String.class);
+                .queryForObject(
+                    "SELECT count(*) FROM pg_tables WHERE schemaname = 'cutline' AND tablename = 'service'",
+                    String.class);
         Flyway.configure()
             .configuration(application.getConfiguration())
             .locations("classpath:cutline/services")
