@@ -40,6 +40,9 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
   private static final String SERVER =
       "SELECT system_identifier || ' ' || extract(epoch FROM pg_postmaster_start_time()) FROM pg_control_system()";
 
+  private static final String LACKS_GRANT =
+      "SELECT WHERE NOT has_table_privilege(to_regclass('cutline.service'), 'UPDATE')";
+
   /** Doubles after each attempt. After a failover, services need up to a minute to recover. */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
@@ -76,7 +79,10 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
     }
   }
 
-  /** Checks that all databases can be reached, and that they can be recovered independently. */
+  /**
+   * Checks that all databases can be reached and changed, and that they can be recovered
+   * independently.
+   */
   private void checkServers() throws BackupException {
     Map<String, String> servers = new TreeMap<>();
     for (Map.Entry<String, Services.Database> each : services.services().entrySet()) {
@@ -89,6 +95,11 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
           throw wrong(
               "%s and %s share a server, which can only be recovered as a whole: take dumps instead"
                   .formatted(neighbour, each.getKey()));
+        }
+        if (statement.executeQuery(LACKS_GRANT).next()) {
+          throw wrong(
+              "the backup's role can't change Cutline's tables in the database of %s: run \"GRANT INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA cutline TO backup\" there, with that role's name"
+                  .formatted(each.getKey()));
         }
       } catch (SQLException e) {
         throw Services.databaseFailed(each.getKey(), e);

@@ -97,7 +97,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
     Manifest.Service saved = Objects.requireNonNull(manifest.services().get(name));
     try {
       if (saved.file() != null && isEmpty(name, database)) {
-        requireRecovered(name, database.maintenance());
+        requireWritable(name, database.maintenance());
         Poolers.refuse(name, database.isMissing() ? database.maintenance() : database);
         try {
           restore(database, saved, backup.file(saved.file()));
@@ -105,7 +105,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
           throw new BackupException(e.kind(), "%s: %s".formatted(name, e.getMessage()), e);
         }
       }
-      requireRecovered(name, database);
+      requireWritable(name, database);
       State state = RestoredServices.read(name, database.source(), uniqueName());
       check(state, saved);
       progress.say("%s is restored".formatted(name));
@@ -117,7 +117,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
     }
   }
 
-  private void requireRecovered(String name, Services.Database database)
+  private static void requireWritable(String name, Services.Database database)
       throws SQLException, BackupException {
     try (Connection connection = database.connect();
         Statement statement = connection.createStatement()) {
@@ -128,9 +128,10 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
             "try again when \"SELECT pg_is_in_recovery()\" returns f");
       }
       if (statement.executeQuery(LACKS_STANDBY).next()) {
-        progress.say(
-            "The server of %s has no synchronous standby, so the restore may have to wait. Start one, or clear synchronous_standby_names"
-                .formatted(name));
+        throw refused(
+            name,
+            "has no synchronous standby, so its commits would wait",
+            "start one, or clear synchronous_standby_names");
       }
     }
   }

@@ -1,7 +1,6 @@
 package cutline.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,8 @@ import cutline.servers.PostgresCluster;
 import cutline.services.bank.ServiceBank;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -214,6 +215,14 @@ class BackupTest {
         Backup.take(services, directory, Pin.LSN, Progress.NONE);
       }
       assertAFailureEndsTheOtherWork(services);
+      try (Connection connection =
+              new Services.Database(Objects.requireNonNull(urls.get("a")), PostgresCluster.USER)
+                  .connect();
+          Statement statement = connection.createStatement()) {
+        statement.execute("REVOKE UPDATE ON cutline.service FROM backup");
+      }
+      assertThatThrownBy(() -> Backup.take(services, directory, Pin.LSN, Progress.NONE))
+          .hasMessageContaining("in the database of a: run \"GRANT");
     }
     Backup backup = Backup.list(directory).getLast();
     Services target = services(urls, PostgresCluster.USER);
@@ -231,29 +240,16 @@ class BackupTest {
     }
     // A base backup contains the primary's settings, but the standby is gone.
     PostgresCluster first = Objects.requireNonNull(each.get("a"));
-    requireStandby(first, "offline");
-    Progress obeying =
-        new Progress() {
-          @Override
-          public void say(String sentence) {
-            if (sentence.startsWith("The server of a has no synchronous standby")) {
-              requireStandby(first, "");
-            }
-          }
-        };
-    backup.restore(target, false, obeying);
+    first.execute("ALTER SYSTEM SET synchronous_standby_names = 'offline'");
+    first.execute("SELECT pg_reload_conf()");
+    assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
+        .hasMessageContaining("the database of a has no synchronous standby");
+    first.execute("ALTER SYSTEM RESET synchronous_standby_names");
+    first.execute("SELECT pg_reload_conf()");
+    backup.restore(target, false, Progress.NONE);
     try (ServiceBank restored = new ServiceBank(databases, kafka.settings())) {
       assertThat(restored.state().total()).isEqualTo(restored.total());
       assertRunsWithAllTheMoney(restored);
     }
-  }
-
-  private static void requireStandby(PostgresCluster server, String name) {
-    assertThatCode(
-            () -> {
-              server.execute("ALTER SYSTEM SET synchronous_standby_names = '%s'".formatted(name));
-              server.execute("SELECT pg_reload_conf()");
-            })
-        .doesNotThrowAnyException();
   }
 }
