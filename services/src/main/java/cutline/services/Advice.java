@@ -12,7 +12,7 @@ final class Advice {
   static final String LOST_DATA =
       "this database has lost its newest data"
           + RESTORED
-          + ". After a failover, run \"cutline backup accept-loss\" to see what is lost, and to continue without it";
+          + ". After a failover, run \"cutline backup accept-loss\" with this system's services.json to see what is lost, and to continue without it";
 
   static final String UNKNOWN_URL =
       "this database may be a copy: its server has changed or restarted, and the service has never used the URL ";

@@ -45,6 +45,7 @@ final class Relay implements Service.Loop {
   /** The database's id when this instance last recorded its URL there. */
   private @Nullable String urlAddedTo;
 
+  private boolean wasStopped;
   private RelayRight right;
   private Horizon horizon = new Horizon();
   private long announced;
@@ -62,6 +63,10 @@ final class Relay implements Service.Loop {
   @Override
   public void run() throws Exception {
     ServiceRow.State state = service.writableState();
+    if (wasStopped && state.stopped() == null) {
+      service.log(System.Logger.Level.INFO, "no longer stopped", null);
+    }
+    wasStopped = state.stopped() != null;
     if (Membership.resumeIfUrlIsKnown(database, state.stopped())) {
       return;
     }
