@@ -45,7 +45,7 @@ final class Database {
 
   private static final String OWN =
       "SET LOCAL synchronous_commit = on; SET LOCAL statement_timeout = '25s'; "
-          + "SET LOCAL client_min_messages = warning; " // See OpenTransaction.commit.
+          + "SET LOCAL client_min_messages = warning; " // See Errors.requireReplicated.
           + TCP_KEEPALIVE
           + LIMITS
           + "; SET TRANSACTION ISOLATION LEVEL READ COMMITTED";

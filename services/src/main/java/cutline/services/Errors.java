@@ -2,6 +2,7 @@ package cutline.services;
 
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,18 @@ final class Errors {
     return implied;
   }
 
+  /**
+   * Throws if somebody has canceled a commit's wait for a synchronous standby. PostgreSQL only
+   * warns about that, although a failover could still undo the commit.
+   */
+  static void requireReplicated(@Nullable SQLWarning warnings) throws SQLException {
+    for (SQLWarning each = warnings; each != null; each = each.getNextWarning()) {
+      if (routine(each).equals("SyncRepWaitForLSN")) {
+        throw new SQLException("a synchronous standby has not confirmed the commit", "08007", each);
+      }
+    }
+  }
+
   /** Returns whether an error says only that a JDBC batch or an earlier statement has failed. */
   private static boolean isWrapper(SQLException failure) {
     return failure.getCause() instanceof SQLException
@@ -108,7 +121,7 @@ final class Errors {
    * Returns the server function that raised an error, or an empty string if the driver doesn't
    * report it. Unlike the message, its name is never translated.
    */
-  static String routine(SQLException failure) {
+  private static String routine(SQLException failure) {
     try { // The application brings its own driver.
       Object details = failure.getClass().getMethod("getServerErrorMessage").invoke(failure);
       return details == null ? "" : "" + details.getClass().getMethod("getRoutine").invoke(details);

@@ -2,7 +2,6 @@ package cutline.services;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLWarning;
 import java.time.Duration;
 import javax.sql.DataSource;
 
@@ -32,19 +31,10 @@ record OpenTransaction(Connection connection, boolean autoCommit, int oldTimeout
     }
   }
 
-  /**
-   * Commits, and throws if somebody has canceled the wait for a synchronous standby. PostgreSQL
-   * only warns about that, although a failover could still undo the commit. A {@code COMMIT} in a
-   * statement isn't checked, so don't use one before you send or confirm messages.
-   */
   void commit() throws SQLException {
     connection.clearWarnings();
     connection.commit();
-    for (SQLWarning each = connection.getWarnings(); each != null; each = each.getNextWarning()) {
-      if (Errors.routine(each).equals("SyncRepWaitForLSN")) {
-        throw new SQLException("a synchronous standby has not confirmed the commit", "08007", each);
-      }
-    }
+    Errors.requireReplicated(connection.getWarnings());
   }
 
   @Override

@@ -28,6 +28,7 @@ final class Sql {
       throws SQLException {
     try (PreparedStatement statement = prepared(connection, sql, arguments)) {
       boolean hasRows = statement.execute();
+      Errors.requireReplicated(statement.getWarnings()); // sql may end with a COMMIT.
       while (!hasRows && statement.getUpdateCount() >= 0) {
         hasRows = statement.getMoreResults();
       }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,17 +73,24 @@ class OutageTest extends ServiceFixture {
       server.execute("ALTER SYSTEM SET synchronous_standby_names = 'offline'");
       server.execute("SELECT pg_reload_conf(), pg_promote()");
       DataSource source = server.database("canceled");
-      var commit =
-          Threads.POOL.submit(() -> {
-            while (true) { // The server may not have applied the setting yet.
-              new Database(source).transaction(ServiceRow::durableState);
-            }
-          });
-      String cancel =
-          "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
-      await().atMost(TIMEOUT).until(() -> !read(source, cancel).isEmpty());
-      assertThatThrownBy(commit::get).hasMessageContaining("synchronous standby has not confirmed");
+      Database database = new Database(source);
+      assertFailsIfCanceled(source, () -> database.transaction(ServiceRow::durableState));
+      String sql = "UPDATE cutline.service SET cut = 1 RETURNING cut";
+      assertFailsIfCanceled(source, () -> database.atOnce(row -> true, sql));
     }
+  }
+
+  private static void assertFailsIfCanceled(DataSource source, Callable<?> commit) {
+    var commits =
+        Threads.POOL.submit(() -> {
+          while (true) { // The server may not have applied the setting yet.
+            commit.call();
+          }
+        });
+    String cancel =
+        "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+    await().atMost(TIMEOUT).until(() -> !read(source, cancel).isEmpty());
+    assertThatThrownBy(commits::get).hasMessageContaining("synchronous standby has not confirmed");
   }
 
   @Test
