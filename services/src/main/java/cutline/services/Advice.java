@@ -21,6 +21,9 @@ final class Advice {
       ". Check the database's URL. If this database is a test copy, give it its own Kafka cluster, delete any Cutline topics in the test cluster, and"
           + " run \"UPDATE cutline.service SET joined = NULL, cluster = 'ID', stopped = NULL\" once in the copy, with that cluster's id";
 
+  static final String REPLICA =
+      "this database seems to be a replica of the one that the service uses: check the database's URL";
+
   static final String CHOOSE =
       "\"UPDATE cutline.service SET joined = 'chosen', id = DEFAULT, stopped = NULL\"";
 

@@ -82,6 +82,10 @@ final class Receiver implements Service.Loop {
       return;
     }
     if (!mayReceive) {
+      // After a restart, the right to relay expires. In a replica, the original keeps renewing it.
+      if (state.isRelayed() && !state.hasJoined() && state.stopped() == null) {
+        retries.postpone(Retries.ALL_PARTITIONS, new IllegalStateException(Advice.REPLICA), now());
+      }
       retries.forgetOld(now());
       Thread.sleep(POLL_TIMEOUT);
       return;

@@ -56,9 +56,7 @@ public record Status(
               row.getLong("set_aside"),
               backedUp == null ? null : backedUp.toInstant(),
               state.stopped(),
-              blocked == null && state.stopped() == null && !state.isRelayed()
-                  ? NO_RELAY
-                  : blocked);
+              blocked == null && state.stopped() == null && !state.isActive() ? NO_RELAY : blocked);
         };
     return database.atOnce(status, QUERY, MAX_UNNUMBERED).getFirst();
   }

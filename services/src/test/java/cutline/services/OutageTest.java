@@ -49,6 +49,19 @@ class OutageTest extends ServiceFixture {
     }
   }
 
+  /** Logical replication copies the original's right to relay, so no instance ever takes over. */
+  @Test
+  void anInstanceOnAWritableReplicaSaysWhyItWaits() throws Exception {
+    DataSource database = database("subscriber");
+    idle("subscriber", database);
+    execute(database, "UPDATE cutline.service SET joined = '1.2.3/4'");
+    Service service = start("subscriber", database);
+    assertThat(service.status().blocked()).isNotNull();
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(service.status().blocked()).contains(Advice.REPLICA));
+  }
+
   /** A session that waits for the standby stays, even after its client has given up. */
   @Test
   void aRetryReachesItsHandlerWhileASynchronousStandbyIsOffline() throws Exception {
