@@ -41,7 +41,7 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
       "SELECT system_identifier || ' ' || extract(epoch FROM pg_postmaster_start_time()) FROM pg_control_system()";
 
   private static final String LACKS_GRANT =
-      "SELECT WHERE NOT has_table_privilege(to_regclass('cutline.service'), 'UPDATE')";
+      "SELECT quote_ident(current_user) WHERE NOT has_table_privilege(to_regclass('cutline.service'), 'UPDATE')";
 
   /** Doubles after each attempt. After a failover, services need up to a minute to recover. */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
@@ -96,10 +96,11 @@ record BackupRun(Services services, Path parent, Pin pin, Progress progress) {
               "%s and %s share a server, which can only be recovered as a whole: take dumps instead"
                   .formatted(neighbour, each.getKey()));
         }
-        if (statement.executeQuery(LACKS_GRANT).next()) {
+        ResultSet role = statement.executeQuery(LACKS_GRANT);
+        if (role.next()) {
           throw wrong(
-              "the backup's role can't change Cutline's tables in the database of %s: run \"GRANT INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA cutline TO backup\" there, with that role's name"
-                  .formatted(each.getKey()));
+              "the backup's role can't change Cutline's tables in the database of %s: run \"GRANT INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA cutline TO %s\" there"
+                  .formatted(each.getKey(), role.getString(1)));
         }
       } catch (SQLException e) {
         throw Services.databaseFailed(each.getKey(), e);
