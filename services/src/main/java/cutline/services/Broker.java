@@ -114,14 +114,21 @@ final class Broker {
   }
 
   /**
-   * Throws if this instance's password or certificate has expired, so that another can take over.
-   * Open connections keep working, and the producer reports only timeouts.
+   * Throws if a producer can't reconnect, so that another instance can take over. A password or
+   * certificate may have expired, or a firewall may block new connections. This instance's other
+   * connections keep working, and the producer reports only timeouts.
    */
-  static void requireLogin(Producer<String, byte[]> producer) {
-    if (isPositive(producer.metrics(), "failed-authentication-rate")
-        && isPositive(producer.metrics(), "record-error-rate")) {
+  static void requireConnection(Producer<String, byte[]> producer) {
+    var metrics = producer.metrics(); // Rates cover about the last minute.
+    if (!isPositive(metrics, "record-error-rate")) {
+      return;
+    }
+    if (isPositive(metrics, "failed-authentication-rate")) {
       throw new AuthenticationException(
           "Kafka refused this instance's login: check its password or certificate");
+    }
+    if (isPositive(metrics, "response-total") && !isPositive(metrics, "response-rate")) {
+      throw new TimeoutException("this instance can't reconnect to Kafka");
     }
   }
 

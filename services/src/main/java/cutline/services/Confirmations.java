@@ -107,7 +107,7 @@ final class Confirmations {
       return;
     }
     if (!failures.isEmpty()) {
-      Broker.requireLogin(producer);
+      Broker.requireConnection(producer);
     }
     Map<ChannelName, Position> positions = positions(own -> Received.positions(own, unconfirmed));
     unconfirmed.clear();

@@ -84,7 +84,7 @@ final class Receiver implements Service.Loop {
     if (!mayReceive) {
       // After a restart, the right to relay expires. In a replica, the original keeps renewing it.
       if (state.isRelayed() && !state.hasJoined() && state.stopped() == null) {
-        retries.postpone(Retries.ALL_PARTITIONS, new IllegalStateException(Advice.REPLICA), now());
+        retries.postpone(Retries.REPLICA, new IllegalStateException(Advice.REPLICA), now());
       }
       retries.forgetOld(now());
       Thread.sleep(POLL_TIMEOUT);
@@ -125,6 +125,8 @@ final class Receiver implements Service.Loop {
         }
         if (confirmations.needsNewProducer()) {
           producer.close(Duration.ZERO);
+          // If new connections fail, this throws, and other instances take over the partitions.
+          service.broker().clusterId();
           producer = service.broker().impatientProducer();
         }
       }

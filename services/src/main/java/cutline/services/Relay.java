@@ -110,7 +110,7 @@ final class Relay implements Service.Loop {
       while (service.isOpen()) {
         if (participant.renewIfDue()) {
           topics.forgetMissing();
-          Broker.requireLogin(producer);
+          Broker.requireConnection(producer);
         }
         Duration pause = Duration.ofNanos(Math.max(0, dueAt - System.nanoTime()));
         announced = Math.max(announced, participant.react(pause));

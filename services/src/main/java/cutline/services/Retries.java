@@ -26,6 +26,12 @@ final class Retries {
   static final int ALL_PARTITIONS = -1;
 
   /**
+   * Stands for a partition if the database looks like a replica, as it briefly does after a
+   * failover.
+   */
+  static final int REPLICA = -2;
+
+  /**
    * The failed attempts to handle a message. The last one leaves a {@code verdict}.
    *
    * @param fingerprint identifies the message. Its offset changes if it is sent again

@@ -59,6 +59,7 @@ final class Sql {
     return map;
   }
 
+  /** Unlike {@link #query}, doesn't check that a {@code COMMIT} has reached the standby. */
   static int update(Connection connection, String sql, @Nullable Object... arguments)
       throws SQLException {
     try (PreparedStatement statement = prepared(connection, sql, arguments)) {

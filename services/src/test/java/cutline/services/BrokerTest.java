@@ -3,11 +3,18 @@ package cutline.services;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import cutline.servers.KafkaBroker;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BrokerTest {
@@ -27,6 +34,44 @@ class BrokerTest {
   void aClusterWithoutTopicIdsIsRefused() {
     assertThatThrownBy(() -> Broker.id(new TopicDescription("cutline.1", false, List.of())))
         .hasMessageContaining("Kafka 2.8 or later");
+  }
+
+  /** A first confirmation may fail only because the producer is still connecting. */
+  @Test
+  void aNewProducerMayTakeItsTimeToConnect() {
+    try (var producer = broker("linger.ms", "0").impatientProducer()) {
+      assertThat(producer.send(new ProducerRecord<>("topic", new byte[0]))).isDone();
+      assertThat(Broker.isPositive(producer.metrics(), "record-error-rate")).isTrue();
+      assertThatCode(() -> Broker.requireConnection(producer)).doesNotThrowAnyException();
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void aProducerThatCannotReconnectIsNoticed() throws Exception {
+    try (KafkaBroker kafka = new KafkaBroker()) {
+      Map<String, Object> settings = new HashMap<>(kafka.settings());
+      settings.put("metrics.sample.window.ms", 2_000);
+      Broker broker = new Broker(settings);
+      broker.createControl(1);
+      Supplier<ProducerRecord<String, byte[]>> record =
+          () -> new ProducerRecord<>(Broker.controlTopic(1), new byte[0]);
+      Duration timeout = ServiceFixture.TIMEOUT;
+      try (var producer = broker.producer()) {
+        await()
+            .atMost(timeout)
+            .ignoreExceptions()
+            .until(() -> producer.send(record.get()).get() != null);
+        kafka.kill();
+        await()
+            .atMost(timeout)
+            .untilAsserted(() -> {
+              assertThat(producer.send(record.get())).failsWithin(timeout);
+              assertThatThrownBy(() -> Broker.requireConnection(producer))
+                  .hasMessageContaining("can't reconnect");
+            });
+      }
+    }
   }
 
   @Test
