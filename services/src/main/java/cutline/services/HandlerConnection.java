@@ -155,10 +155,11 @@ final class HandlerConnection implements AutoCloseable {
     boolean hasSql =
         method.startsWith("execute") || method.startsWith("prepare") || method.equals("addBatch");
     String sql = hasSql && arguments != null ? "" + arguments[0] : "";
-    List<String> statements = sql.isEmpty() ? List.of() : SqlText.beginnings(sql);
+    boolean isPlain = sql.isEmpty() || PLAIN.matcher(sql).matches(); // Much faster than SqlText.
+    List<String> statements = isPlain ? List.of() : SqlText.beginnings(sql);
     if (ends(method, arguments) || anyMatches(statements, ENDS)) {
       reason = MUST_NOT_END;
-    } else if (isBatch && !isPlain(method, sql)) {
+    } else if (isBatch && (!isPlain || method.equals("setSavepoint") || method.equals("unwrap"))) {
       reason =
           "a batch allows only single statements that start with SELECT, INSERT, UPDATE, DELETE,"
               + " MERGE or WITH, and no savepoints or unwrap(). This message will be handled again";
@@ -196,11 +197,5 @@ final class HandlerConnection implements AutoCloseable {
       case "setAutoCommit" -> arguments != null && arguments[0].equals(true);
       default -> false;
     };
-  }
-
-  private static boolean isPlain(String method, String sql) {
-    return !method.equals("setSavepoint")
-        && !method.equals("unwrap")
-        && (sql.isEmpty() || PLAIN.matcher(sql).matches());
   }
 }
