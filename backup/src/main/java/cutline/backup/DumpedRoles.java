@@ -113,6 +113,9 @@ final class DumpedRoles {
           try {
             statement.execute(sql);
           } catch (SQLException e) {
+            if (connection.isClosed()) {
+              throw e;
+            }
             refused.accept(sql);
           }
         }

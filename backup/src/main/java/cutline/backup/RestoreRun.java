@@ -34,13 +34,14 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
       """;
 
   /**
-   * Returns a row if a synchronous standby is required, but none is connected. Without privileges,
-   * a standby's state is null.
+   * Returns a row if fewer synchronous standbys are connected than the server requires, as in
+   * {@code ANY 2 (a, b, c)}. Without privileges, a standby's state is null.
    */
   private static final String LACKS_STANDBY =
       """
-      SELECT WHERE current_setting('synchronous_standby_names') <> ''
-        AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state IS DISTINCT FROM 'async')
+      SELECT FROM current_setting('synchronous_standby_names') wanted WHERE wanted <> ''
+        AND (SELECT count(*) FROM pg_stat_replication WHERE sync_state IS DISTINCT FROM 'async')
+          < coalesce(substring(wanted FROM '(?i)^ *(?:first|any)? *([0-9]+) *[(]')::integer, 1)
       """;
 
   /** Returns the number of the epoch that starts. */
@@ -130,7 +131,7 @@ record RestoreRun(Backup backup, Manifest manifest, Services services, Progress 
       if (statement.executeQuery(LACKS_STANDBY).next()) {
         throw refused(
             name,
-            "has no synchronous standby, so its commits would wait",
+            "lacks a synchronous standby, so its commits would wait",
             "start one, or clear synchronous_standby_names");
       }
     }

@@ -71,7 +71,7 @@ final class UnfinishedBackup implements AutoCloseable {
     return new Backup(path);
   }
 
-  Backup finish(Manifest manifest) throws IOException {
+  synchronized Backup finish(Manifest manifest) throws IOException {
     UserKey key = UserKey.ofThisUser();
     String json = key == null ? manifest.json() : key.signJson(manifest.json());
     Files.writeString(
@@ -85,7 +85,8 @@ final class UnfinishedBackup implements AutoCloseable {
     return new Backup(Files.move(path, finished, StandardCopyOption.ATOMIC_MOVE));
   }
 
-  private void delete() {
+  /** Synchronized, because the shutdown hook runs while other threads continue. */
+  private synchronized void delete() {
     delete(path);
   }
 

@@ -243,7 +243,16 @@ class BackupTest {
     first.execute("ALTER SYSTEM SET synchronous_standby_names = 'offline'");
     first.execute("SELECT pg_reload_conf()");
     assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
-        .hasMessageContaining("the database of a has no synchronous standby");
+        .hasMessageContaining("the database of a lacks a synchronous standby");
+    try (PostgresCluster _ = first.standby()) {
+      first.execute("ALTER SYSTEM SET synchronous_standby_names = 'ANY 2 (*)'");
+      first.execute("SELECT pg_reload_conf()");
+      first.execute(
+          "SET statement_timeout = '2min'; DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'quorum')"
+              + " LOOP PERFORM pg_stat_clear_snapshot(), pg_sleep(0.05); END LOOP; END $$");
+      assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
+          .hasMessageContaining("the database of a lacks a synchronous standby");
+    }
     first.execute("ALTER SYSTEM RESET synchronous_standby_names");
     first.execute("SELECT pg_reload_conf()");
     backup.restore(target, false, Progress.NONE);
