@@ -28,6 +28,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -57,6 +58,9 @@ final class Broker {
   private static final int PATIENT_MILLIS = 60_000;
   private static final int REQUEST_MILLIS = 5_000;
 
+  /** If one broker is offline, a request must have time left to try another. */
+  private static final int CONNECT_MILLIS = 3_000;
+
   /** A fetch must arrive within {@link #REQUEST_MILLIS}, even over a slow network. */
   private static final int FETCHED_BYTES = 1 << 20;
 
@@ -76,7 +80,7 @@ final class Broker {
    */
   static Broker patient(Map<String, ?> settings) {
     Map<String, Object> all = new HashMap<>();
-    all.put("default.api.timeout.ms", PATIENT_MILLIS);
+    all.put("default.api.timeout.ms", Math.max(PATIENT_MILLIS, shortTimeoutMillis(settings)));
     all.putAll(settings);
     return new Broker(all);
   }
@@ -97,6 +101,7 @@ final class Broker {
     Map<String, Object> all = new HashMap<>();
     all.put("request.timeout.ms", REQUEST_MILLIS);
     all.put("metadata.max.age.ms", TIMEOUT.toMillis());
+    all.put("socket.connection.setup.timeout.ms", CONNECT_MILLIS);
     all.putAll(defaults);
     all.putAll(settings);
     all.putAll(required);
@@ -104,13 +109,14 @@ final class Broker {
   }
 
   /** Kafka's client refuses a value below the request timeout. */
-  private int shortTimeoutMillis() {
-    return REQUEST_MILLIS
-        + Integer.parseInt("" + settings.getOrDefault("request.timeout.ms", REQUEST_MILLIS));
+  private static int shortTimeoutMillis(Map<String, ?> settings) {
+    String name = "request.timeout.ms";
+    Object value = Objects.requireNonNullElse(settings.get(name), REQUEST_MILLIS);
+    return REQUEST_MILLIS + (int) ConfigDef.parseType(name, "" + value, ConfigDef.Type.INT);
   }
 
   private Map<String, ?> shortTimeout() {
-    return Map.of("default.api.timeout.ms", shortTimeoutMillis());
+    return Map.of("default.api.timeout.ms", shortTimeoutMillis(settings));
   }
 
   /**
@@ -151,7 +157,9 @@ final class Broker {
         Long.parseLong(("" + all.getOrDefault("default.api.timeout.ms", PATIENT_MILLIS)).strip());
     Admin admin = Admin.create(all);
     try { // The client's own timeout should come first, but it is late if the clock is set back.
-      return question.apply(admin).get(millis + shortTimeoutMillis(), TimeUnit.MILLISECONDS);
+      return question
+          .apply(admin)
+          .get(millis + shortTimeoutMillis(settings), TimeUnit.MILLISECONDS);
     } catch (java.util.concurrent.TimeoutException e) {
       throw new ExecutionException(new TimeoutException("Kafka did not answer in time"));
     } finally {
@@ -187,7 +195,7 @@ final class Broker {
     Map<String, Object> defaults = new HashMap<>(Map.of("linger.ms", lingerMillis));
     defaults.put("buffer.memory", 3L * Relay.MAX_UNACKNOWLEDGED);
     defaults.put("max.block.ms", RelayRight.TERM.toMillis());
-    defaults.put("delivery.timeout.ms", shortTimeoutMillis());
+    defaults.put("delivery.timeout.ms", shortTimeoutMillis(settings));
     return guard().producer(with(defaults, required));
   }
 

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.servers.KafkaBroker;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +31,12 @@ class BrokerTest {
   void theApplicationMayUseTheNewGroupProtocolForItsOwnConsumers() {
     assertThatCode(() -> broker("group.protocol", "consumer").consumer("group").close())
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void commandsAcceptALongRequestTimeout() {
+    var settings = Map.of("bootstrap.servers", "127.0.0.1:1", "request.timeout.ms", "90000");
+    assertThatCode(() -> Broker.patient(settings).admin().close()).doesNotThrowAnyException();
   }
 
   @Test
@@ -70,6 +79,29 @@ class BrokerTest {
               assertThatThrownBy(() -> Broker.requireConnection(producer))
                   .hasMessageContaining("can't reconnect");
             });
+      }
+    }
+  }
+
+  /** Like an offline machine, a socket with a full backlog doesn't answer new connections. */
+  @Tag("long")
+  @Test
+  void aRequestDoesNotSpendAllItsTimeOnAnOfflineBroker() throws Exception {
+    InetAddress loopback = InetAddress.getByName("127.0.0.1");
+    try (KafkaBroker kafka = new KafkaBroker();
+        ServerSocket offline = new ServerSocket(0, 1, loopback);
+        SocketChannel first = SocketChannel.open();
+        SocketChannel second = SocketChannel.open()) {
+      for (SocketChannel each : List.of(first, second)) {
+        each.configureBlocking(false);
+        each.connect(offline.getLocalSocketAddress());
+      }
+      new Broker(kafka.settings()).createControl(1); // Waits until Kafka has started.
+      String both =
+          kafka.settings().get("bootstrap.servers") + ",127.0.0.1:" + offline.getLocalPort();
+      Broker broker = new Broker(Map.of("bootstrap.servers", both));
+      for (int i = 0; i < 20; i++) { // Each request starts with a random address.
+        assertThat(broker.clusterId()).isNotEmpty();
       }
     }
   }
