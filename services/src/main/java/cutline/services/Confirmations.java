@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
@@ -33,6 +34,9 @@ final class Confirmations {
 
   /** The first confirmations may fail while Kafka's client is still looking for the topic. */
   private static final int FAILURES_TO_REPORT = 4;
+
+  /** Longer than Kafka takes to replace a broker that has crashed. */
+  private static final Duration MAX_OUTAGE = Duration.ofSeconds(40);
 
   /** Deleting thousands of large messages in one transaction would time out. */
   static final int MAX_DELETED = 500;
@@ -52,6 +56,11 @@ final class Confirmations {
 
   private final AtomicBoolean hasExpired = new AtomicBoolean();
   private long sendAt = System.nanoTime();
+
+  /** When confirmations began to fail; {@code null} if the last one was accepted. */
+  private volatile @Nullable Duration failingSince;
+
+  private volatile boolean isLongOutage;
 
   Confirmations(Service service, Database database) {
     this.service = service;
@@ -141,15 +150,44 @@ final class Confirmations {
   }
 
   /**
-   * Returns whether a confirmation has expired since the last call. After a topic has been created
-   * again, a producer may keep choosing a partition that it can no longer reach.
+   * Returns whether confirmations have failed, and a new producer could connect. After a topic has
+   * been created again, a producer may keep choosing a partition that it can no longer reach. But
+   * if the bootstrap address is dead, only the old producer knows the other brokers.
+   *
+   * @throws ExecutionException if no producer works, so that other instances take over
    */
-  boolean needsNewProducer() {
-    return hasExpired.getAndSet(false);
+  boolean needsNewProducer() throws Exception {
+    if (!hasExpired.getAndSet(false) && !isLongOutage) {
+      return false;
+    }
+    try {
+      service.broker().clusterId();
+    } catch (ExecutionException e) {
+      if (!isLongOutage) {
+        return false;
+      }
+      endOutage();
+      throw e;
+    }
+    endOutage();
+    return true;
+  }
+
+  private void endOutage() {
+    failingSince = null;
+    isLongOutage = false;
   }
 
   /** Without confirmations, a sender soon stops sending new messages. */
   private void report(String sender, @Nullable Exception failure) {
+    Duration since = failingSince;
+    if (failure == null) {
+      endOutage();
+    } else if (since == null) {
+      failingSince = Receiver.now();
+    } else {
+      isLongOutage = Receiver.now().minus(since).compareTo(MAX_OUTAGE) > 0;
+    }
     if (failure == null) {
       failures.remove(sender);
     } else if (failures.merge(sender, 1L, Long::sum) == FAILURES_TO_REPORT) {

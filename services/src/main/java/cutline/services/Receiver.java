@@ -33,6 +33,9 @@ final class Receiver implements Service.Loop {
   /** How many records are handled one at a time after a batch has failed. */
   private static final int UNBATCHED_AFTER_FAILURE = 200;
 
+  private static final String NOT_RUNNING =
+      "this instance handles no messages, because its application is starting, paused or stopping";
+
   private final Service service;
   private final Database database;
   private final MessageHandler handler;
@@ -82,8 +85,7 @@ final class Receiver implements Service.Loop {
       return;
     }
     if (!mayReceive) {
-      // After a restart, the right to relay expires. In a replica, the original keeps renewing it.
-      if (state.isRelayed() && !state.hasJoined() && state.stopped() == null) {
+      if (state.looksLikeReplica()) {
         retries.postpone(Retries.REPLICA, new IllegalStateException(Advice.REPLICA), now());
       }
       retries.forgetOld(now());
@@ -125,8 +127,6 @@ final class Receiver implements Service.Loop {
         }
         if (confirmations.needsNewProducer()) {
           producer.close(Duration.ZERO);
-          // If new connections fail, this throws, and other instances take over the partitions.
-          service.broker().clusterId();
           producer = service.broker().impatientProducer();
         }
       }
@@ -294,7 +294,7 @@ final class Receiver implements Service.Loop {
   }
 
   @Nullable String blocked(Duration now) {
-    String reason = delivery.blocked();
+    String reason = database.canHandle() ? delivery.blocked() : NOT_RUNNING;
     return reason == null && now.minus(delivery.activeAt()).compareTo(STUCK_TIMEOUT) > 0
         ? "this instance's receiver has been stuck for minutes: take a thread dump, and restart the instance"
         : reason;

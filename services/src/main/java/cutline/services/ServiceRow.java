@@ -79,6 +79,14 @@ final class ServiceRow {
       return hasJoined && isRelayed;
     }
 
+    /**
+     * After a restart, the right to relay soon expires. In a replica, the original keeps renewing
+     * it.
+     */
+    boolean looksLikeReplica() {
+      return isRelayed && !hasJoined && stopped == null;
+    }
+
     String whyNotJoined() {
       return stopped == null
           ? "this service is still starting, or checking whether its database is a copy"

@@ -33,6 +33,7 @@ final class StandIn implements AutoCloseable {
   private final CountDownLatch released = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean hasOtherKafka;
+  private volatile boolean isReplica;
 
   /** {@code control} is the control topic's id when the backup connected to Kafka. */
   StandIn(String service, Database database, Broker broker, String control) {
@@ -49,6 +50,7 @@ final class StandIn implements AutoCloseable {
       Membership.recordUrl(right.database(), true);
       do {
         State state = ServiceRow.state(right.database());
+        isReplica = state.looksLikeReplica();
         if (state.isActive()) {
           // If this is the same cluster and the topic was recreated, the service will join again.
           hasOtherKafka =
@@ -101,6 +103,9 @@ final class StandIn implements AutoCloseable {
       ready.get(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS);
       return null;
     } catch (TimeoutException e) {
+      if (isReplica) {
+        return Advice.REPLICA;
+      }
       return hasOtherKafka
           ? OTHER_KAFKA
           : "it is not running, and the backup could not act for it in time";

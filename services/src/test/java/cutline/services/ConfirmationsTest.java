@@ -1,6 +1,7 @@
 package cutline.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.services.Envelope.Confirmation;
@@ -8,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -95,6 +98,32 @@ class ConfirmationsTest extends ServiceFixture {
     Threads.POOL.submit(() -> producer.errorNext(new TimeoutException("expired"))).get();
     assertThat(confirmations.needsNewProducer()).isTrue();
     assertThat(confirmations.needsNewProducer()).isFalse();
+  }
+
+  @Tag("long")
+  @Test
+  void aDeadBootstrapAddressEndsTheReceiverOnlyIfConfirmationsKeepFailing() throws Exception {
+    DataSource source = database("no-bootstrap");
+    idle("no-bootstrap", source);
+    execute(source, "INSERT INTO cutline.received VALUES ('sender', 0, 1, 100)");
+    Database database = new Database(source);
+    Service service = new Service("no-bootstrap", database, unreachable(), ServiceFixture::store);
+    Confirmations confirmations = new Confirmations(service, database);
+    MockProducer<String, byte[]> producer =
+        new MockProducer<>(false, null, new StringSerializer(), new ByteArraySerializer());
+    Callable<Boolean> expire =
+        () -> {
+          confirmations.received(new ChannelName("sender", 0));
+          confirmations.sendIfDue(producer);
+          Threads.POOL.submit(() -> producer.errorNext(new TimeoutException("expired"))).get();
+          return confirmations.needsNewProducer();
+        };
+    assertThat(expire.call()).isFalse();
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> assertThatThrownBy(expire::call).hasCauseInstanceOf(TimeoutException.class));
+    assertThat(expire.call()).isFalse();
   }
 
   @Test

@@ -51,7 +51,7 @@ class OutageTest extends ServiceFixture {
 
   /** Logical replication copies the original's right to relay, so no instance ever takes over. */
   @Test
-  void anInstanceOnAWritableReplicaSaysWhyItWaits() throws Exception {
+  void anInstanceAndABackupOnAWritableReplicaSayWhyTheyWait() throws Exception {
     DataSource database = database("subscriber");
     idle("subscriber", database);
     execute(database, "UPDATE cutline.service SET joined = '1.2.3/4'");
@@ -60,6 +60,9 @@ class OutageTest extends ServiceFixture {
     await()
         .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(service.status().blocked()).contains(Advice.REPLICA));
+    try (StandIn backup = new StandIn("subscriber", new Database(database), service.broker(), "")) {
+      await().atMost(TIMEOUT).until(() -> Advice.REPLICA.equals(backup.await(System.nanoTime())));
+    }
   }
 
   /** A session that waits for the standby stays, even after its client has given up. */

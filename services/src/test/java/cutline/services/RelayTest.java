@@ -189,13 +189,7 @@ class RelayTest extends ServiceFixture {
     idle("no-kafka", source);
     execute(source, "UPDATE cutline.service SET relay_until = '-infinity'");
     Database database = new Database(source);
-    Broker away =
-        new Broker(
-            Map.of(
-                "bootstrap.servers", "127.0.0.1:1",
-                "request.timeout.ms", 100,
-                "default.api.timeout.ms", 100));
-    Service service = new Service("no-kafka", database, away, ServiceFixture::store);
+    Service service = new Service("no-kafka", database, unreachable(), ServiceFixture::store);
     assertThatThrownBy(new Relay(service, database, "away")::run)
         .hasRootCauseInstanceOf(TimeoutException.class);
     assertThat(read(source, "SELECT relay FROM cutline.service")).containsExactly("test");

@@ -168,6 +168,15 @@ abstract class ServiceFixture {
     return service;
   }
 
+  /** Returns a broker whose requests time out at once. */
+  static Broker unreachable() {
+    return new Broker(
+        Map.of(
+            "bootstrap.servers", "127.0.0.1:1",
+            "request.timeout.ms", 100,
+            "default.api.timeout.ms", 100));
+  }
+
   /** Returns the checksum of messages that were written at the given times. */
   static long checksum(long... times) {
     Received.Position position = Received.Position.NONE;

@@ -114,6 +114,27 @@ class TransactionsTest extends ServiceFixture {
         .handle(new Chain(database, retries, new ArrayDeque<>(List.of(record)), TIMEOUT));
   }
 
+  @Test
+  void theStatusSaysWhyAnApplicationThatIsNotRunningHandlesNothing() throws Exception {
+    DataSource source = database("paused");
+    Transactions paused =
+        new Transactions() {
+          @Override
+          public <T extends @Nullable Object> T run(Work<T> work) {
+            throw new AssertionError();
+          }
+
+          @Override
+          public boolean isReady() {
+            return false;
+          }
+        };
+    Database database = new Database(source, paused, Database.HANDLER_TIMEOUT);
+    Service service =
+        new Service("paused", database, idle("paused", source).broker(), ServiceFixture::store);
+    assertThat(service.status().blocked()).contains("starting, paused or stopping");
+  }
+
   /** Imitates a framework that runs {@code setUp} first, and a listener just before each commit. */
   private static Transactions framework(
       DataSource source, Transactions.Work<?> setUp, Transactions.Work<?> listener) {
