@@ -228,31 +228,32 @@ class BackupTest {
     Services target = services(urls, PostgresCluster.USER);
     assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
         .hasMessageContaining("recovery_target_lsn");
-    try (PostgresCluster standby = Objects.requireNonNull(each.get("a")).standby()) {
+    PostgresCluster first = Objects.requireNonNull(each.get("a"));
+    try (PostgresCluster standby = first.standby()) {
       Services early =
           services(
               Map.of("a", standby.url("bank"), "b", standby.url("bank")), PostgresCluster.USER);
       assertThatThrownBy(() -> backup.restore(early, false, Progress.NONE))
           .hasMessageContaining("the database of a is still recovering");
+      first.execute("ALTER SYSTEM SET synchronous_standby_names = 'ANY 2 (*)'");
+      first.execute(
+          """
+          SET statement_timeout = '2min'; SELECT pg_reload_conf();
+          DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'quorum')
+            LOOP PERFORM pg_stat_clear_snapshot(), pg_sleep(0.05); END LOOP; END $$
+          """);
+      assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
+          .hasMessageContaining("the database of a lacks a synchronous standby");
+      first.execute("ALTER SYSTEM RESET synchronous_standby_names");
     }
     for (Map.Entry<String, Manifest.Service> part : backup.manifest().services().entrySet()) {
       Objects.requireNonNull(each.get(part.getKey())).recover(part.getValue().lsn());
     }
     // A base backup contains the primary's settings, but the standby is gone.
-    PostgresCluster first = Objects.requireNonNull(each.get("a"));
     first.execute("ALTER SYSTEM SET synchronous_standby_names = 'offline'");
     first.execute("SELECT pg_reload_conf()");
     assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
         .hasMessageContaining("the database of a lacks a synchronous standby");
-    try (PostgresCluster _ = first.standby()) {
-      first.execute("ALTER SYSTEM SET synchronous_standby_names = 'ANY 2 (*)'");
-      first.execute("SELECT pg_reload_conf()");
-      first.execute(
-          "SET statement_timeout = '2min'; DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'quorum')"
-              + " LOOP PERFORM pg_stat_clear_snapshot(), pg_sleep(0.05); END LOOP; END $$");
-      assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
-          .hasMessageContaining("the database of a lacks a synchronous standby");
-    }
     first.execute("ALTER SYSTEM RESET synchronous_standby_names");
     first.execute("SELECT pg_reload_conf()");
     backup.restore(target, false, Progress.NONE);
