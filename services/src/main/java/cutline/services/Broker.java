@@ -58,8 +58,14 @@ final class Broker {
   private static final int PATIENT_MILLIS = 60_000;
   private static final int REQUEST_MILLIS = 5_000;
 
-  /** If one broker is offline, a request must have time left to try another. */
-  private static final int CONNECT_MILLIS = 3_000;
+  /** A new producer's first records may fail. This many confirmations take up to a minute. */
+  static final int FAILURES_WHILE_CONNECTING = 100;
+
+  /**
+   * If one broker is offline, a new client must try another before the right to relay expires.
+   * Kafka's client doubles this time after each failure.
+   */
+  private static final int CONNECT_MILLIS = 1_000;
 
   /** A fetch must arrive within {@link #REQUEST_MILLIS}, even over a slow network. */
   private static final int FETCHED_BYTES = 1 << 20;
@@ -133,14 +139,22 @@ final class Broker {
       throw new AuthenticationException(
           "Kafka refused this instance's login: check its password or certificate");
     }
-    if (isPositive(metrics, "response-total") && !isPositive(metrics, "response-rate")) {
+    boolean isNew =
+        !isPositive(metrics, "response-total")
+            && !exceeds(metrics, "record-error-total", FAILURES_WHILE_CONNECTING);
+    if (!isNew && !isPositive(metrics, "response-rate")) {
       throw new TimeoutException("this instance can't reconnect to Kafka");
     }
   }
 
   static boolean isPositive(Map<?, ? extends Metric> metrics, String name) {
+    return exceeds(metrics, name, 0);
+  }
+
+  private static boolean exceeds(Map<?, ? extends Metric> metrics, String name, double limit) {
     return metrics.values().stream()
-        .anyMatch(each -> each.metricName().name().equals(name) && (double) each.metricValue() > 0);
+        .anyMatch(
+            each -> each.metricName().name().equals(name) && (double) each.metricValue() > limit);
   }
 
   Admin admin() {

@@ -24,6 +24,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ final class Confirmations {
   private static final int FAILURES_TO_REPORT = 4;
 
   /** Longer than Kafka takes to replace a broker that has crashed. */
-  private static final Duration MAX_OUTAGE = Duration.ofSeconds(40);
+  static final Duration RECONNECT_DELAY = Duration.ofSeconds(40);
 
   /** Deleting thousands of large messages in one transaction would time out. */
   static final int MAX_DELETED = 500;
@@ -57,10 +58,10 @@ final class Confirmations {
   private final AtomicBoolean hasExpired = new AtomicBoolean();
   private long sendAt = System.nanoTime();
 
-  /** When confirmations began to fail; {@code null} if the last one was accepted. */
-  private volatile @Nullable Duration failingSince;
+  /** Whether a new connection has failed, and Kafka has accepted no confirmation since. */
+  private final AtomicBoolean isCutOff = new AtomicBoolean();
 
-  private volatile boolean isLongOutage;
+  private long reconnectAt = System.nanoTime();
 
   Confirmations(Service service, Database database) {
     this.service = service;
@@ -150,45 +151,34 @@ final class Confirmations {
   }
 
   /**
-   * Returns whether confirmations have failed, and a new producer could connect. After a topic has
+   * Returns whether a confirmation has expired, and a new producer could connect. After a topic has
    * been created again, a producer may keep choosing a partition that it can no longer reach. But
    * if the bootstrap address is dead, only the old producer knows the other brokers.
    *
-   * @throws ExecutionException if no producer works, so that other instances take over
+   * <p>Throws if confirmations keep expiring and new connections keep failing. Other instances then
+   * take over the partitions.
    */
   boolean needsNewProducer() throws Exception {
-    if (!hasExpired.getAndSet(false) && !isLongOutage) {
+    if (!hasExpired.getAndSet(false) || System.nanoTime() - reconnectAt < 0) {
       return false;
     }
     try {
       service.broker().clusterId();
-    } catch (ExecutionException e) {
-      if (!isLongOutage) {
-        return false;
+      isCutOff.set(false);
+      return true;
+    } catch (ExecutionException | KafkaException e) {
+      reconnectAt = System.nanoTime() + RECONNECT_DELAY.toNanos();
+      if (isCutOff.getAndSet(true)) {
+        throw e;
       }
-      endOutage();
-      throw e;
+      return false;
     }
-    endOutage();
-    return true;
-  }
-
-  private void endOutage() {
-    failingSince = null;
-    isLongOutage = false;
   }
 
   /** Without confirmations, a sender soon stops sending new messages. */
   private void report(String sender, @Nullable Exception failure) {
-    Duration since = failingSince;
     if (failure == null) {
-      endOutage();
-    } else if (since == null) {
-      failingSince = Receiver.now();
-    } else {
-      isLongOutage = Receiver.now().minus(since).compareTo(MAX_OUTAGE) > 0;
-    }
-    if (failure == null) {
+      isCutOff.set(false);
       failures.remove(sender);
     } else if (failures.merge(sender, 1L, Long::sum) == FAILURES_TO_REPORT) {
       service.warn("Kafka did not accept a confirmation for %s: %s".formatted(sender, failure));

@@ -294,9 +294,12 @@ final class Receiver implements Service.Loop {
   }
 
   @Nullable String blocked(Duration now) {
-    String reason = database.canHandle() ? delivery.blocked() : NOT_RUNNING;
-    return reason == null && now.minus(delivery.activeAt()).compareTo(STUCK_TIMEOUT) > 0
-        ? "this instance's receiver has been stuck for minutes: take a thread dump, and restart the instance"
-        : reason;
+    String reason = delivery.blocked();
+    if (reason != null) {
+      return reason;
+    } else if (now.minus(delivery.activeAt()).compareTo(STUCK_TIMEOUT) > 0) {
+      return "this instance's receiver has been stuck for minutes: take a thread dump, and restart the instance";
+    }
+    return database.canHandle() ? null : NOT_RUNNING;
   }
 }

@@ -80,8 +80,8 @@ final class ServiceRow {
     }
 
     /**
-     * After a restart, the right to relay soon expires. In a replica, the original keeps renewing
-     * it.
+     * Returns whether the right to relay is valid although this database hasn't joined. After a
+     * restart, the right soon expires. In a replica, the original keeps renewing it.
      */
     boolean looksLikeReplica() {
       return isRelayed && !hasJoined && stopped == null;

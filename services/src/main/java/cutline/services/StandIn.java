@@ -63,6 +63,7 @@ final class StandIn implements AutoCloseable {
         } else if (state.stopped() != null) {
           throw new IllegalStateException("it has stopped, because " + state.stopped());
         } else if ((state = right.take(LOCK_TIMEOUT)) != null) {
+          isReplica = false;
           try {
             act(state);
             return;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     count
  * @param stopped why this service no longer sends or receives messages; {@code null} if it still
  *     does
- * @param blocked why this instance can't handle a message while other messages are waiting, or why
- *     no instance is sending messages; {@code null} if nothing is blocked
+ * @param blocked why this instance can't handle messages, or why no instance is sending messages;
+ *     {@code null} if nothing is blocked
  */
 public record Status(
     long unconfirmed,

@@ -47,11 +47,16 @@ class BrokerTest {
 
   /** A first confirmation may fail only because the producer is still connecting. */
   @Test
-  void aNewProducerMayTakeItsTimeToConnect() {
+  void aNewProducerMayTakeSomeTimeToConnectButNotForever() {
     try (var producer = broker("linger.ms", "0").impatientProducer()) {
       assertThat(producer.send(new ProducerRecord<>("topic", new byte[0]))).isDone();
       assertThat(Broker.isPositive(producer.metrics(), "record-error-rate")).isTrue();
       assertThatCode(() -> Broker.requireConnection(producer)).doesNotThrowAnyException();
+      for (int i = 0; i < Broker.FAILURES_WHILE_CONNECTING; i++) {
+        assertThat(producer.send(new ProducerRecord<>("topic", new byte[0]))).isDone();
+      }
+      assertThatThrownBy(() -> Broker.requireConnection(producer))
+          .hasMessageContaining("can't reconnect");
     }
   }
 

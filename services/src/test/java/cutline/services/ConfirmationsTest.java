@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.services.Envelope.Confirmation;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,11 +120,20 @@ class ConfirmationsTest extends ServiceFixture {
           return confirmations.needsNewProducer();
         };
     assertThat(expire.call()).isFalse();
+    long start = System.nanoTime();
     await()
         .atMost(TIMEOUT)
+        .until(() -> {
+          confirmations.received(new ChannelName("sender", 0));
+          confirmations.sendIfDue(producer);
+          return producer.completeNext(); // This success gives the producer a second chance.
+        });
+    await()
+        .atMost(TIMEOUT.multipliedBy(2))
         .untilAsserted(
             () -> assertThatThrownBy(expire::call).hasCauseInstanceOf(TimeoutException.class));
-    assertThat(expire.call()).isFalse();
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isGreaterThan(Confirmations.RECONNECT_DELAY.multipliedBy(3).dividedBy(2));
   }
 
   @Test
