@@ -239,7 +239,7 @@ class BackupTest {
       first.execute(
           """
           SET statement_timeout = '2min'; SELECT pg_reload_conf();
-          DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'quorum')
+          DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state <> 'async')
             LOOP PERFORM pg_stat_clear_snapshot(), pg_sleep(0.05); END LOOP; END $$
           """);
       assertThatThrownBy(() -> backup.restore(target, false, Progress.NONE))
