@@ -42,6 +42,9 @@ final class Broker {
   /** For consumers that join no group. Kafka still checks the name against its ACLs. */
   static final String NO_GROUP = "cutline.none";
 
+  /** Longer than Kafka takes to replace a broker that has crashed. */
+  static final Duration MAX_FAILOVER = Duration.ofSeconds(40);
+
   private static final int MAX_ATTEMPTS = 100;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);

@@ -36,9 +36,6 @@ final class Confirmations {
   /** The first confirmations may fail while Kafka's client is still looking for the topic. */
   private static final int FAILURES_TO_REPORT = 4;
 
-  /** Longer than Kafka takes to replace a broker that has crashed. */
-  static final Duration RECONNECT_DELAY = Duration.ofSeconds(40);
-
   /** Deleting thousands of large messages in one transaction would time out. */
   static final int MAX_DELETED = 500;
 
@@ -167,7 +164,7 @@ final class Confirmations {
       isCutOff.set(false);
       return true;
     } catch (ExecutionException | KafkaException e) {
-      reconnectAt = System.nanoTime() + RECONNECT_DELAY.toNanos();
+      reconnectAt = System.nanoTime() + Broker.MAX_FAILOVER.toNanos();
       if (isCutOff.getAndSet(true)) {
         throw e;
       }

@@ -133,7 +133,7 @@ class ConfirmationsTest extends ServiceFixture {
         .untilAsserted(
             () -> assertThatThrownBy(expire::call).hasCauseInstanceOf(TimeoutException.class));
     assertThat(Duration.ofNanos(System.nanoTime() - start))
-        .isGreaterThan(Confirmations.RECONNECT_DELAY.multipliedBy(3).dividedBy(2));
+        .isGreaterThan(Broker.MAX_FAILOVER.multipliedBy(3).dividedBy(2));
   }
 
   @Test

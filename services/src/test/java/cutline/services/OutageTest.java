@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import cutline.servers.KafkaBroker;
 import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,11 +13,14 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +50,28 @@ class OutageTest extends ServiceFixture {
         Servers.POSTGRES.execute("ALTER DATABASE switchover RESET default_transaction_read_only");
         awaitEffects(database, "one");
       }
+    }
+  }
+
+  /** The receiver has nothing to confirm, so only its consumer can notice the outage. */
+  @Test
+  void aReceiverThatCanNeitherFetchNorReconnectGivesUpItsPartitions() throws Exception {
+    DataSource database = database("unfetched");
+    Queue<String> lines = new ConcurrentLinkedQueue<>();
+    Logger log = Logger.getLogger(Service.class.getName());
+    try (KafkaBroker kafka = new KafkaBroker();
+        Service service =
+            Service.start("unfetched", database, kafka.settings(), ServiceFixture::store)) {
+      send(database, "unfetched", "one");
+      await().atMost(TIMEOUT).until(() -> service.status().unconfirmed() == 0);
+      log.setFilter(line -> lines.add(line.getMessage()));
+      kafka.kill();
+      await()
+          .atMost(TIMEOUT.multipliedBy(2))
+          .until(
+              () -> lines.stream().anyMatch(line -> line.matches("unfetched.* the receiver .*")));
+    } finally {
+      log.setFilter(null);
     }
   }
 
