@@ -61,7 +61,10 @@ final class Broker {
   private static final int PATIENT_MILLIS = 60_000;
   private static final int REQUEST_MILLIS = 5_000;
 
-  /** A new producer's first records may fail. This many confirmations take up to a minute. */
+  /**
+   * How many records may fail before a new producer must have connected. Confirmations reach this
+   * limit within a minute.
+   */
   static final int FAILURES_WHILE_CONNECTING = 100;
 
   /**
@@ -69,6 +72,9 @@ final class Broker {
    * Kafka's client doubles this time after each failure.
    */
   private static final int CONNECT_MILLIS = 1_000;
+
+  /** The handshakes of TLS and SASL count as part of connecting. */
+  private static final int SECURE_CONNECT_MILLIS = 3_000;
 
   /** A fetch must arrive within {@link #REQUEST_MILLIS}, even over a slow network. */
   private static final int FETCHED_BYTES = 1 << 20;
@@ -110,7 +116,9 @@ final class Broker {
     Map<String, Object> all = new HashMap<>();
     all.put("request.timeout.ms", REQUEST_MILLIS);
     all.put("metadata.max.age.ms", TIMEOUT.toMillis());
-    all.put("socket.connection.setup.timeout.ms", CONNECT_MILLIS);
+    Object protocol = Objects.requireNonNullElse(settings.get("security.protocol"), "PLAINTEXT");
+    boolean isPlain = "PLAINTEXT".equalsIgnoreCase("" + protocol);
+    all.put("socket.connection.setup.timeout.ms", isPlain ? CONNECT_MILLIS : SECURE_CONNECT_MILLIS);
     all.putAll(defaults);
     all.putAll(settings);
     all.putAll(required);

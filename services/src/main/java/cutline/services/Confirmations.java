@@ -55,7 +55,7 @@ final class Confirmations {
   private final AtomicBoolean hasExpired = new AtomicBoolean();
   private long sendAt = System.nanoTime();
 
-  /** Whether a new connection has failed, and Kafka has accepted no confirmation since. */
+  /** Whether the last attempt to connect failed, and Kafka has accepted no confirmation since. */
   private final AtomicBoolean isCutOff = new AtomicBoolean();
 
   private long reconnectAt = System.nanoTime();

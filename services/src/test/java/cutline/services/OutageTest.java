@@ -59,9 +59,12 @@ class OutageTest extends ServiceFixture {
     DataSource database = database("unfetched");
     Queue<String> lines = new ConcurrentLinkedQueue<>();
     Logger log = Logger.getLogger(Service.class.getName());
-    try (KafkaBroker kafka = new KafkaBroker();
-        Service service =
-            Service.start("unfetched", database, kafka.settings(), ServiceFixture::store)) {
+    try (KafkaBroker kafka = new KafkaBroker()) {
+      Map<String, String> settings = new HashMap<>(kafka.settings());
+      // The consumer keeps its metadata, as it does while its heartbeats still get through.
+      settings.put("metadata.recovery.strategy", "none");
+      Service service =
+          closeLater(Service.start("unfetched", database, settings, ServiceFixture::store));
       send(database, "unfetched", "one");
       await().atMost(TIMEOUT).until(() -> service.status().unconfirmed() == 0);
       log.setFilter(line -> lines.add(line.getMessage()));
