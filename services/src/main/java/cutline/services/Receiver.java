@@ -187,8 +187,9 @@ final class Receiver implements Service.Loop {
         }
         confirmations.sendIfDue(producer);
       } catch (Refused e) {
-        if (delivery.isReplaced()) {
-          return; // The interrupt is to blame, not the message.
+        if (delivery.isReplaced()
+            || (!database.canHandle() && !Database.hasEndedTransaction(e.getCause()))) {
+          return; // The interrupt or the application's pause is to blame, not the message.
         }
         FrozenSessions.endAfter(e, database, service::warn);
         record = records.element(); // Earlier messages in a chain may have committed.

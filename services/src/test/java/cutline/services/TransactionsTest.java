@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.catchException;
 import static org.awaitility.Awaitility.await;
 
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +135,38 @@ class TransactionsTest extends ServiceFixture {
     Service service =
         new Service("paused", database, idle("paused", source).broker(), ServiceFixture::store);
     assertThat(service.status().blocked()).contains("starting, paused or stopping");
+  }
+
+  @Test
+  void aPauseDoesNotCountAsAFailedAttempt() throws Exception {
+    DataSource source = database("resumed");
+    AtomicInteger checksUntilReady = new AtomicInteger();
+    Transactions pausing =
+        new Transactions() {
+          @Override
+          public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+            return new Database(source).transaction(work);
+          }
+
+          @Override
+          public boolean isReady() {
+            return checksUntilReady.getAndDecrement() <= 0;
+          }
+        };
+    AtomicInteger attempts = new AtomicInteger();
+    MessageHandler handler =
+        (connection, sender, message) -> {
+          if (attempts.incrementAndGet() < 5) {
+            throw new SQLTransientException("busy");
+          } else if (attempts.get() == 5) {
+            checksUntilReady.set(5);
+            throw new IllegalStateException("paused");
+          }
+          store(connection, sender, message);
+        };
+    closeLater(Service.start("resumed", source, pausing, Servers.KAFKA.settings(), handler));
+    send(source, "resumed", "one");
+    awaitEffects(source, "one");
   }
 
   /** Imitates a framework that runs {@code setUp} first, and a listener just before each commit. */
