@@ -80,6 +80,10 @@ final class Errors {
           && "Connection is closed".equals(cause.getMessage())) {
         return "08003"; // HikariCP reports no SQLSTATE once it has discarded a broken connection.
       }
+      if (cause instanceof OutOfMemoryError
+          && ("" + cause.getMessage()).contains("native thread")) {
+        return "53000"; // Insufficient resources: the process has reached its limit of threads.
+      }
       if (cause instanceof SQLException e && e.getSQLState() != null && !isWrapper(e)) {
         String state = isStalePlan(e) ? "40001" : e.getSQLState(); // Retry it like a conflict.
         return implied.isEmpty() || state.matches(TEMPORARY) ? state : implied;

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,11 +23,7 @@ final class KeepAlive implements AutoCloseable {
 
   private static final Set<KeepAlive> RUNNING = ConcurrentHashMap.newKeySet();
 
-  @SuppressWarnings("UnusedVariable")
-  private static final Future<?> TIMER =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory())
-          .scheduleWithFixedDelay(
-              () -> RUNNING.forEach(KeepAlive::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  private static @Nullable Future<?> timer;
 
   private final Duration timeout;
   private final Runnable onTimeout;
@@ -65,15 +60,29 @@ final class KeepAlive implements AutoCloseable {
    * ping is an empty statement, so it does no harm if it comes after the commit.
    */
   Connection start(Connection used) throws SQLException {
+    startTimer();
     pinged = DriverConnection.of(used); // A wrapper could reconnect without the handler noticing.
     connection = used;
     RUNNING.add(this);
     return used;
   }
 
+  /** A static initializer would leave this class unusable if no thread could be started. */
+  private static synchronized void startTimer() {
+    if (timer == null || timer.isDone()) {
+      timer =
+          Threads.POOL.submit(() -> {
+            while (true) {
+              Thread.sleep(TICK_MILLIS);
+              RUNNING.forEach(KeepAlive::tick);
+            }
+          });
+    }
+  }
+
   private void tick() {
     try {
-      if (++ticks * TICK_MILLIS > timeout.toMillis() && RUNNING.remove(this)) {
+      if (++ticks * TICK_MILLIS > timeout.toMillis()) {
         Threads.POOL.execute(this::giveUp);
       } else if (ticks % TICKS_PER_CHECK == 0) {
         boolean isSilent = ping != null && !ping.isDone();
@@ -83,7 +92,7 @@ final class KeepAlive implements AutoCloseable {
         ping = Threads.POOL.submit(this::ping);
       }
     } catch (OutOfMemoryError e) {
-      // No thread could be started. Passing the error on would stop the timer for all handlers.
+      // No thread could be started, so try again later. The timer must not stop for all handlers.
     }
   }
 
@@ -95,7 +104,16 @@ final class KeepAlive implements AutoCloseable {
   }
 
   private void giveUp() {
-    onTimeout.run();
+    if (RUNNING.remove(this)) {
+      try {
+        onTimeout.run();
+      } finally {
+        abort();
+      }
+    }
+  }
+
+  private void abort() {
     try (Connection used = connection) { // Closing frees its place in the pool.
       if (used != null) {
         used.abort(Runnable::run);

@@ -52,10 +52,11 @@ final class Participant implements AutoCloseable {
    */
   long start() throws Exception {
     // A slow start may take longer than the right lasts.
-    Thread renewing = Thread.ofPlatform().daemon().start(this::renew);
-    // If the clock is set back, Kafka's clients may hang. Let another instance take over then.
-    ClockWatch.start(renewing::isAlive, renewing::interrupt);
+    Thread renewing = Threads.create(service + "-renewal", this::renew);
+    renewing.start();
     try {
+      // If the clock is set back, Kafka's clients may hang. Let another instance take over then.
+      ClockWatch.start(renewing::isAlive, renewing::interrupt);
       cluster = OwnCluster.record(right.database(), broker);
       String topic = broker.createControl(state.epoch());
       if (!state.hasJoined() || !topic.equals(state.control())) {

@@ -134,9 +134,14 @@ public final class Service implements AutoCloseable {
     if (stopped != null) {
       service.log(Level.ERROR, "stopped: " + stopped, null);
     }
-    service.startThread("relay", new Relay(service, database, UUID.randomUUID().toString()));
-    service.startThread("receiver", service.receiver);
-    ClockWatch.start(service::isOpen, service::replaceClients);
+    try {
+      service.startThread("relay", new Relay(service, database, UUID.randomUUID().toString()));
+      service.startThread("receiver", service.receiver);
+      ClockWatch.start(service::isOpen, service::replaceClients);
+    } catch (OutOfMemoryError e) { // Nobody else could stop the threads that have started.
+      service.close();
+      throw e;
+    }
     return service;
   }
 
@@ -165,10 +170,20 @@ public final class Service implements AutoCloseable {
 
   /** Interrupts the old receiver. If its handler is running, that handler can no longer commit. */
   synchronized void replaceReceiver() {
-    Thread old = Objects.requireNonNull(threads.get("receiver"));
     receiver = receiver.replacement();
-    startThread("receiver", receiver);
-    old.interrupt();
+    Thread old = threads.remove("receiver"); // Ends its loop.
+    if (old != null) {
+      old.interrupt();
+    }
+    while (isOpen) {
+      try {
+        startThread("receiver", receiver);
+        return;
+      } catch (OutOfMemoryError e) {
+        warn("could not start a new receiver, trying again: " + e);
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      }
+    }
   }
 
   private void startThread(String what, Loop loop) {
@@ -384,7 +399,7 @@ public final class Service implements AutoCloseable {
     cuts.close();
     try {
       for (Thread thread : threads.values()) {
-        thread.join(SHUTDOWN_TIMEOUT);
+        thread.join(SHUTDOWN_TIMEOUT.toMillis()); // Also works if the thread never started.
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

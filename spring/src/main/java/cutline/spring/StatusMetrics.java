@@ -66,9 +66,10 @@ final class StatusMetrics implements MeterBinder {
 
   private synchronized double read(ToDoubleFunction<Status> figure) {
     if (query == null || (query.isDone() && System.nanoTime() - endedAt > MAX_AGE.toNanos())) {
-      query = new FutureTask<>(this::status);
+      FutureTask<Status> next = new FutureTask<>(this::status);
+      Thread.ofPlatform().daemon().start(next); // If this fails, the next call must try again.
+      query = next;
       until = System.nanoTime() + TIMEOUT.toNanos();
-      Thread.ofPlatform().daemon().start(query);
     }
     try {
       return figure.applyAsDouble(query.get(until - System.nanoTime(), TimeUnit.NANOSECONDS));

@@ -119,7 +119,7 @@ public final class SidecarCommand implements Callable<Integer> {
     while (!database.isClosed()) {
       try {
         service.retry();
-      } catch (Exception e) {
+      } catch (Exception | OutOfMemoryError e) { // A thread may have failed to start.
         LOG.log(Level.WARNING, name + ": could not retry the set-aside messages: " + e);
       }
       LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
@@ -136,7 +136,7 @@ public final class SidecarCommand implements Callable<Integer> {
           LOG.log(Level.WARNING, name + ": ended the transaction of a frozen instance");
         }
         isFailing = false;
-      } catch (Exception e) {
+      } catch (Exception | OutOfMemoryError e) {
         if (!isFailing) {
           LOG.log(Level.WARNING, name + ": could not look for frozen instances: " + e);
         }
