@@ -381,7 +381,7 @@ final class Delivery {
       }
       // An instance that is already waiting for the message's lock doesn't see the new row.
       Thread.sleep(HANDOVER_DELAY);
-    } catch (Exception e) {
+    } catch (Exception | OutOfMemoryError e) { // The pool may have failed to start a thread.
       service.warn("could not tell the next instance to set the message aside: " + e);
     }
     if (!isReplaced) {

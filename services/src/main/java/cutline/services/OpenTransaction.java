@@ -25,7 +25,7 @@ record OpenTransaction(Connection connection, boolean autoCommit, int oldTimeout
       connection.setAutoCommit(false);
       connection.commit(); // The pool may have begun a transaction to set up the connection.
       return begun;
-    } catch (SQLException e) {
+    } catch (Throwable e) {
       connection.close();
       throw e;
     }

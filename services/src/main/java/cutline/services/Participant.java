@@ -23,6 +23,7 @@ final class Participant implements AutoCloseable {
   private final Membership membership;
   private final State state;
   private String cluster = "";
+  private volatile boolean isStartOver;
   private long renewAt = System.nanoTime();
 
   /** {@code state} is the service's state when this instance took the right to relay. */
@@ -74,6 +75,7 @@ final class Participant implements AutoCloseable {
       control.seekAfter(Math.min(announced, read));
       return announced;
     } finally {
+      isStartOver = true; // A data source may swallow the interrupt.
       renewing.interrupt();
       renewing.join();
     }
@@ -81,7 +83,7 @@ final class Participant implements AutoCloseable {
 
   private void renew() {
     try {
-      while (true) {
+      while (!isStartOver) {
         Thread.sleep(RENEWAL_INTERVAL);
         right.renew();
       }

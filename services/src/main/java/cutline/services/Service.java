@@ -329,7 +329,11 @@ public final class Service implements AutoCloseable {
   }
 
   void log(Level level, String sentence, @Nullable Throwable cause) {
-    LOG.log(level, name + ": " + sentence, cause);
+    try {
+      LOG.log(level, name + ": " + sentence, cause);
+    } catch (RuntimeException | Error e) {
+      // A logger may throw, for example if its disk is full. That must not end the caller's thread.
+    }
   }
 
   void warn(String sentence) {

@@ -53,6 +53,31 @@ class OutageTest extends ServiceFixture {
     }
   }
 
+  @Test
+  void aLoggerThatThrowsDoesNotEndTheService() throws Exception {
+    DataSource database = database("unlogged-error");
+    start("unlogged-error", database);
+    awaitJoined(database);
+    Queue<String> lines = new ConcurrentLinkedQueue<>();
+    Logger log = Logger.getLogger(Service.class.getName());
+    log.setFilter(line -> {
+      lines.add(line.getMessage());
+      throw new IllegalStateException("the log's disk is full");
+    });
+    try {
+      execute(database, "ALTER TABLE cutline.outbox RENAME TO hidden");
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> lines.stream().anyMatch(line -> line.matches("(?s)unlogged.* the relay .*")));
+    } finally {
+      log.setFilter(null);
+    }
+    execute(database, "ALTER TABLE cutline.hidden RENAME TO outbox");
+    send(database, "unlogged-error", "one");
+    awaitEffects(database, "one");
+  }
+
   /** The receiver has nothing to confirm, so only its consumer can notice the outage. */
   @Test
   void aReceiverThatCanNeitherFetchNorReconnectGivesUpItsPartitions() throws Exception {
