@@ -92,7 +92,7 @@ class BrokerTest {
   @Tag("long")
   @Test
   void aRequestDoesNotSpendAllItsTimeOnAnOfflineBroker() throws Exception {
-    InetAddress loopback = InetAddress.getByName("127.0.0.1");
+    InetAddress loopback = InetAddress.getLoopbackAddress();
     try (KafkaBroker kafka = new KafkaBroker();
         ServerSocket offline = new ServerSocket(0, 1, loopback);
         SocketChannel first = SocketChannel.open();
