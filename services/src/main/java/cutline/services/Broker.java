@@ -127,9 +127,17 @@ final class Broker {
 
   /** Kafka's client refuses a value below the request timeout. */
   private static int shortTimeoutMillis(Map<String, ?> settings) {
-    String name = "request.timeout.ms";
-    Object value = Objects.requireNonNullElse(settings.get(name), REQUEST_MILLIS);
-    return REQUEST_MILLIS + (int) ConfigDef.parseType(name, "" + value, ConfigDef.Type.INT);
+    return REQUEST_MILLIS + millis(settings, "request.timeout.ms", REQUEST_MILLIS);
+  }
+
+  private static int millis(Map<String, ?> settings, String name, int fallback) {
+    Object value = Objects.requireNonNullElse(settings.get(name), fallback);
+    return (int) ConfigDef.parseType(name, "" + value, ConfigDef.Type.INT);
+  }
+
+  /** Returns how long a producer tries to send a record. */
+  Duration deliveryTimeout() {
+    return Duration.ofMillis(millis(settings, "delivery.timeout.ms", shortTimeoutMillis(settings)));
   }
 
   private Map<String, ?> shortTimeout() {
@@ -178,8 +186,7 @@ final class Broker {
 
   private <T> T ask(Map<String, ?> defaults, Function<Admin, Future<T>> question) throws Exception {
     Map<String, Object> all = with(defaults, Map.of());
-    long millis =
-        Long.parseLong(("" + all.getOrDefault("default.api.timeout.ms", PATIENT_MILLIS)).strip());
+    long millis = millis(all, "default.api.timeout.ms", PATIENT_MILLIS);
     Admin admin = Admin.create(all);
     try { // The client's own timeout should come first, but it is late if the clock is set back.
       return question

@@ -41,6 +41,7 @@ final class Confirmations {
 
   private final Service service;
   private final Database database;
+  private final ProducerWatch watch;
   private final Set<ChannelName> unconfirmed = new HashSet<>();
 
   /** How many confirmations in a row have failed, by sender. */
@@ -63,6 +64,7 @@ final class Confirmations {
   Confirmations(Service service, Database database) {
     this.service = service;
     this.database = database;
+    watch = new ProducerWatch(service.broker());
   }
 
   void received(ChannelName origin) {
@@ -110,6 +112,7 @@ final class Confirmations {
    * lost, the next one replaces it.
    */
   void sendIfDue(Producer<String, byte[]> producer) throws Exception {
+    watch.requireProgress();
     if (unconfirmed.isEmpty() || System.nanoTime() - sendAt < 0) {
       return;
     }
@@ -138,7 +141,7 @@ final class Confirmations {
             }
           };
       if (unreachable.contains(origin.peer())
-          || producer.send(record, report).state() == Future.State.FAILED) {
+          || watch.add(producer.send(record, report)).state() == Future.State.FAILED) {
         unreachable.add(origin.peer()); // Wait only once for a topic that may be missing.
         unconfirmed.add(origin);
       }

@@ -64,6 +64,7 @@ final class ControlTopic implements AutoCloseable {
   private final KafkaProducer<String, byte[]> producer;
   private final KafkaConsumer<String, byte[]> consumer;
   private long lastRead;
+  private volatile long usedAt = System.nanoTime();
 
   ControlTopic(Broker broker, long epoch) {
     this.epoch = epoch;
@@ -82,6 +83,11 @@ final class ControlTopic implements AutoCloseable {
     return lastRead;
   }
 
+  /** Returns the time since anyone last began to read the topic. Thread-safe. */
+  Duration idleTime() {
+    return Duration.ofNanos(System.nanoTime() - usedAt);
+  }
+
   void seekAfter(long number) {
     consumer.seek(partition, number);
     lastRead = number;
@@ -96,6 +102,7 @@ final class ControlTopic implements AutoCloseable {
   }
 
   List<Entry> read(Duration atMost) {
+    usedAt = System.nanoTime();
     List<Entry> entries = new ArrayList<>();
     for (ConsumerRecord<String, byte[]> record : consumer.poll(atMost)) {
       requireNotBehind(record.offset());
@@ -182,6 +189,7 @@ final class ControlTopic implements AutoCloseable {
 
   /** Returns the number of the newest entry, or 0 if there is none. */
   long end() {
+    usedAt = System.nanoTime();
     return consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
   }
 

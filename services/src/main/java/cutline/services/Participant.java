@@ -14,6 +14,9 @@ final class Participant implements AutoCloseable {
 
   private static final Duration RENEWAL_INTERVAL = RelayRight.TERM.dividedBy(3);
 
+  /** A slow start keeps reading the control topic. Without reads for this long, it is stuck. */
+  private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(90);
+
   private final String service;
   private final Broker broker;
   private final RelayRight right;
@@ -83,7 +86,7 @@ final class Participant implements AutoCloseable {
 
   private void renew() {
     try {
-      while (!isStartOver) {
+      while (!isStartOver && control.idleTime().compareTo(STUCK_TIMEOUT) < 0) {
         Thread.sleep(RENEWAL_INTERVAL);
         right.renew();
       }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ final class Relay implements Service.Loop {
   private final Database database;
   private final Map<ChannelName, OutgoingChannel> channels = new HashMap<>();
   private final ReceiverTopics topics;
+  private final ProducerWatch watch;
 
   /** The bytes that Kafka has not acknowledged yet. A limit keeps its client from blocking. */
   private final AtomicLong unacknowledged = new AtomicLong();
@@ -57,6 +59,7 @@ final class Relay implements Service.Loop {
     this.service = service;
     this.database = database;
     topics = new ReceiverTopics(service);
+    watch = new ProducerWatch(service.broker());
     right = new RelayRight(database, instance);
   }
 
@@ -111,6 +114,7 @@ final class Relay implements Service.Loop {
         if (participant.renewIfDue()) {
           topics.forgetMissing();
           Broker.requireConnection(producer);
+          watch.requireProgress();
         }
         Duration pause = Duration.ofNanos(Math.max(0, dueAt - System.nanoTime()));
         announced = Math.max(announced, participant.react(pause));
@@ -228,8 +232,7 @@ final class Relay implements Service.Loop {
             message.type());
     record.headers().add(Envelope.HEADER, envelope.bytes());
     long bytes = row.bytes();
-    producer.send(
-        record,
+    Callback callback =
         (metadata, failure) -> {
           unacknowledged.addAndGet(-bytes);
           if (failure != null) {
@@ -238,7 +241,8 @@ final class Relay implements Service.Loop {
               service.warn("Kafka did not accept a message: " + failure);
             }
           }
-        });
+        };
+    watch.add(producer.send(record, callback));
     unacknowledged.addAndGet(bytes); // Only now, because there is no callback if send throws.
   }
 

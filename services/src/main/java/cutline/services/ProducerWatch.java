@@ -1,0 +1,43 @@
+package cutline.services;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/**
+ * Notices if a producer's own thread is stuck, for example because it is writing to a log that
+ * nobody reads. Such a producer doesn't even report timeouts.
+ */
+final class ProducerWatch {
+
+  private static final Future<?> NONE = CompletableFuture.completedFuture(null);
+
+  private final Duration timeout;
+  private Future<?> newest = NONE;
+  private Future<?> watched = NONE;
+  private long watchedSince;
+
+  ProducerWatch(Broker broker) {
+    timeout = broker.deliveryTimeout().plus(Broker.MAX_FAILOVER);
+  }
+
+  /** Returns {@code record}, the result of a call to {@code send}. */
+  Future<?> add(Future<?> record) {
+    newest = record;
+    return record;
+  }
+
+  /** Throws if a record should have expired long ago, so that another instance can take over. */
+  void requireProgress() {
+    if (watched.isDone()) {
+      watched = newest;
+      watchedSince = System.nanoTime();
+    } else if (System.nanoTime() - watchedSince > timeout.toNanos()) {
+      watched = NONE;
+      newest = NONE;
+      throw new TimeoutException(
+          "a Kafka producer's thread is stuck: check that this instance's log isn't blocked");
+    }
+  }
+}
