@@ -14,7 +14,10 @@ final class Participant implements AutoCloseable {
 
   private static final Duration RENEWAL_INTERVAL = RelayRight.TERM.dividedBy(3);
 
-  /** A slow start keeps reading the control topic. Without reads for this long, it is stuck. */
+  /**
+   * Even a slow start keeps reading the control topic. A start that reads nothing for this long is
+   * stuck.
+   */
   private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(90);
 
   private final String service;

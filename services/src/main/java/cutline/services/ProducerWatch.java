@@ -22,10 +22,10 @@ final class ProducerWatch {
     timeout = broker.deliveryTimeout().plus(Broker.MAX_FAILOVER);
   }
 
-  /** Returns {@code record}, the result of a call to {@code send}. */
-  Future<?> add(Future<?> record) {
-    newest = record;
-    return record;
+  /** Watches the result of a call to {@code send}, and returns it. */
+  Future<?> add(Future<?> result) {
+    newest = result;
+    return result;
   }
 
   /** Throws if a record should have expired long ago, so that another instance can take over. */
@@ -37,7 +37,7 @@ final class ProducerWatch {
       watched = NONE;
       newest = NONE;
       throw new TimeoutException(
-          "a Kafka producer's thread is stuck: check that this instance's log isn't blocked");
+          "a Kafka producer has made no progress: this instance's log may be blocked, or the instance was paused");
     }
   }
 }

@@ -7,9 +7,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.consumer.ConsumerInterceptor;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +25,9 @@ class StuckProducerTest extends ServiceFixture {
   private record Block(
       String topics, CompletableFuture<Boolean> began, CompletableFuture<Boolean> ended) {}
 
-  public static final class Blocker implements ProducerInterceptor<String, byte[]> {
+  /** Consumers get the same settings, so this class has to intercept them, too. */
+  public static final class Blocker
+      implements ProducerInterceptor<String, byte[]>, ConsumerInterceptor<String, byte[]> {
     private Block block;
 
     @Override
@@ -41,6 +47,14 @@ class StuckProducerTest extends ServiceFixture {
         block.ended().join();
       }
     }
+
+    @Override
+    public ConsumerRecords<String, byte[]> onConsume(ConsumerRecords<String, byte[]> records) {
+      return records;
+    }
+
+    @Override
+    public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {}
 
     @Override
     public void close() {}
