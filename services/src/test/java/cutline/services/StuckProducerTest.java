@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Another instance takes over if a producer's thread blocks, as it does on a blocked log. */
-@Tag("long")
+@Tag("endurance")
 class StuckProducerTest extends ServiceFixture {
 
   private record Block(
