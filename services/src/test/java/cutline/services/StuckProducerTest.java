@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -28,11 +29,12 @@ class StuckProducerTest extends ServiceFixture {
   /** Consumers get the same settings, so this class has to intercept them, too. */
   public static final class Blocker
       implements ProducerInterceptor<String, byte[]>, ConsumerInterceptor<String, byte[]> {
+    @SuppressWarnings("NullAway.Init") // Kafka calls configure first.
     private Block block;
 
     @Override
     public void configure(Map<String, ?> settings) {
-      block = (Block) settings.get("block");
+      block = (Block) Objects.requireNonNull(settings.get("block"));
     }
 
     @Override
