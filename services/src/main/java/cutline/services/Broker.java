@@ -96,6 +96,7 @@ final class Broker {
   static Broker patient(Map<String, ?> settings) {
     Map<String, Object> all = new HashMap<>();
     all.put("default.api.timeout.ms", Math.max(PATIENT_MILLIS, shortTimeoutMillis(settings)));
+    all.put("max.block.ms", shortTimeoutMillis(settings)); // The first broker may be offline.
     all.putAll(settings);
     return new Broker(all);
   }

@@ -1,6 +1,5 @@
 package cutline.services;
 
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -45,8 +44,6 @@ final class ClusterGuard
    * it.
    */
   private static final String MARK = "cutline-cluster ";
-
-  private static final System.Logger LOG = System.getLogger(Service.class.getName());
 
   private final CompletableFuture<String> other = new CompletableFuture<>();
   private final Runnable onChange;
@@ -127,8 +124,7 @@ final class ClusterGuard
           && header.key().startsWith(MARK)
           && !header.key().equals(MARK + expected)) {
         if (!hasSkipped) {
-          LOG.log(
-              Level.WARNING,
+          Log.warn(
               "skipping records in %s that were meant for another Kafka cluster"
                   .formatted(record.topic()));
           hasSkipped = true;

@@ -63,11 +63,13 @@ final class ControlTopic implements AutoCloseable {
   private final TopicPartition partition;
   private final KafkaProducer<String, byte[]> producer;
   private final KafkaConsumer<String, byte[]> consumer;
+  private final ProducerWatch watch;
   private long lastRead;
   private volatile long usedAt = System.nanoTime();
 
   ControlTopic(Broker broker, long epoch) {
     this.epoch = epoch;
+    watch = new ProducerWatch(broker);
     producer = broker.producer();
     partition = new TopicPartition(Broker.controlTopic(epoch), 0);
     try {
@@ -144,7 +146,9 @@ final class ControlTopic implements AutoCloseable {
 
   long add(String kind, String text) throws Exception {
     byte[] value = text.getBytes(StandardCharsets.UTF_8);
-    return producer.send(new ProducerRecord<>(partition.topic(), 0, kind, value)).get().offset()
+    return watch
+            .await(producer.send(new ProducerRecord<>(partition.topic(), 0, kind, value)))
+            .offset()
         + 1;
   }
 
@@ -162,7 +166,7 @@ final class ControlTopic implements AutoCloseable {
       for (long i = 1; i < Math.min(MAX_FILLED, missing / 8 + 1); i++) {
         producer.send(empty.get());
       }
-      requireEntry(producer.send(empty.get()).get().offset() + 1);
+      requireEntry(watch.await(producer.send(empty.get())).offset() + 1);
     }
   }
 

@@ -5,7 +5,6 @@ import cutline.services.Received.Position;
 import cutline.services.ServiceRow.RelayRight;
 import cutline.services.TopicLog.Entry;
 import cutline.services.Transactions.Work;
-import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -357,8 +356,7 @@ public final class Losses {
       if (!Errors.LOCK_TIMEOUT.equals(e.getSQLState())) {
         throw e;
       }
-      FrozenSessions.endAfter(
-          e, database(service), line -> Service.LOG.log(Level.WARNING, service + ": " + line));
+      FrozenSessions.endAfter(e, database(service), line -> Log.warn(service + ": " + line));
       database(service).transaction(work);
     }
   }

@@ -12,14 +12,6 @@ import java.util.Set;
  */
 final class Participant implements AutoCloseable {
 
-  private static final Duration RENEWAL_INTERVAL = RelayRight.TERM.dividedBy(3);
-
-  /**
-   * Even a slow start keeps reading the control topic. A start that reads nothing for this long is
-   * stuck.
-   */
-  private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(90);
-
   private final String service;
   private final Broker broker;
   private final RelayRight right;
@@ -29,7 +21,6 @@ final class Participant implements AutoCloseable {
   private final Membership membership;
   private final State state;
   private String cluster = "";
-  private volatile boolean isStartOver;
   private long renewAt = System.nanoTime();
 
   /** {@code state} is the service's state when this instance took the right to relay. */
@@ -55,15 +46,11 @@ final class Participant implements AutoCloseable {
 
   /**
    * Joins the other services if necessary, and reads what has happened in the meantime. Returns the
-   * number of the newest snapshot that this service has announced.
+   * number of the newest snapshot that this service has announced. Closes {@code renewal}.
    */
-  long start() throws Exception {
-    // A slow start may take longer than the right lasts.
-    Thread renewing = Threads.create(service + "-renewal", this::renew);
-    renewing.start();
-    try {
-      // If the clock is set back, Kafka's clients may hang. Let another instance take over then.
-      ClockWatch.start(renewing::isAlive, renewing::interrupt);
+  long start(Renewal renewal) throws Exception {
+    try (renewal) {
+      renewal.watch(control);
       cluster = OwnCluster.record(right.database(), broker);
       String topic = broker.createControl(state.epoch());
       if (!state.hasJoined() || !topic.equals(state.control())) {
@@ -80,21 +67,6 @@ final class Participant implements AutoCloseable {
       control.fillUpTo(announced);
       control.seekAfter(Math.min(announced, read));
       return announced;
-    } finally {
-      isStartOver = true; // A data source may swallow the interrupt.
-      renewing.interrupt();
-      renewing.join();
-    }
-  }
-
-  private void renew() {
-    try {
-      while (!isStartOver && control.idleTime().compareTo(STUCK_TIMEOUT) < 0) {
-        Thread.sleep(RENEWAL_INTERVAL);
-        right.renew();
-      }
-    } catch (Exception e) {
-      // Ignore the error: the start is over, or its next transaction will fail, too.
     }
   }
 
@@ -116,7 +88,7 @@ final class Participant implements AutoCloseable {
       // topic up to it, or the other services would ignore this service's messages.
       control.fillUpTo(announced);
     }
-    renewAt = now + RENEWAL_INTERVAL.toNanos();
+    renewAt = now + Renewal.INTERVAL.toNanos();
     return true;
   }
 

@@ -3,13 +3,17 @@ package cutline.services;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Notices if a producer's own thread is stuck, for example because it is writing to a log that
- * nobody reads. Such a producer doesn't even report timeouts.
+ * Notices if a producer's own thread has died or is stuck, for example because it is writing to a
+ * log that nobody reads. Such a producer doesn't even report timeouts.
  */
 final class ProducerWatch {
+
+  private static final String STUCK =
+      "a Kafka producer has made no progress: Kafka may be unavailable, this instance's log may be blocked or failing, or the instance was paused";
 
   private static final Future<?> NONE = CompletableFuture.completedFuture(null);
 
@@ -36,8 +40,16 @@ final class ProducerWatch {
     } else if (System.nanoTime() - watchedSince > timeout.toNanos()) {
       watched = NONE;
       newest = NONE;
-      throw new TimeoutException(
-          "a Kafka producer has made no progress: this instance's log may be blocked, or the instance was paused");
+      throw new TimeoutException(STUCK);
+    }
+  }
+
+  /** Waits for the result of a call to {@code send}, unless it should have expired long ago. */
+  <T> T await(Future<T> result) throws Exception {
+    try {
+      return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (java.util.concurrent.TimeoutException e) {
+      throw new TimeoutException(STUCK);
     }
   }
 }

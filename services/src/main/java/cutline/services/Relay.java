@@ -41,8 +41,11 @@ final class Relay implements Service.Loop {
   private final ReceiverTopics topics;
   private final ProducerWatch watch;
 
-  /** The bytes that Kafka has not acknowledged yet. A limit keeps its client from blocking. */
-  private final AtomicLong unacknowledged = new AtomicLong();
+  /**
+   * The bytes that Kafka has not acknowledged yet. A limit keeps its client from blocking. Each
+   * producer has its own counter, because a producer whose thread has died never calls back.
+   */
+  private AtomicLong unacknowledged = new AtomicLong();
 
   /** The database's id when this instance last recorded its URL there. */
   private @Nullable String urlAddedTo;
@@ -103,9 +106,11 @@ final class Relay implements Service.Loop {
   }
 
   private void relay(ServiceRow.State state) throws Exception {
-    try (KafkaProducer<String, byte[]> producer = service.broker().batchProducer();
+    unacknowledged = new AtomicLong();
+    try (Renewal renewal = new Renewal(service.name(), right);
+        KafkaProducer<String, byte[]> producer = service.broker().batchProducer();
         Participant participant = new Participant(service.name(), service.broker(), right, state)) {
-      announced = participant.start();
+      announced = participant.start(renewal);
       // Another instance may have joined since the first look.
       Membership.recordUrl(database, false);
       load();
@@ -123,9 +128,7 @@ final class Relay implements Service.Loop {
           continue; // An entry in the control topic has interrupted the pause.
         }
         List<Row> rows = mayRead() ? database.transaction(this::number) : List.of();
-        for (Row row : rows) {
-          send(producer, participant, row);
-        }
+        sendAll(producer, participant, rows);
         long now = System.nanoTime();
         boolean hasMore = sendAgain(producer, participant, now);
         dueAt = System.nanoTime() + (hasMore ? 0 : pauseNanos(rows, now - began, now - sentAt));
@@ -206,6 +209,15 @@ final class Relay implements Service.Loop {
     }
   }
 
+  /** Stops when the right to relay has expired, because each message may block for seconds. */
+  private void sendAll(
+      KafkaProducer<String, byte[]> producer, Participant participant, List<Row> rows) {
+    long until = System.nanoTime() + RelayRight.TERM.toNanos();
+    for (int i = 0; i < rows.size() && System.nanoTime() - until < 0; i++) {
+      send(producer, participant, rows.get(i));
+    }
+  }
+
   @SuppressWarnings("FutureReturnValueIgnored")
   private void send(KafkaProducer<String, byte[]> producer, Participant participant, Row row) {
     OutgoingChannel channel = channel(row.channel());
@@ -232,9 +244,10 @@ final class Relay implements Service.Loop {
             message.type());
     record.headers().add(Envelope.HEADER, envelope.bytes());
     long bytes = row.bytes();
+    AtomicLong counter = unacknowledged;
     Callback callback =
         (metadata, failure) -> {
-          unacknowledged.addAndGet(-bytes);
+          counter.addAndGet(-bytes);
           if (failure != null) {
             channel.markFailed();
             if (topics.forget(receiver)) { // Log only one failure until the topic is checked again.
@@ -243,7 +256,7 @@ final class Relay implements Service.Loop {
           }
         };
     watch.add(producer.send(record, callback));
-    unacknowledged.addAndGet(bytes); // Only now, because there is no callback if send throws.
+    counter.addAndGet(bytes); // Only now, because there is no callback if send throws.
   }
 
   /** Resends unconfirmed messages. Returns whether more channels are waiting for their turn. */
@@ -264,9 +277,8 @@ final class Relay implements Service.Loop {
     });
     if (!due.isEmpty()) {
       due.sort(Comparator.comparingLong(name -> channel(name).waitingSince() - now));
-      for (Row row : database.transaction(connection -> unconfirmed(connection, due))) {
-        send(producer, participant, row);
-      }
+      sendAll(
+          producer, participant, database.transaction(connection -> unconfirmed(connection, due)));
     }
     checkAt = due.isEmpty() ? now + CONFIRMATION_INTERVAL.toNanos() : now;
     return !due.isEmpty();

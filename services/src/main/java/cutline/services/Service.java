@@ -40,7 +40,6 @@ public final class Service implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
-  static final System.Logger LOG = System.getLogger(Service.class.getName());
 
   /** Each loop has its own thread, which calls {@code run} again whenever it returns or throws. */
   interface Loop {
@@ -329,11 +328,7 @@ public final class Service implements AutoCloseable {
   }
 
   void log(Level level, String sentence, @Nullable Throwable cause) {
-    try {
-      LOG.log(level, name + ": " + sentence, cause);
-    } catch (RuntimeException | Error e) {
-      // A logger may throw, for example if its disk is full. That must not end the caller's thread.
-    }
+    Log.write(level, name + ": " + sentence, cause);
   }
 
   void warn(String sentence) {

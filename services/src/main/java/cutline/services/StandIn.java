@@ -2,7 +2,6 @@ package cutline.services;
 
 import cutline.services.ServiceRow.RelayRight;
 import cutline.services.ServiceRow.State;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -76,16 +75,16 @@ final class StandIn implements AutoCloseable {
       } while (!released.await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS));
     } catch (Exception e) {
       // An earlier backup may be frozen, and the service's role can't end its session.
-      FrozenSessions.endAfter(
-          e, right.database(), line -> Service.LOG.log(Level.WARNING, service + ": " + line));
+      FrozenSessions.endAfter(e, right.database(), line -> Log.warn(service + ": " + line));
       ready.completeExceptionally(e);
     }
   }
 
   private void act(State state) throws Exception {
-    try (Participant participant = new Participant(service, broker, right, state)) {
+    try (Renewal renewal = new Renewal(service, right);
+        Participant participant = new Participant(service, broker, right, state)) {
       try {
-        participant.start();
+        participant.start(renewal);
         ready.complete(state);
         while (released.getCount() > 0) {
           participant.renewIfDue();

@@ -58,12 +58,13 @@ class ThreadLimitTest extends ServiceFixture {
     Broker broker = idle("unstarted", source).broker();
     Database database = new Database(source);
     RelayRight right = new RelayRight(database, "test");
-    try (Participant participant =
-        new Participant("unstarted", broker, right, ServiceRow.state(database))) {
+    try (Renewal renewal = new Renewal("unstarted", right);
+        Participant participant =
+            new Participant("unstarted", broker, right, ServiceRow.state(database))) {
       refuseThePoolsNextThread();
-      assertThatThrownBy(participant::start).isInstanceOf(OutOfMemoryError.class);
+      assertThatThrownBy(() -> participant.start(renewal)).isInstanceOf(OutOfMemoryError.class);
+      assertThat(threads("unstarted-")).isEmpty();
     }
-    assertThat(threads("unstarted-")).isEmpty();
   }
 
   @Test
