@@ -41,7 +41,8 @@ while (true) {
       const { rows } = await db.query("SELECT txid_current()"); // Fails if handle has hidden an SQL error.
       if (rows[0].txid_current !== message.txid) throw new Error("handle has ended its transaction");
     }
-    await db.query("COMMIT");
+    // If you add a WHERE or a JOIN above, a commit without a row would lose a message.
+    await db.query(message ? "COMMIT" : "ROLLBACK");
   } catch (error) {
     if (!message) throw error;
     console.error(error);

@@ -38,6 +38,8 @@ while True:
                 sql.execute("SELECT txid_current()")  # This fails if handle has hidden an SQL error.
                 if sql.fetchone()[0] != message.txid:
                     raise RuntimeError("handle has ended its transaction")
+            else:
+                db.rollback()  # If you add a WHERE or a JOIN above, a commit would lose a message.
     except Exception:
         if not message:
             raise

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 record DumpRestore(PostgresTool tool, String database, Path dump) {
 
-  /** The database to connect to when creating other databases. Every PostgreSQL server has it. */
+  /** The database to connect to when creating other databases. Every new server has it. */
   static final String MAINTENANCE = "postgres";
 
   private static final Pattern ABOUT_DATABASE =

@@ -127,8 +127,8 @@ public class Messages {
    * @throws org.springframework.transaction.IllegalTransactionStateException if there is no
    *     transaction, or if the transaction has already ended, as in a {@code
    *     TransactionalEventListener} that runs after the commit
-   * @throws IllegalStateException if the transaction doesn't use the service's database, or if it
-   *     wasn't begun by the application's primary transaction manager
+   * @throws IllegalStateException if the transaction doesn't use the service's data source, or if
+   *     it wasn't begun by the application's primary transaction manager
    */
   public void send(String receiver, Message message) {
     End end = innermost.get();
