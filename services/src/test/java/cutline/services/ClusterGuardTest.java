@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -66,10 +67,14 @@ class ClusterGuardTest extends ServiceFixture {
   }
 
   @Test
-  void recordsForAnotherClusterAreSkipped() throws Exception {
+  void recordsForAnotherClusterAreSkippedEvenIfTheWarningFails() throws Exception {
     TopicPartition partition = partition(newEpoch());
     var stray = record(partition, "stray");
     new ClusterGuard("another", () -> {}).serialize(stray.topic(), stray.headers(), new byte[0]);
+    Logger log = Logger.getLogger(Service.class.getName());
+    log.setFilter(line -> {
+      throw new IllegalStateException("the log's disk is full");
+    });
     try (var producer = broker.producer();
         var consumer = broker.impatientConsumer()) {
       producer.send(stray).get();
@@ -83,6 +88,8 @@ class ClusterGuardTest extends ServiceFixture {
             return !keys.isEmpty();
           });
       assertThat(keys).containsExactly("own");
+    } finally {
+      log.setFilter(null);
     }
   }
 }

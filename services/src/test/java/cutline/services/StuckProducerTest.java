@@ -1,86 +1,129 @@
 package cutline.services;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
+import cutline.services.ServiceRow.RelayRight;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import org.apache.kafka.clients.consumer.ConsumerInterceptor;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.ProducerInterceptor;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Another instance takes over if a producer's thread blocks, as it does on a blocked log. */
-@Tag("endurance")
+/** A producer may block, as it does on slow DNS or a blocked log, or its thread may die. */
+@Tag("long")
 class StuckProducerTest extends ServiceFixture {
 
-  private record Block(
-      String topics, CompletableFuture<Boolean> began, CompletableFuture<Boolean> ended) {}
+  private final CompletableFuture<Boolean> began = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-  /** Consumers get the same settings, so this class has to intercept them, too. */
-  public static final class Blocker
-      implements ProducerInterceptor<String, byte[]>, ConsumerInterceptor<String, byte[]> {
-    @SuppressWarnings("NullAway.Init") // Kafka calls configure first.
-    private Block block;
-
-    @Override
-    public void configure(Map<String, ?> settings) {
-      block = (Block) Objects.requireNonNull(settings.get("block"));
-    }
-
-    @Override
-    public ProducerRecord<String, byte[]> onSend(ProducerRecord<String, byte[]> record) {
-      return record;
-    }
-
-    @Override
-    public void onAcknowledgement(RecordMetadata metadata, Exception failure) {
-      if (failure == null && metadata.topic().matches(block.topics())) {
-        block.began().complete(true);
-        block.ended().join();
-      }
-    }
-
-    @Override
-    public ConsumerRecords<String, byte[]> onConsume(ConsumerRecords<String, byte[]> records) {
-      return records;
-    }
-
-    @Override
-    public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {}
-
-    @Override
-    public void close() {}
+  @AfterEach
+  void unblock() {
+    ended.complete(true);
   }
 
+  private Service startWithHook(String name, DataSource database, Consumer<String> onEvent)
+      throws Exception {
+    return closeLater(
+        Service.start(name, database, ProducerHook.settings(onEvent), ServiceFixture::store));
+  }
+
+  private Consumer<String> blockAt(String events) {
+    return event -> {
+      if (event.matches(events)) {
+        began.complete(true);
+        ended.join();
+      }
+    };
+  }
+
+  private static String[] numbers(int count) {
+    return IntStream.range(0, count).mapToObj(i -> "" + i).toArray(String[]::new);
+  }
+
+  @Test
+  void theRightToRelayIsRenewedWhileClientsAreBeingCreated() throws Exception {
+    DataSource database = database("slow-clients");
+    startWithHook("slow-clients", database, blockAt("create"));
+    await().atMost(TIMEOUT).until(began::isDone);
+    Set<String> terms = new HashSet<>();
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> {
+          terms.addAll(read(database, "SELECT relay_until FROM cutline.service"));
+          return terms.size() > 1;
+        });
+  }
+
+  @Test
+  void aRelayDoesNotFinishABatchAfterItsRightHasExpired() throws Exception {
+    DataSource database = database("slow-batch");
+    send(database, "slow-batch", numbers(8));
+    List<String> events = new CopyOnWriteArrayList<>();
+    startWithHook(
+        "slow-batch",
+        database,
+        event -> {
+          if (!Thread.currentThread().getName().endsWith("-relay")) {
+            return;
+          } else if (began.isDone()) {
+            events.add(event);
+          } else if (event.matches("send .*slow-batch")) {
+            began.complete(true);
+            ended.completeOnTimeout(true, RelayRight.TERM.toMillis(), TimeUnit.MILLISECONDS).join();
+          }
+        });
+    awaitEffects(database, numbers(8));
+    assertThat(events).startsWith("create");
+  }
+
+  @Tag("endurance")
+  @ParameterizedTest
+  @CsvSource({"dead-sending, .*dead-sending", "dead-joining, .*"})
+  void anInstanceRecoversAfterAProducersThreadHasDied(String name, String topics) throws Exception {
+    DataSource database = database(name);
+    send(database, name, "first");
+    Service service =
+        startWithHook(
+            name,
+            database,
+            event -> {
+              if (event.matches("acknowledge " + topics) && began.complete(true)) {
+                throw new AssertionError("this error ends the producer's thread");
+              }
+            });
+    await().atMost(TIMEOUT).until(began::isDone);
+    // These messages fill the dead producer's share of memory. Their handler ignores the padding.
+    execute(
+        database,
+        "SELECT cutline.send('%s', 'text', NULL, 'large' || i, ARRAY['padding', repeat('x', 850000)])"
+                .formatted(name)
+            + " FROM generate_series(1, 20) i");
+    await().atMost(TIMEOUT.multipliedBy(2)).until(() -> service.status().unconfirmed() == 0);
+    assertThat(read(database, "SELECT what FROM effect")).hasSize(21);
+  }
+
+  @Tag("endurance")
   @ParameterizedTest
   @CsvSource({"stuck-sending, .*stuck-sending", "stuck-joining, .*"})
-  void allMessagesAreSentAndConfirmed(String name, String topics) throws Exception {
+  void anotherInstanceTakesOverFromABlockedProducer(String name, String topics) throws Exception {
     DataSource database = database(name);
-    Block block = new Block(topics, new CompletableFuture<>(), new CompletableFuture<>());
-    Map<String, Object> settings = new HashMap<>(Servers.KAFKA.settings());
-    settings.put("interceptor.classes", Blocker.class.getName());
-    settings.put("block", block);
-    try {
-      closeLater(Service.start(name, database, settings, ServiceFixture::store));
-      send(database, name, "first");
-      await().atMost(TIMEOUT).until(block.began()::isDone);
-      Service healthy = start(name, database);
-      // These keys lead to all partitions, so the stuck instance gets some of the messages.
-      send(database, name, IntStream.range(0, 8).mapToObj(i -> "" + i).toArray(String[]::new));
-      await().atMost(TIMEOUT.multipliedBy(3)).until(() -> healthy.status().unconfirmed() == 0);
-      awaitEffects(database, "first", "0", "1", "2", "3", "4", "5", "6", "7");
-    } finally {
-      block.ended().complete(true);
-    }
+    startWithHook(name, database, blockAt("acknowledge " + topics));
+    send(database, name, "first");
+    await().atMost(TIMEOUT).until(began::isDone);
+    Service healthy = start(name, database);
+    // These keys lead to all partitions, so the stuck instance gets some of the messages.
+    send(database, name, numbers(8));
+    await().atMost(TIMEOUT.multipliedBy(3)).until(() -> healthy.status().unconfirmed() == 0);
+    awaitEffects(database, "first", "0", "1", "2", "3", "4", "5", "6", "7");
   }
 }
