@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -158,13 +159,15 @@ final class ControlTopic implements AutoCloseable {
    * the same time, so each service adds only a few entries before it checks the newest number
    * again.
    */
-  @SuppressWarnings("FutureReturnValueIgnored")
   void fillUpTo(long number) throws Exception {
     Supplier<ProducerRecord<String, byte[]>> empty =
         () -> new ProducerRecord<>(partition.topic(), 0, null, null);
     for (long missing = number - end(); missing > 0; missing = number - end()) {
       for (long i = 1; i < Math.min(MAX_FILLED, missing / 8 + 1); i++) {
-        producer.send(empty.get());
+        Future<?> result = producer.send(empty.get());
+        if (result.isDone()) {
+          result.get(); // If one entry has failed after blocking, the others would block, too.
+        }
       }
       requireEntry(watch.await(producer.send(empty.get())).offset() + 1);
     }

@@ -39,7 +39,7 @@ final class Relay implements Service.Loop {
   private final Database database;
   private final Map<ChannelName, OutgoingChannel> channels = new HashMap<>();
   private final ReceiverTopics topics;
-  private final ProducerWatch watch;
+  private ProducerWatch watch;
 
   /**
    * The bytes that Kafka has not acknowledged yet. A limit keeps its client from blocking. Each
@@ -107,6 +107,7 @@ final class Relay implements Service.Loop {
 
   private void relay(ServiceRow.State state) throws Exception {
     unacknowledged = new AtomicLong();
+    watch = new ProducerWatch(service.broker());
     try (Renewal renewal = new Renewal(service.name(), right);
         KafkaProducer<String, byte[]> producer = service.broker().batchProducer();
         Participant participant = new Participant(service.name(), service.broker(), right, state)) {
@@ -209,7 +210,7 @@ final class Relay implements Service.Loop {
     }
   }
 
-  /** Stops when the right to relay has expired, because each message may block for seconds. */
+  /** Stops after one term of the right to relay, because each message may block for seconds. */
   private void sendAll(
       KafkaProducer<String, byte[]> producer, Participant participant, List<Row> rows) {
     long until = System.nanoTime() + RelayRight.TERM.toNanos();

@@ -103,7 +103,7 @@ class StuckProducerTest extends ServiceFixture {
             });
     await().atMost(TIMEOUT).until(began::isDone);
     // These messages fill the dead producer's share of memory. Their handler ignores the padding.
-    execute(
+    read(
         database,
         "SELECT cutline.send('%s', 'text', NULL, 'large' || i, ARRAY['padding', repeat('x', 850000)])"
                 .formatted(name)
