@@ -246,7 +246,7 @@ final class Broker {
 
   private KafkaConsumer<String, byte[]> consumer(Map<String, ?> own) {
     Map<String, Object> defaults = new HashMap<>(Map.of("fetch.max.bytes", FETCHED_BYTES));
-    defaults.put("default.api.timeout.ms", (int) TIMEOUT.toMillis());
+    defaults.putAll(shortTimeout());
     // A consumer that is silent for this long loses its partitions.
     defaults.put("session.timeout.ms", SESSION_MILLIS);
     // Moving a partition takes a few heartbeats. Meanwhile, all other partitions are read.

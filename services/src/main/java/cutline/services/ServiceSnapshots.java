@@ -151,6 +151,7 @@ public final class ServiceSnapshots implements AutoCloseable {
       String kind = asDumps ? ControlTopic.DUMP : ControlTopic.LSN;
       long number = control.add(ControlTopic.SNAPSHOT, kind);
       control.seekAfter(number);
+      control.end(); // Connects to Kafka, which may be slow, before the services' time starts.
       long until = System.nanoTime() + CUT_TIMEOUT.toNanos();
       while (parts.size() < databases.size() && System.nanoTime() - until < 0) {
         Thread.sleep(POLL_INTERVAL); // A poll that waits would hang if the clock is set back.

@@ -76,7 +76,9 @@ final class StandIn implements AutoCloseable {
     } catch (Exception e) {
       // An earlier backup may be frozen, and the service's role can't end its session.
       FrozenSessions.endAfter(e, right.database(), line -> Log.warn(service + ": " + line));
-      ready.completeExceptionally(e);
+      if (!ready.completeExceptionally(e) && released.getCount() > 0) {
+        Log.warn(service + ": the backup can no longer act for this service: " + Errors.text(e));
+      }
     }
   }
 

@@ -183,7 +183,7 @@ public final class SidecarCommand implements Callable<Integer> {
     pool.addDataSourceProperty("loginTimeout", "10");
     pool.addDataSourceProperty("socketTimeout", "60");
     pool.setMaximumPoolSize(MAX_CONNECTIONS);
-    pool.setMinimumIdle(0);
+    pool.setMinimumIdle(1); // Keeps the first connection, whose login may have been slow.
     pool.setConnectionTimeout(CONNECTION_TIMEOUT_MILLIS);
     return pool;
   }
