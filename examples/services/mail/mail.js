@@ -5,6 +5,7 @@ import pg from "pg";
 
 // Must not commit or roll back. To try again later, throw.
 async function handle(db, message) {
+  if (message.type !== "order-shipped") throw new Error(`unknown type: ${message.type}`);
   const text = `Your order is coming ${message.payload.toString()}.`;
   await db.query("INSERT INTO letter VALUES ($1, $2)", [message.key, text]);
   // A trigger passes this row to cutline.send (see mail.sql).

@@ -9,6 +9,8 @@ from psycopg2.extras import NamedTupleCursor
 
 def handle(sql, message):
     """Must not commit or roll back. To try again later, raise an exception."""
+    if message.type != "order-paid":
+        raise ValueError(f"unknown type: {message.type}")
     cents = int(bytes(message.payload).decode())
     sql.execute("INSERT INTO parcel VALUES (%s, %s)", [message.key, cents])
     sql.execute("SELECT cutline.send('mail', 'order-shipped', %s, %s)", [message.key, "by bicycle"])

@@ -19,7 +19,7 @@ class LoopsTest {
       """
       ALTER TABLE %s ADD CHECK (CASE WHEN order_id = 1 THEN pg_terminate_backend(pg_backend_pid()) END);
       INSERT INTO cutline.inbox (sender, key, type, headers, payload, at, retry_at)
-      SELECT '', key, '', '{}', '999', now() - interval '30 min', now() FROM generate_series(1, 2) key
+      SELECT '', key, '%s', '{}', '999', now() - interval '30 min', now() FROM generate_series(1, 2) key
       """;
 
   @Test
@@ -27,7 +27,8 @@ class LoopsTest {
     try (Shop shop = new Shop(directory)) {
       for (var service : Map.of("shipping", "parcel", "mail", "letter").entrySet()) {
         JdbcTemplate database = shop.database(service.getKey(), PostgresCluster.SERVICE);
-        database.execute(INBOX.formatted(service.getValue()));
+        String type = service.getKey().equals("mail") ? "order-shipped" : "order-paid";
+        database.execute(INBOX.formatted(service.getValue(), type));
         shop.start(service.getKey());
         String handled = "SELECT order_id FROM " + service.getValue();
         await()

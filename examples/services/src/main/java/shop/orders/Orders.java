@@ -76,9 +76,11 @@ class Orders implements MessageHandler {
   @Override
   public void handle(Connection connection, String sender, Message message) {
     database.update(
-        message.type().equals("order-paid")
-            ? "UPDATE orders SET paid = paid + 1 WHERE id = ?"
-            : "UPDATE orders SET notified = notified + 1 WHERE id = ?",
+        switch (message.type()) {
+          case "order-paid" -> "UPDATE orders SET paid = paid + 1 WHERE id = ?";
+          case "customer-notified" -> "UPDATE orders SET notified = notified + 1 WHERE id = ?";
+          default -> throw new IllegalArgumentException("unknown type: " + message.type());
+        },
         Long.valueOf(message.key()));
   }
 }

@@ -30,6 +30,9 @@ class Payments implements MessageHandler {
    */
   @Override
   public void handle(Connection connection, String sender, Message placed) {
+    if (!placed.type().equals("order-placed")) {
+      throw new IllegalArgumentException("unknown type: " + placed.type());
+    }
     long cents = Long.parseLong(new String(placed.payload(), UTF_8));
     payments.save(new Payment(Long.parseLong(placed.key()), cents));
     Message paid = new Message("order-paid", placed.key(), placed.payload());
