@@ -26,6 +26,7 @@ import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigDef;
@@ -141,6 +142,11 @@ final class Broker {
     return Duration.ofMillis(millis(settings, "delivery.timeout.ms", shortTimeoutMillis(settings)));
   }
 
+  /** Returns a time within which a healthy consumer sends several heartbeats. */
+  Duration heartbeatCheckInterval() {
+    return Duration.ofMillis(4L * millis(settings, "session.timeout.ms", SESSION_MILLIS));
+  }
+
   private Map<String, ?> shortTimeout() {
     return Map.of("default.api.timeout.ms", shortTimeoutMillis(settings));
   }
@@ -161,20 +167,24 @@ final class Broker {
     }
     boolean isNew =
         !isPositive(metrics, "response-total")
-            && !exceeds(metrics, "record-error-total", FAILURES_WHILE_CONNECTING);
+            && value(metrics, "record-error-total") <= FAILURES_WHILE_CONNECTING;
     if (!isNew && !isPositive(metrics, "response-rate")) {
       throw new TimeoutException("this instance can't reconnect to Kafka");
     }
   }
 
   static boolean isPositive(Map<?, ? extends Metric> metrics, String name) {
-    return exceeds(metrics, name, 0);
+    return value(metrics, name) > 0;
   }
 
-  private static boolean exceeds(Map<?, ? extends Metric> metrics, String name, double limit) {
+  /** Returns the highest value of the metrics with a name, or 0 if none is positive. */
+  static double value(Map<?, ? extends Metric> metrics, String name) {
     return metrics.values().stream()
-        .anyMatch(
-            each -> each.metricName().name().equals(name) && (double) each.metricValue() > limit);
+        .filter(each -> each.metricName().name().equals(name))
+        .mapToDouble(each -> (double) each.metricValue())
+        .filter(value -> value > 0) // Leaves out NaN.
+        .max()
+        .orElse(0);
   }
 
   Admin admin() {
@@ -297,6 +307,15 @@ final class Broker {
     String id = "" + ask(shortTimeout(), admin -> admin.describeCluster().clusterId());
     lastClusterId = id;
     return id;
+  }
+
+  boolean isRebalancing(String group) throws Exception {
+    GroupState state =
+        ask(
+                shortTimeout(),
+                admin -> admin.describeConsumerGroups(List.of(group)).describedGroups().get(group))
+            .groupState();
+    return state == GroupState.PREPARING_REBALANCE || state == GroupState.COMPLETING_REBALANCE;
   }
 
   /**

@@ -24,8 +24,6 @@ final class Receiver implements Service.Loop {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
   private static final Duration POSTPONEMENT = Duration.ofMillis(500);
 
-  private static final long MAX_SILENT_POLLS = Broker.MAX_FAILOVER.dividedBy(POLL_TIMEOUT);
-
   /** No instance can take over a frozen one's partitions until all others have polled. */
   private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -108,8 +106,8 @@ final class Receiver implements Service.Loop {
 
   private void read(String topic, KafkaConsumer<String, byte[]> consumer, TopicPositions positions)
       throws Exception {
+    ConsumerWatch watch = new ConsumerWatch(service.broker(), consumer, topic, POLL_TIMEOUT);
     KafkaProducer<String, byte[]> producer = service.broker().impatientProducer();
-    long silentPolls = 0;
     try {
       while (mayContinue()) {
         if (consumer.partitionsFor(topic).size() < Broker.PARTITIONS) {
@@ -121,12 +119,7 @@ final class Receiver implements Service.Loop {
           consumer.resume(consumer.paused());
         }
         consumer.poll(POLL_TIMEOUT).forEach(records::add);
-        silentPolls = records.isEmpty() && isSilent(consumer) ? silentPolls + 1 : 0;
-        if (silentPolls >= MAX_SILENT_POLLS) {
-          // If new connections fail, this throws, and other instances take over the partitions.
-          service.broker().clusterId();
-          silentPolls = 0;
-        }
+        watch.requireProgress(!records.isEmpty());
         records.removeIf(confirmations::isRepeated);
         take(records, consumer, producer);
         retries.forgetOld(now());
@@ -142,15 +135,6 @@ final class Receiver implements Service.Loop {
     } finally {
       producer.close();
     }
-  }
-
-  /**
-   * Returns whether Kafka has stopped answering fetches. Heartbeats use another connection, so such
-   * a consumer may keep its partitions.
-   */
-  private static boolean isSilent(KafkaConsumer<String, byte[]> consumer) {
-    return !Broker.isPositive(consumer.metrics(), "fetch-rate")
-        && !consumer.paused().containsAll(consumer.assignment());
   }
 
   private void take(
