@@ -7,8 +7,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Notices if a consumer's fetches or heartbeats have stopped. They use different connections and
- * threads, so either can stop alone, and the consumer doesn't report that.
+ * Notices if a consumer's fetches or heartbeats have stopped, which the consumer doesn't report.
+ * Either can stop alone, because each has its own connection.
  */
 final class ConsumerWatch {
 
@@ -18,6 +18,7 @@ final class ConsumerWatch {
   private final long maxSilentPolls;
   private long silentPolls;
   private double heartbeats;
+  private int missed;
   private long checkedAt = System.nanoTime();
 
   ConsumerWatch(Broker broker, Consumer<String, byte[]> consumer, String group, Duration poll) {
@@ -37,9 +38,10 @@ final class ConsumerWatch {
     }
     if (System.nanoTime() - checkedAt > broker.heartbeatCheckInterval().toNanos()) {
       double total = Broker.value(consumer.metrics(), "heartbeat-total");
-      if (total == heartbeats && isGroupSettled()) {
+      missed = total == heartbeats && isGroupSettled() ? missed + 1 : 0;
+      if (missed > 1) { // At the first check, the coordinator may only just have come back.
         throw new KafkaException(
-            "this instance's heartbeats have stopped: its log may be failing, or it was paused");
+            "this instance has stopped sending heartbeats to Kafka: its logger may be failing");
       }
       heartbeats = total;
       checkedAt = System.nanoTime();
@@ -52,8 +54,9 @@ final class ConsumerWatch {
   }
 
   /**
-   * Heartbeats also stop during a rebalance, or while the group's coordinator is offline. Then the
-   * consumer keeps reading its partitions, which a new one couldn't do.
+   * Heartbeats also stop during a rebalance, or while the group's coordinator is offline. Don't
+   * replace the consumer then: it can still read its partitions, but a new one couldn't join the
+   * group. An offline coordinator makes this method wait for 10 seconds.
    */
   private boolean isGroupSettled() throws Exception {
     try {

@@ -25,13 +25,19 @@ final class ControlWatch implements AutoCloseable {
   }
 
   /**
-   * Throws if Kafka has reported another id. Never waits, because the right to relay could expire.
+   * Throws if Kafka has reported another id, or if the client can no longer ask. Never waits,
+   * because the right to relay could expire.
    */
   void require(@Nullable String id) {
     if (answer != null
         && answer.state() == Future.State.SUCCESS
         && !answer.resultNow().equals(id)) {
       throw new KafkaException("the topic %s was deleted".formatted(Broker.controlTopic(epoch)));
+    }
+    if (answer != null
+        && answer.state() == Future.State.FAILED
+        && Errors.text(answer.exceptionNow()).contains("thread has exited")) {
+      throw new KafkaException("the thread of Kafka's admin client has died");
     }
     if (System.nanoTime() - askAt >= 0 && (answer == null || answer.isDone())) {
       answer = Broker.controlId(admin, epoch);

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.MockConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class ConsumerWatchTest extends ServiceFixture {
 
   private static final Duration POLL = Duration.ofMillis(100);
@@ -36,12 +38,23 @@ class ConsumerWatchTest extends ServiceFixture {
             consumer.poll(POLL);
             return Broker.isPositive(consumer.metrics(), "heartbeat-total");
           });
-      assertThatCode(() -> watch(kafka, consumer, topic).requireProgress(true))
-          .doesNotThrowAnyException();
+      ConsumerWatch healthy = watch(kafka, consumer, topic);
+      for (int i = 0; i < 3; i++) {
+        double before = Broker.value(consumer.metrics(), "heartbeat-total");
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> Broker.value(consumer.metrics(), "heartbeat-total") > before);
+        healthy.requireProgress(true);
+      }
+      consumer.unsubscribe(); // Stops the heartbeats.
       for (String group : List.of(topic, "deleted")) {
-        ConsumerWatch dead = watch(kafka, new MockConsumer<>("earliest"), group);
-        assertThatThrownBy(() -> dead.requireProgress(true))
-            .hasMessageContaining("heartbeats have stopped");
+        ConsumerWatch dead = watch(kafka, consumer, group);
+        dead.requireProgress(true);
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(() ->
+                assertThatThrownBy(() -> dead.requireProgress(true))
+                    .hasMessageContaining("stopped sending heartbeats"));
       }
     }
   }
@@ -54,6 +67,8 @@ class ConsumerWatchTest extends ServiceFixture {
             "request.timeout.ms", 100,
             "default.api.timeout.ms", 100);
     ConsumerWatch watch = watch(offline, new MockConsumer<>("earliest"), "group");
-    assertThatCode(() -> watch.requireProgress(true)).doesNotThrowAnyException();
+    for (int i = 0; i < 3; i++) {
+      assertThatCode(() -> watch.requireProgress(true)).doesNotThrowAnyException();
+    }
   }
 }
