@@ -66,18 +66,18 @@ class StuckProducerTest extends ServiceFixture {
 
   @Test
   void aRelayDoesNotFinishABatchAfterItsRightHasExpired() throws Exception {
-    DataSource database = database("slow-batch");
-    send(database, "slow-batch", numbers(8));
+    DataSource database = database("blocked-send");
+    send(database, "blocked-send", numbers(8));
     List<String> events = new CopyOnWriteArrayList<>();
     startWithHook(
-        "slow-batch",
+        "blocked-send",
         database,
         event -> {
           if (!Thread.currentThread().getName().endsWith("-relay")) {
             return;
           } else if (began.isDone()) {
             events.add(event);
-          } else if (event.matches("send .*slow-batch")) {
+          } else if (event.matches("send .*blocked-send")) {
             began.complete(true);
             ended.completeOnTimeout(true, RelayRight.TERM.toMillis(), TimeUnit.MILLISECONDS).join();
           }
