@@ -310,11 +310,8 @@ final class Broker {
   }
 
   boolean isRebalancing(String group) throws Exception {
-    GroupState state =
-        ask(
-                shortTimeout(),
-                admin -> admin.describeConsumerGroups(List.of(group)).describedGroups().get(group))
-            .groupState();
+    var found = ask(shortTimeout(), admin -> admin.describeConsumerGroups(List.of(group)).all());
+    GroupState state = Objects.requireNonNull(found.get(group)).groupState();
     return state == GroupState.PREPARING_REBALANCE || state == GroupState.COMPLETING_REBALANCE;
   }
 
