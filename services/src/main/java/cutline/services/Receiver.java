@@ -122,6 +122,9 @@ final class Receiver implements Service.Loop {
         watch.requireProgress(!records.isEmpty());
         records.removeIf(confirmations::isRepeated);
         take(records, consumer, producer);
+        if (!records.isEmpty()) {
+          return; // The application was paused. Even if it has resumed, read these records again.
+        }
         retries.forgetOld(now());
         confirmations.sendIfDue(producer);
         if (mayContinue() && !positions.storeIfDue()) {
