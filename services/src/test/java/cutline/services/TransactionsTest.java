@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -141,18 +142,7 @@ class TransactionsTest extends ServiceFixture {
   void aPauseDoesNotCountAsAFailedAttempt() throws Exception {
     DataSource source = database("resumed");
     AtomicInteger checksUntilReady = new AtomicInteger();
-    Transactions pausing =
-        new Transactions() {
-          @Override
-          public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
-            return new Database(source).transaction(work);
-          }
-
-          @Override
-          public boolean isReady() {
-            return checksUntilReady.getAndDecrement() <= 0;
-          }
-        };
+    Transactions pausing = pausing(source, checksUntilReady);
     AtomicInteger attempts = new AtomicInteger();
     MessageHandler handler =
         (connection, sender, message) -> {
@@ -167,6 +157,49 @@ class TransactionsTest extends ServiceFixture {
     closeLater(Service.start("resumed", source, pausing, Servers.KAFKA.settings(), handler));
     send(source, "resumed", "one");
     awaitEffects(source, "one");
+  }
+
+  /** After a failover, a service reads messages again that their sender has already deleted. */
+  @Test
+  void aShortPauseDoesNotSkipMessagesThatNobodySendsAgain() throws Exception {
+    DataSource source = database("blinking");
+    AtomicInteger checksUntilReady = new AtomicInteger(Integer.MAX_VALUE);
+    MessageHandler handler =
+        (connection, sender, message) -> {
+          store(connection, sender, message);
+          checksUntilReady.set(1);
+        };
+    Transactions pausing = pausing(source, checksUntilReady);
+    Service service =
+        closeLater(Service.start("blinking", source, pausing, Servers.KAFKA.settings(), handler));
+    String topic = Broker.topic(service.epoch(), "blinking");
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> service.broker().services(service.epoch()).contains("blinking"));
+    try (var producer = Broker.patient(Servers.KAFKA.settings()).producer()) {
+      for (int number = 1; number <= 2; number++) {
+        var each = record(0, number, 0);
+        producer
+            .send(new ProducerRecord<>(topic, 0, each.key(), each.value(), each.headers()))
+            .get();
+      }
+    }
+    checksUntilReady.set(0);
+    awaitEffects(source, "0/1", "0/2");
+  }
+
+  private static Transactions pausing(DataSource source, AtomicInteger checksUntilReady) {
+    return new Transactions() {
+      @Override
+      public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+        return new Database(source).transaction(work);
+      }
+
+      @Override
+      public boolean isReady() {
+        return checksUntilReady.getAndDecrement() <= 0;
+      }
+    };
   }
 
   /** Imitates a framework that runs {@code setUp} first, and a listener just before each commit. */
