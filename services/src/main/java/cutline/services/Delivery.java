@@ -240,7 +240,8 @@ final class Delivery {
     requireActive(arrival.state(), numbered);
     confirmations.received(origin);
     long last = arrival.isNext() ? numbered.number() - 1 : Received.last(connection, origin);
-    if (database.hasFramework() && last < Math.max(numbered.deleted(), handled.last(origin))) {
+    long before = Math.max(numbered.deleted(), numbered.number() - 1);
+    if (database.hasFramework() && last < Math.max(before, handled.last(origin))) {
       requireCurrent(origin, last);
     }
     handled.check(origin, last);
@@ -276,7 +277,8 @@ final class Delivery {
 
   /**
    * A framework may continue a transaction that the pool began earlier. At {@code REPEATABLE READ},
-   * that transaction misses the newest commits, which would look as if the database had lost them.
+   * that transaction misses the newest commits, which would look as if the database had lost them,
+   * or as if the message had arrived too early.
    */
   private void requireCurrent(ChannelName origin, long last) throws Exception {
     if (database.transaction(other -> Received.last(other, origin)) > last) {

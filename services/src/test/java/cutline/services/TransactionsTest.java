@@ -80,6 +80,9 @@ class TransactionsTest extends ServiceFixture {
     assertThatThrownBy(() -> handle(service, database, third))
         .isInstanceOf(Delivery.Refused.class)
         .hasStackTraceContaining("before the message arrived");
+    execute(source, "UPDATE cutline.received SET number = 1");
+    assertThatThrownBy(() -> handle(service, database, record(0, 3, 0))) // It only looks too early.
+        .hasStackTraceContaining("before the message arrived");
     execute(source, "UPDATE cutline.received SET number = 1"); // This is a real loss.
     Database reset = new Database(source, framework(source, _ -> null, _ -> null), TIMEOUT);
     assertThatThrownBy(() -> handle(service, reset, third)).isInstanceOf(Service.Stopped.class);
