@@ -50,6 +50,9 @@ final class Confirmations {
   /** The number of the last message in each channel that is known to be on disk. */
   private final Map<ChannelName, Long> stored = new HashMap<>();
 
+  /** The id of the database to which {@link #stored} applies. */
+  private @Nullable String id;
+
   /** The newest snapshot that was announced when the positions were last read. */
   private long announced;
 
@@ -72,7 +75,8 @@ final class Confirmations {
   }
 
   /** Call this method when this instance is given partitions, which others may have read before. */
-  void load() throws Exception {
+  void load(String id) throws Exception {
+    this.id = id;
     stored.clear();
     positions(Received::positions)
         .forEach((origin, position) -> stored.put(origin, position.number()));
@@ -85,6 +89,7 @@ final class Confirmations {
       // The senders will delete these messages, so a crash must not undo their effects.
       ServiceRow.State state = ServiceRow.durableState(connection);
       service.check(state);
+      state.requireId(id);
       announced = state.announced();
       return positions;
     });

@@ -354,10 +354,7 @@ final class Delivery {
 
   private void requireActive(ServiceRow.State state, Envelope envelope) throws Exception {
     service.requireJoined(state);
-    if (id != null && !id.equals(state.id())) {
-      throw new IllegalStateException(
-          "this service has joined again, so it has to read its messages again");
-    }
+    state.requireId(id);
     cuts.seen(state.cut());
     if (!state.isRelayed() || envelope.snapshot() > state.cut()) {
       throw new Refused(

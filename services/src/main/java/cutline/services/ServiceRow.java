@@ -87,6 +87,19 @@ final class ServiceRow {
       return isRelayed && !hasJoined && stopped == null;
     }
 
+    /**
+     * Throws if this isn't the database in which a receiver began to read. After a failover, a pool
+     * may even have connections to both the old and the new primary.
+     *
+     * @param expected {@code null} if any database will do
+     */
+    void requireId(@Nullable String expected) {
+      if (expected != null && !expected.equals(id)) {
+        throw new IllegalStateException(
+            "this service has joined again, so it has to read its messages again");
+      }
+    }
+
     String whyNotJoined() {
       return stopped == null
           ? "this service is still starting, or checking whether its database is a copy"

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,7 +25,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
 
   private final Database database;
   private final String id;
-  private final KafkaConsumer<String, byte[]> consumer;
+  private final Consumer<String, byte[]> consumer;
   private final Confirmations confirmations;
   private final Handled handled;
   private Map<Integer, Long> stored = Map.of();
@@ -35,7 +35,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
   TopicPositions(
       Database database,
       String id,
-      KafkaConsumer<String, byte[]> consumer,
+      Consumer<String, byte[]> consumer,
       Confirmations confirmations,
       Handled handled) {
     this.database = database;
@@ -54,8 +54,12 @@ final class TopicPositions implements ConsumerRebalanceListener {
   @Override
   public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
     try {
-      confirmations.load();
-      Map<Integer, Long> positions = database.transaction(TopicPositions::read);
+      confirmations.load(id);
+      Map<Integer, Long> positions =
+          database.transaction(connection -> {
+            ServiceRow.state(connection).requireId(id);
+            return read(connection);
+          });
       for (TopicPartition each : partitions) {
         Long next = positions.get(each.partition());
         if (next != null) {

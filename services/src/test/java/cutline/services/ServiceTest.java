@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -116,6 +117,26 @@ class ServiceTest extends ServiceFixture {
                 database("hardened"),
                 "SELECT has_function_privilege('public', 'cutline.unfinished()', 'EXECUTE')"))
         .containsExactly("t");
+  }
+
+  /** An old primary's positions would skip the messages that the new primary has lost. */
+  @Test
+  void positionsAreNotTakenFromAnotherDatabase() throws Exception {
+    DataSource source = database("two-primaries");
+    Database database = new Database(source);
+    Confirmations confirmations = new Confirmations(idle("two-primaries", source), database);
+    String id = ServiceRow.state(database).id();
+    var consumer = new MockConsumer<String, byte[]>("earliest");
+    var positions = new TopicPositions(database, id, consumer, confirmations, new Handled());
+    positions.onPartitionsAssigned(List.of());
+    execute(source, "UPDATE cutline.service SET id = DEFAULT");
+    confirmations.received(new ChannelName("sender", 0));
+    var producer =
+        new MockProducer<>(true, null, new StringSerializer(), new ByteArraySerializer());
+    assertThatThrownBy(() -> confirmations.sendIfDue(producer))
+        .hasMessageContaining("joined again");
+    assertThatThrownBy(() -> positions.onPartitionsAssigned(List.of()))
+        .hasStackTraceContaining("joined again");
   }
 
   /** The first confirmation may have been lost. */
