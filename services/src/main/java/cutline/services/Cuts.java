@@ -72,7 +72,8 @@ final class Cuts implements AutoCloseable {
 
   /**
    * Waits for the cut that a message requires. Returns false at once if no such snapshot has
-   * started. Kafka is asked only about numbers that are much too high.
+   * started. Kafka is asked only about numbers that are much too high; if it doesn't answer, this
+   * method throws.
    */
   boolean awaitForMessage(long snapshot) throws Exception {
     if (newest >= snapshot) {
@@ -81,7 +82,11 @@ final class Cuts implements AutoCloseable {
     ServiceRow.State state = state();
     if (snapshot > state.announced() + MAX_MISSED) {
       Answer topic = ask(state.cut());
-      if (topic == null || snapshot > topic.end()) {
+      if (topic == null) { // After a failover, the sender may be unable to send the message again.
+        throw new KafkaException(
+            "Kafka did not say whether snapshot %s exists".formatted(snapshot));
+      }
+      if (snapshot > topic.end()) {
         return false;
       }
     }

@@ -55,6 +55,19 @@ class CutsTest extends ServiceFixture {
     awaitEffects(receiver, "one", "two");
   }
 
+  /** After a failover, Kafka may have the only copy of the message. */
+  @Test
+  void aMessageIsNotDroppedBecauseKafkaDoesNotAnswer() throws Exception {
+    DataSource source = database("unanswered-cut");
+    idle("unanswered-cut", source);
+    Database database = new Database(source);
+    Service service = new Service("unanswered-cut", database, unreachable(), ServiceFixture::store);
+    try (Cuts cuts = new Cuts(service, database)) {
+      assertThatThrownBy(() -> cuts.awaitForMessage(5_000))
+          .hasMessageContaining("whether snapshot 5000 exists");
+    }
+  }
+
   /** After a loss has been accepted, only the pinned state still shows it. */
   private static final String ACCEPT_AT_EACH_CUT =
       """
