@@ -40,9 +40,6 @@ final class Broker {
   /** Never change this number, because senders use it to choose a message's partition. */
   static final int PARTITIONS = 8;
 
-  /** For consumers that join no group. Kafka still checks the name against its ACLs. */
-  static final String NO_GROUP = "cutline.none";
-
   /** Longer than Kafka takes to replace a broker that has crashed. */
   static final Duration MAX_FAILOVER = Duration.ofSeconds(40);
 
@@ -242,6 +239,11 @@ final class Broker {
     return guard().producer(with(defaults, required));
   }
 
+  /** Returns a consumer without a group, which works even if Kafka's coordinators are offline. */
+  KafkaConsumer<String, byte[]> consumer() {
+    return consumer(Map.of());
+  }
+
   KafkaConsumer<String, byte[]> consumer(String group) {
     return consumer(Map.of("group.id", group));
   }
@@ -251,7 +253,7 @@ final class Broker {
    * consumer's next request.
    */
   KafkaConsumer<String, byte[]> impatientConsumer() {
-    return consumer(Map.of("group.id", NO_GROUP, "fetch.max.wait.ms", 0, "max.poll.records", 500));
+    return consumer(Map.of("fetch.max.wait.ms", 0, "max.poll.records", 500));
   }
 
   private KafkaConsumer<String, byte[]> consumer(Map<String, ?> own) {
@@ -266,6 +268,7 @@ final class Broker {
     // A busy consumer delays all others when one joins.
     defaults.put("max.poll.interval.ms", (int) MAX_POLL_INTERVAL.toMillis());
     Map<String, Object> required = new HashMap<>(own);
+    required.putIfAbsent("group.id", null);
     required.put("group.protocol", "classic"); // The other protocol rejects these defaults.
     required.put("enable.auto.commit", false);
     required.put("auto.offset.reset", "earliest");

@@ -74,7 +74,7 @@ final class ControlTopic implements AutoCloseable {
     producer = broker.producer();
     partition = new TopicPartition(Broker.controlTopic(epoch), 0);
     try {
-      consumer = broker.consumer(Broker.NO_GROUP);
+      consumer = broker.consumer();
     } catch (RuntimeException e) {
       producer.close();
       throw e;

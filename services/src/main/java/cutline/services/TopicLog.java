@@ -59,7 +59,7 @@ final class TopicLog implements AutoCloseable {
 
   TopicLog(Broker broker, long epoch) throws NoSuchAlgorithmException {
     this.epoch = epoch;
-    consumer = broker.consumer(Broker.NO_GROUP);
+    consumer = broker.consumer();
     try {
       topics = consumer.listTopics();
     } catch (RuntimeException e) {

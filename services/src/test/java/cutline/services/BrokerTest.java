@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidGroupIdException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,14 @@ class BrokerTest {
   void theApplicationMayUseTheNewGroupProtocolForItsOwnConsumers() {
     assertThatCode(() -> broker("group.protocol", "consumer").consumer("group").close())
         .doesNotThrowAnyException();
+  }
+
+  /** A consumer in a group would ask the group's coordinator for its position. */
+  @Test
+  void theControlTopicIsReadWithoutTheApplicationsGroup() {
+    try (var consumer = broker("group.id", "application").consumer()) {
+      assertThatThrownBy(consumer::groupMetadata).isInstanceOf(InvalidGroupIdException.class);
+    }
   }
 
   @Test
