@@ -120,6 +120,12 @@ final class Receiver implements Service.Loop {
         }
         consumer.poll(POLL_TIMEOUT).forEach(records::add);
         watch.requireProgress(!records.isEmpty());
+        if (watch.isShutOut()) {
+          retries.postpone(
+              Retries.ALL_PARTITIONS,
+              new IllegalStateException(ConsumerWatch.NO_COORDINATOR),
+              now());
+        }
         records.removeIf(confirmations::isRepeated);
         take(records, consumer, producer);
         if (!records.isEmpty()) {
