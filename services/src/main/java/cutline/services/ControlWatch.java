@@ -39,7 +39,9 @@ final class ControlWatch implements AutoCloseable {
         && Errors.text(answer.exceptionNow()).contains("thread has exited")) {
       throw new KafkaException("the thread of Kafka's admin client has died");
     }
-    if (System.nanoTime() - askAt >= 0 && (answer == null || answer.isDone())) {
+    // A thread that dies may leave its requests unanswered.
+    Duration patience = answer == null || answer.isDone() ? Duration.ZERO : Broker.MAX_FAILOVER;
+    if (System.nanoTime() - askAt >= patience.toNanos()) {
       answer = Broker.controlId(admin, epoch);
       askAt = System.nanoTime() + INTERVAL.toNanos();
     }
