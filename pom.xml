@@ -63,7 +63,7 @@
     <jline.version>4.4.8</jline.version>
     <kafka.version>4.3.1</kafka.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <postgresql.version>42.7.8</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
