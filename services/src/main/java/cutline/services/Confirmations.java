@@ -74,9 +74,13 @@ final class Confirmations {
     unconfirmed.add(origin);
   }
 
-  /** Call this method when this instance is given partitions, which others may have read before. */
-  void load(String id) throws Exception {
+  /** Call this before reading from the stored {@link TopicPositions}. */
+  void expectDatabase(String id) {
     this.id = id;
+  }
+
+  /** Call this method when this instance is given partitions, which others may have read before. */
+  void load() throws Exception {
     stored.clear();
     positions(Received::positions)
         .forEach((origin, position) -> stored.put(origin, position.number()));

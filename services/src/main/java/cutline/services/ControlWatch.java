@@ -40,8 +40,8 @@ final class ControlWatch implements AutoCloseable {
       throw new KafkaException("the thread of Kafka's admin client has died");
     }
     // A thread that dies may leave its requests unanswered.
-    Duration patience = answer == null || answer.isDone() ? Duration.ZERO : Broker.MAX_FAILOVER;
-    if (System.nanoTime() - askAt >= patience.toNanos()) {
+    Duration delay = answer == null || answer.isDone() ? Duration.ZERO : Broker.MAX_FAILOVER;
+    if (System.nanoTime() - askAt >= delay.toNanos()) {
       answer = Broker.controlId(admin, epoch);
       askAt = System.nanoTime() + INTERVAL.toNanos();
     }

@@ -60,6 +60,7 @@ final class Cuts implements AutoCloseable {
   private volatile @Nullable KafkaConsumer<String, byte[]> client;
   private long askedAt = System.nanoTime();
   private @Nullable Answer answer;
+  private volatile @Nullable KafkaException failure;
 
   Cuts(Service service, Database database) {
     this.service = service;
@@ -83,8 +84,9 @@ final class Cuts implements AutoCloseable {
     if (snapshot > state.announced() + MAX_MISSED) {
       Answer topic = ask(state.cut());
       if (topic == null) { // After a failover, the sender may be unable to send the message again.
-        throw new KafkaException(
-            "Kafka did not say whether snapshot %s exists".formatted(snapshot));
+        String why = "Kafka did not say whether snapshot %s exists: %s";
+        throw new Delivery.Refused(
+            false, new KafkaException(why.formatted(snapshot, Errors.text(failure))));
       }
       if (snapshot > topic.end()) {
         return false;
@@ -156,9 +158,11 @@ final class Cuts implements AutoCloseable {
       close();
       return ask(cut);
     } catch (InconsistentClusterIdException e) {
+      failure = e;
       close();
       return null;
     } catch (KafkaException e) {
+      failure = e;
       return null;
     } finally {
       askingKafka.unlock();

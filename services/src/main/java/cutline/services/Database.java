@@ -229,7 +229,7 @@ final class Database {
     if (framework != null) {
       return Sql.query(connection, row, all, arguments);
     }
-    connection.setAutoCommit(true); // Otherwise, the driver sends BEGIN in a packet of its own.
+    connection.setAutoCommit(true); // Otherwise, older drivers send BEGIN in a packet of its own.
     List<T> rows = Sql.query(connection, row, "BEGIN; " + all, arguments);
     connection.setAutoCommit(false);
     return rows;

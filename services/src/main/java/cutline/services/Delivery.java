@@ -38,7 +38,7 @@ final class Delivery {
     /** Whether the message may have caused the failure. */
     final boolean isToBlame;
 
-    private Refused(boolean isToBlame, Throwable cause) {
+    Refused(boolean isToBlame, Throwable cause) {
       super(null, cause); // super(cause) would call toString(), which may throw.
       this.isToBlame = isToBlame;
     }
@@ -91,6 +91,7 @@ final class Delivery {
   void expectDatabase(String id) {
     this.id = id;
     handled.clear();
+    confirmations.expectDatabase(id);
   }
 
   Handled handled() {
@@ -133,7 +134,10 @@ final class Delivery {
     }
   }
 
-  void handle(Chain chain) throws Exception {
+  /**
+   * Returns false if the chain's first message was skipped, because it is repeated or too early.
+   */
+  boolean handle(Chain chain) throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
     boolean isChecking = false;
     try {
@@ -150,6 +154,7 @@ final class Delivery {
         handled.add(chain.current());
       }
       chain.removeCurrent(isHandled.get());
+      return isHandled.get();
     } catch (Refused e) {
       throw e;
     } catch (Throwable e) {

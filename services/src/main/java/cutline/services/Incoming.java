@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
 
 /** A Kafka record that contains a message, with its parsed envelope. */
 record Incoming(ConsumerRecord<String, byte[]> record, Numbered numbered) {
@@ -17,6 +18,14 @@ record Incoming(ConsumerRecord<String, byte[]> record, Numbered numbered) {
 
   ChannelName origin() {
     return new ChannelName(numbered.sender(), record.partition());
+  }
+
+  /** Returns whether {@code other} contains a later message in the same channel. */
+  boolean precedes(@Nullable ConsumerRecord<String, byte[]> other) {
+    return other != null
+        && Envelope.of(other) instanceof Numbered later
+        && new Incoming(other, later).origin().equals(origin())
+        && later.number() > numbered.number();
   }
 
   Message message() {

@@ -46,6 +46,7 @@ final class Receiver implements Service.Loop {
   private long polledAt;
   private boolean hasIgnored;
   private boolean hasCheckedEpoch;
+  private volatile boolean isShutOut;
   private int messagesUntilBatch;
 
   /** When to resume the partitions that were paused by {@link #postpone}. */
@@ -120,14 +121,12 @@ final class Receiver implements Service.Loop {
         }
         consumer.poll(POLL_TIMEOUT).forEach(records::add);
         watch.requireProgress(!records.isEmpty());
-        if (watch.isShutOut()) {
-          retries.postpone(
-              Retries.ALL_PARTITIONS,
-              new IllegalStateException(ConsumerWatch.NO_COORDINATOR),
-              now());
+        if (watch.isShutOut() && !isShutOut) {
+          service.warn(ConsumerWatch.NO_COORDINATOR);
         }
+        isShutOut = watch.isShutOut();
         records.removeIf(confirmations::isRepeated);
-        take(records, consumer, producer);
+        take(records, consumer, positions, producer);
         if (!records.isEmpty()) {
           return; // The application was paused. Even if it has resumed, read these records again.
         }
@@ -142,6 +141,7 @@ final class Receiver implements Service.Loop {
         }
       }
     } finally {
+      isShutOut = false;
       producer.close();
     }
   }
@@ -149,21 +149,20 @@ final class Receiver implements Service.Loop {
   private void take(
       Queue<ConsumerRecord<String, byte[]>> records,
       KafkaConsumer<String, byte[]> consumer,
+      TopicPositions positions,
       KafkaProducer<String, byte[]> producer)
       throws Exception {
     polledAt = System.nanoTime();
     while (!records.isEmpty() && mayContinue()) {
       ConsumerRecord<String, byte[]> record = records.element();
       Envelope envelope = Envelope.of(record);
-      if (envelope != null && !cuts.awaitForMessage(envelope.snapshot())) {
-        ignore(envelope.snapshot());
-        records.remove();
-        continue;
-      }
       Duration began = now();
       Duration pause = Duration.ZERO;
       try {
-        if (envelope instanceof Confirmation confirmation) {
+        if (envelope != null && !cuts.awaitForMessage(envelope.snapshot())) {
+          ignore(envelope.snapshot());
+          records.remove();
+        } else if (envelope instanceof Confirmation confirmation) {
           var others = Confirmations.following(confirmation, records);
           if (delivery.confirm(
               Stream.concat(Stream.of(confirmation), others.values().stream()).toList())) {
@@ -175,7 +174,10 @@ final class Receiver implements Service.Loop {
           retries.handled(records.remove().partition(), 0);
         } else if (!tryBatch(records, numbered.snapshot())) {
           int waiting = records.size();
-          delivery.handle(new Chain(database, retries, records, Chain.MAX_TIME));
+          if (!delivery.handle(new Chain(database, retries, records, Chain.MAX_TIME))
+              && !Incoming.of(record).precedes(records.peek())) { // Store once for a whole series.
+            positions.storeAfter(record);
+          }
           messagesUntilBatch = Math.max(0, messagesUntilBatch - (waiting - records.size()));
         }
         confirmations.sendIfDue(producer);
@@ -311,6 +313,8 @@ final class Receiver implements Service.Loop {
       return reason;
     } else if (now.minus(delivery.activeAt()).compareTo(STUCK_TIMEOUT) > 0) {
       return "this instance's receiver has been stuck for minutes: take a thread dump, and restart the instance";
+    } else if (isShutOut) {
+      return ConsumerWatch.NO_COORDINATOR;
     }
     return database.canHandle() ? null : NOT_RUNNING;
   }

@@ -96,7 +96,7 @@ final class ServiceRow {
     void requireId(@Nullable String expected) {
       if (expected != null && !expected.equals(id)) {
         throw new IllegalStateException(
-            "this service has joined again, so it has to read its messages again");
+            "this service has joined again, so it has to read its messages again. If this keeps happening, check that the database's address leads to only one server");
       }
     }
 

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -54,7 +55,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
   @Override
   public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
     try {
-      confirmations.load(id);
+      confirmations.load();
       Map<Integer, Long> positions =
           database.transaction(connection -> {
             ServiceRow.state(connection).requireId(id);
@@ -67,7 +68,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
         }
       }
     } catch (Exception e) {
-      throw new KafkaException("the database can't be read", e);
+      throw new KafkaException("could not find out where to continue reading", e);
     }
   }
 
@@ -86,6 +87,22 @@ final class TopicPositions implements ConsumerRebalanceListener {
     storeAt = System.nanoTime() + INTERVAL.toNanos();
     Map<Integer, Long> positions = new HashMap<>();
     consumer.assignment().forEach(each -> positions.put(each.partition(), consumer.position(each)));
+    return store(positions);
+  }
+
+  /**
+   * Stores the position after a skipped message, so that no instance handles this copy when it
+   * reads the partition again. The message may have arrived before its predecessor. If this copy
+   * were handled, the sender might never send another one, and after a failover, the service
+   * couldn't read the messages in order.
+   */
+  void storeAfter(ConsumerRecord<String, byte[]> skipped) throws Exception {
+    if (!store(Map.of(skipped.partition(), skipped.offset() + 1))) {
+      throw new IllegalStateException("this service has stopped, or has to join again");
+    }
+  }
+
+  private boolean store(Map<Integer, Long> positions) throws Exception {
     return database.transaction(connection -> {
       ServiceRow.State state = ServiceRow.state(connection);
       boolean isSame = state.hasJoined() && state.id().equals(id);

@@ -64,7 +64,8 @@ class CutsTest extends ServiceFixture {
     Service service = new Service("unanswered-cut", database, unreachable(), ServiceFixture::store);
     try (Cuts cuts = new Cuts(service, database)) {
       assertThatThrownBy(() -> cuts.awaitForMessage(5_000))
-          .hasMessageContaining("whether snapshot 5000 exists");
+          .isInstanceOf(Delivery.Refused.class)
+          .hasStackTraceContaining("whether snapshot 5000 exists");
     }
   }
 

@@ -3,7 +3,10 @@ package cutline.services;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReceiverTest extends ServiceFixture {
@@ -27,5 +30,32 @@ class ReceiverTest extends ServiceFixture {
     execute(source, "UPDATE cutline.service SET relay_ready = false"); // Makes the run return.
     receiver.run();
     assertThat(receiver.blocked(later)).isNull();
+  }
+
+  /**
+   * If a restarted instance handled the early copy, Kafka might never get the messages in order.
+   */
+  @Test
+  @Tag("long")
+  void anEarlyCopyIsLeftBehindBeforeItsPredecessorIsHandled() throws Exception {
+    DataSource database = database("early-copy");
+    MessageHandler storePosition =
+        (connection, _, message) -> {
+          String position = text(message) + " at " + TopicPositions.read(connection).get(0);
+          Sql.update(connection, "INSERT INTO effect VALUES (?)", position);
+        };
+    Service service = start("early-copy", database, storePosition);
+    awaitJoined(database);
+    service.close();
+    String topic = Broker.topic(service.epoch(), service.name());
+    try (var producer = service.broker().producer()) {
+      for (var each : List.of(record(0, 2, 0), record(0, 3, 0), record(0, 1, 0))) {
+        producer
+            .send(new ProducerRecord<>(topic, 0, each.key(), each.value(), each.headers()))
+            .get();
+      }
+    }
+    start("early-copy", database, storePosition);
+    awaitEffects(database, "0/1 at 2");
   }
 }

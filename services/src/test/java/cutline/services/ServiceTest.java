@@ -124,8 +124,18 @@ class ServiceTest extends ServiceFixture {
   void positionsAreNotTakenFromAnotherDatabase() throws Exception {
     DataSource source = database("two-primaries");
     Database database = new Database(source);
-    Confirmations confirmations = new Confirmations(idle("two-primaries", source), database);
+    Service service = idle("two-primaries", source);
+    Confirmations confirmations = new Confirmations(service, database);
+    Delivery delivery =
+        new Delivery(
+            service,
+            database,
+            new Cuts(service, database),
+            ServiceFixture::store,
+            new Retries(service::warn),
+            confirmations);
     String id = ServiceRow.state(database).id();
+    delivery.expectDatabase(id);
     var consumer = new MockConsumer<String, byte[]>("earliest");
     var positions = new TopicPositions(database, id, consumer, confirmations, new Handled());
     positions.onPartitionsAssigned(List.of());
@@ -137,6 +147,10 @@ class ServiceTest extends ServiceFixture {
         .hasMessageContaining("joined again");
     assertThatThrownBy(() -> positions.onPartitionsAssigned(List.of()))
         .hasStackTraceContaining("joined again");
+
+    // The next run may have a confirmation to send before it gets any partitions.
+    delivery.expectDatabase(ServiceRow.state(database).id());
+    confirmations.sendIfDue(producer);
   }
 
   /** The first confirmation may have been lost. */
