@@ -69,6 +69,9 @@ final class Delivery {
 
   private volatile boolean isReplaced;
 
+  /** Whether the last message has arrived before its predecessor. */
+  private boolean isEarly;
+
   /** When the receiver last took a step, or a handler ended. */
   private volatile Duration activeAt = Receiver.now();
 
@@ -134,9 +137,7 @@ final class Delivery {
     }
   }
 
-  /**
-   * Returns false if the chain's first message was skipped, because it is repeated or too early.
-   */
+  /** Returns whether the chain's first message was skipped because it has arrived too early. */
   boolean handle(Chain chain) throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
     boolean isChecking = false;
@@ -154,7 +155,7 @@ final class Delivery {
         handled.add(chain.current());
       }
       chain.removeCurrent(isHandled.get());
-      return isHandled.get();
+      return isEarly;
     } catch (Refused e) {
       throw e;
     } catch (Throwable e) {
@@ -264,6 +265,7 @@ final class Delivery {
       Sql.update(connection, Database.LOCK_TIMEOUT);
     }
     boolean isNext = arrival.isNext() || isFirst;
+    isEarly = !isNext && numbered.number() > last;
     if (isNext) {
       String why = reason == null ? arrival.reason() : reason;
       try {

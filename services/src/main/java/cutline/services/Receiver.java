@@ -174,7 +174,7 @@ final class Receiver implements Service.Loop {
           retries.handled(records.remove().partition(), 0);
         } else if (!tryBatch(records, numbered.snapshot())) {
           int waiting = records.size();
-          if (!delivery.handle(new Chain(database, retries, records, Chain.MAX_TIME))
+          if (delivery.handle(new Chain(database, retries, records, Chain.MAX_TIME))
               && !Incoming.of(record).precedes(records.peek())) { // Store once for a whole series.
             positions.storeAfter(record);
           }

@@ -91,10 +91,9 @@ final class TopicPositions implements ConsumerRebalanceListener {
   }
 
   /**
-   * Stores the position after a skipped message, so that no instance handles this copy when it
-   * reads the partition again. The message may have arrived before its predecessor. If this copy
-   * were handled, the sender might never send another one, and after a failover, the service
-   * couldn't read the messages in order.
+   * Stores the position after a message that has arrived too early, so that no instance handles
+   * this copy when it reads the partition again. Otherwise, the sender might never send another
+   * copy, and after a failover, the service couldn't read the messages in order.
    */
   void storeAfter(ConsumerRecord<String, byte[]> skipped) throws Exception {
     if (!store(Map.of(skipped.partition(), skipped.offset() + 1))) {
