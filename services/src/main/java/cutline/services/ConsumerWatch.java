@@ -12,9 +12,6 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  */
 final class ConsumerWatch {
 
-  static final String NO_COORDINATOR =
-      "this instance can't join its consumer group: Kafka, or the broker that coordinates the group, doesn't answer";
-
   private final Broker broker;
   private final Consumer<String, byte[]> consumer;
   private final String group;
@@ -22,7 +19,6 @@ final class ConsumerWatch {
   private long silentPolls;
   private double heartbeats;
   private int missed;
-  private boolean isCoordinatorOffline;
   private long checkedAt = System.nanoTime();
 
   ConsumerWatch(Broker broker, Consumer<String, byte[]> consumer, String group, Duration poll) {
@@ -42,7 +38,6 @@ final class ConsumerWatch {
     }
     if (System.nanoTime() - checkedAt > broker.heartbeatCheckInterval().toNanos()) {
       double total = Broker.value(consumer.metrics(), "heartbeat-total");
-      isCoordinatorOffline = false;
       missed = total == heartbeats && isGroupSettled() ? missed + 1 : 0;
       if (missed > 1) { // At the first check, the coordinator may only just have come back.
         throw new KafkaException(
@@ -51,11 +46,6 @@ final class ConsumerWatch {
       heartbeats = total;
       checkedAt = System.nanoTime();
     }
-  }
-
-  /** Returns whether the consumer can't get any partitions, because it has no coordinator. */
-  boolean isShutOut() {
-    return isCoordinatorOffline && consumer.assignment().isEmpty();
   }
 
   private boolean isSilent() {
@@ -72,9 +62,7 @@ final class ConsumerWatch {
     try {
       return !broker.isRebalancing(group);
     } catch (ExecutionException e) {
-      // Kafka deletes empty groups.
-      isCoordinatorOffline = !(e.getCause() instanceof GroupIdNotFoundException);
-      return !isCoordinatorOffline;
+      return e.getCause() instanceof GroupIdNotFoundException; // Kafka deletes empty groups.
     }
   }
 }

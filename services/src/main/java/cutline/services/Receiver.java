@@ -36,6 +36,9 @@ final class Receiver implements Service.Loop {
   private static final String NOT_RUNNING =
       "this instance handles no messages, because its application is starting, paused or stopping";
 
+  private static final String SHUT_OUT =
+      "this instance has been unable to join its consumer group for more than a minute: check Kafka's brokers, and the replicas of the topic __consumer_offsets";
+
   private final Service service;
   private final Database database;
   private final MessageHandler handler;
@@ -121,10 +124,11 @@ final class Receiver implements Service.Loop {
         }
         consumer.poll(POLL_TIMEOUT).forEach(records::add);
         watch.requireProgress(!records.isEmpty());
-        if (watch.isShutOut() && !isShutOut) {
-          service.warn(ConsumerWatch.NO_COORDINATOR);
+        boolean wasShutOut = isShutOut;
+        isShutOut = positions.isShutOut(now());
+        if (isShutOut && !wasShutOut) {
+          service.warn(SHUT_OUT);
         }
-        isShutOut = watch.isShutOut();
         records.removeIf(confirmations::isRepeated);
         take(records, consumer, positions, producer);
         if (!records.isEmpty()) {
@@ -314,7 +318,7 @@ final class Receiver implements Service.Loop {
     } else if (now.minus(delivery.activeAt()).compareTo(STUCK_TIMEOUT) > 0) {
       return "this instance's receiver has been stuck for minutes: take a thread dump, and restart the instance";
     } else if (isShutOut) {
-      return ConsumerWatch.NO_COORDINATOR;
+      return SHUT_OUT;
     }
     return database.canHandle() ? null : NOT_RUNNING;
   }

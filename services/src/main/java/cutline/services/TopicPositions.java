@@ -11,6 +11,7 @@ import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code cutline.topic}, which contains the positions up to which this service has read
@@ -20,6 +21,10 @@ import org.apache.kafka.common.TopicPartition;
 final class TopicPositions implements ConsumerRebalanceListener {
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /** A rebalance may wait for a busy instance for 40 seconds. */
+  static final Duration MAX_REBALANCE = Duration.ofMinutes(1);
+
   private static final String STORE =
       "INSERT INTO cutline.topic SELECT * FROM unnest(?::bigint[], ?::bigint[])"
           + " ON CONFLICT (partition) DO UPDATE SET next = excluded.next";
@@ -31,6 +36,9 @@ final class TopicPositions implements ConsumerRebalanceListener {
   private final Handled handled;
   private Map<Integer, Long> stored = Map.of();
   private long storeAt = System.nanoTime();
+
+  /** Since when the consumer has been waiting for an assignment; {@code null} if it has one. */
+  private @Nullable Duration waitingSince = Receiver.now();
 
   /** {@code id} is the id of the database, which changes when the service joins again. */
   TopicPositions(
@@ -54,6 +62,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
 
   @Override
   public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+    waitingSince = null;
     try {
       confirmations.load();
       Map<Integer, Long> positions =
@@ -73,7 +82,14 @@ final class TopicPositions implements ConsumerRebalanceListener {
   }
 
   @Override
-  public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+  public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+    waitingSince = Receiver.now();
+  }
+
+  /** Returns whether the consumer can't join its group. Kafka's client keeps trying silently. */
+  boolean isShutOut(Duration now) {
+    return waitingSince != null && now.minus(waitingSince).compareTo(MAX_REBALANCE) > 0;
+  }
 
   /**
    * Stores the positions if it is time to do so. Call this only when all messages that were read

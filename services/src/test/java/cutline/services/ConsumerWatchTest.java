@@ -1,6 +1,5 @@
 package cutline.services;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.MockConsumer;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -68,14 +66,9 @@ class ConsumerWatchTest extends ServiceFixture {
             "bootstrap.servers", "127.0.0.1:1",
             "request.timeout.ms", 100,
             "default.api.timeout.ms", 100);
-    Consumer<String, byte[]> consumer = new MockConsumer<>("earliest");
-    ConsumerWatch watch = watch(offline, consumer, "group");
-    assertThat(watch.isShutOut()).isFalse();
+    ConsumerWatch watch = watch(offline, new MockConsumer<>("earliest"), "group");
     for (int i = 0; i < 3; i++) {
       assertThatCode(() -> watch.requireProgress(true)).doesNotThrowAnyException();
     }
-    assertThat(watch.isShutOut()).isTrue();
-    consumer.assign(List.of(new TopicPartition("topic", 0)));
-    assertThat(watch.isShutOut()).isFalse();
   }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,25 @@ class ReceiverTest extends ServiceFixture {
     execute(source, "UPDATE cutline.service SET relay_ready = false"); // Makes the run return.
     receiver.run();
     assertThat(receiver.blocked(later)).isNull();
+  }
+
+  /** With more instances than partitions, an empty assignment is normal. */
+  @Test
+  void onlyAConsumerThatKeepsWaitingForAnAssignmentIsShutOut() throws Exception {
+    DataSource source = database("shut-out");
+    Database database = new Database(source);
+    Confirmations confirmations = new Confirmations(idle("shut-out", source), database);
+    String id = ServiceRow.state(database).id();
+    var positions =
+        new TopicPositions(
+            database, id, new MockConsumer<>("earliest"), confirmations, new Handled());
+    Duration later = Receiver.now().plus(TopicPositions.MAX_REBALANCE.multipliedBy(2));
+    assertThat(positions.isShutOut(Receiver.now())).isFalse();
+    assertThat(positions.isShutOut(later)).isTrue();
+    positions.onPartitionsAssigned(List.of());
+    assertThat(positions.isShutOut(later)).isFalse();
+    positions.onPartitionsLost(List.of(new TopicPartition("topic", 0)));
+    assertThat(positions.isShutOut(later)).isTrue();
   }
 
   /**
