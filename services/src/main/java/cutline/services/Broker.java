@@ -144,6 +144,12 @@ final class Broker {
     return Duration.ofMillis(4L * millis(settings, "session.timeout.ms", SESSION_MILLIS));
   }
 
+  /** Returns a time within which a healthy group finishes a rebalance. */
+  Duration maxRebalance() {
+    int poll = millis(settings, "max.poll.interval.ms", (int) MAX_POLL_INTERVAL.toMillis());
+    return heartbeatCheckInterval().plusMillis(poll);
+  }
+
   private Map<String, ?> shortTimeout() {
     return Map.of("default.api.timeout.ms", shortTimeoutMillis(settings));
   }

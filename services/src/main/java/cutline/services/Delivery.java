@@ -69,7 +69,7 @@ final class Delivery {
 
   private volatile boolean isReplaced;
 
-  /** Whether the last message has arrived before its predecessor. */
+  /** Whether the last message arrived before its predecessor. */
   private boolean isEarly;
 
   /** When the receiver last took a step, or a handler ended. */
@@ -137,7 +137,7 @@ final class Delivery {
     }
   }
 
-  /** Returns whether the chain's first message was skipped because it has arrived too early. */
+  /** Returns whether the chain's first message was skipped because it arrived too early. */
   boolean handle(Chain chain) throws Exception {
     AtomicBoolean isHandled = new AtomicBoolean();
     boolean isChecking = false;

@@ -37,7 +37,7 @@ final class Receiver implements Service.Loop {
       "this instance handles no messages, because its application is starting, paused or stopping";
 
   private static final String SHUT_OUT =
-      "this instance has been unable to join its consumer group for more than a minute: check Kafka's brokers, and the replicas of the topic __consumer_offsets";
+      "this instance has been unable to join its consumer group for a long time: check Kafka's brokers, and the replicas of the topic __consumer_offsets";
 
   private final Service service;
   private final Database database;
@@ -49,8 +49,10 @@ final class Receiver implements Service.Loop {
   private long polledAt;
   private boolean hasIgnored;
   private boolean hasCheckedEpoch;
-  private volatile boolean isShutOut;
   private int messagesUntilBatch;
+
+  /** How long this receiver's consumers have been polling without an assignment. */
+  private volatile Duration outsideGroup = Duration.ZERO;
 
   /** When to resume the partitions that were paused by {@link #postpone}. */
   private long resumeAt;
@@ -89,6 +91,7 @@ final class Receiver implements Service.Loop {
       return;
     }
     if (!mayReceive) {
+      outsideGroup = Duration.ZERO;
       if (state.looksLikeReplica()) {
         retries.postpone(Retries.REPLICA, new IllegalStateException(Advice.REPLICA), now());
       }
@@ -124,11 +127,7 @@ final class Receiver implements Service.Loop {
         }
         consumer.poll(POLL_TIMEOUT).forEach(records::add);
         watch.requireProgress(!records.isEmpty());
-        boolean wasShutOut = isShutOut;
-        isShutOut = positions.isShutOut(now());
-        if (isShutOut && !wasShutOut) {
-          service.warn(SHUT_OUT);
-        }
+        countPoll(positions.isInGroup());
         records.removeIf(confirmations::isRepeated);
         take(records, consumer, positions, producer);
         if (!records.isEmpty()) {
@@ -145,7 +144,6 @@ final class Receiver implements Service.Loop {
         }
       }
     } finally {
-      isShutOut = false;
       producer.close();
     }
   }
@@ -218,6 +216,19 @@ final class Receiver implements Service.Loop {
         }
       }
     }
+  }
+
+  /** If a consumer can't join its group, Kafka's client keeps trying without a word. */
+  void countPoll(boolean isInGroup) {
+    boolean wasShutOut = isShutOut();
+    outsideGroup = isInGroup ? Duration.ZERO : outsideGroup.plus(POLL_TIMEOUT);
+    if (isShutOut() && !wasShutOut) {
+      service.warn(SHUT_OUT);
+    }
+  }
+
+  private boolean isShutOut() {
+    return outsideGroup.isPositive() && outsideGroup.compareTo(service.broker().maxRebalance()) > 0;
   }
 
   /** Doesn't stop the service, because the restore may only have been a test. */
@@ -317,7 +328,7 @@ final class Receiver implements Service.Loop {
       return reason;
     } else if (now.minus(delivery.activeAt()).compareTo(STUCK_TIMEOUT) > 0) {
       return "this instance's receiver has been stuck for minutes: take a thread dump, and restart the instance";
-    } else if (isShutOut) {
+    } else if (isShutOut()) {
       return SHUT_OUT;
     }
     return database.canHandle() ? null : NOT_RUNNING;

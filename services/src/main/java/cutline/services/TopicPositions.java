@@ -11,7 +11,6 @@ import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code cutline.topic}, which contains the positions up to which this service has read
@@ -21,10 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class TopicPositions implements ConsumerRebalanceListener {
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);
-
-  /** A rebalance may wait for a busy instance for 40 seconds. */
-  static final Duration MAX_REBALANCE = Duration.ofMinutes(1);
-
   private static final String STORE =
       "INSERT INTO cutline.topic SELECT * FROM unnest(?::bigint[], ?::bigint[])"
           + " ON CONFLICT (partition) DO UPDATE SET next = excluded.next";
@@ -36,9 +31,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
   private final Handled handled;
   private Map<Integer, Long> stored = Map.of();
   private long storeAt = System.nanoTime();
-
-  /** Since when the consumer has been waiting for an assignment; {@code null} if it has one. */
-  private @Nullable Duration waitingSince = Receiver.now();
+  private boolean isInGroup;
 
   /** {@code id} is the id of the database, which changes when the service joins again. */
   TopicPositions(
@@ -62,7 +55,7 @@ final class TopicPositions implements ConsumerRebalanceListener {
 
   @Override
   public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-    waitingSince = null;
+    isInGroup = true;
     try {
       confirmations.load();
       Map<Integer, Long> positions =
@@ -83,12 +76,12 @@ final class TopicPositions implements ConsumerRebalanceListener {
 
   @Override
   public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-    waitingSince = Receiver.now();
+    isInGroup = false;
   }
 
-  /** Returns whether the consumer can't join its group. Kafka's client keeps trying silently. */
-  boolean isShutOut(Duration now) {
-    return waitingSince != null && now.minus(waitingSince).compareTo(MAX_REBALANCE) > 0;
+  /** Returns whether the consumer has an assignment, which may be empty. */
+  boolean isInGroup() {
+    return isInGroup;
   }
 
   /**

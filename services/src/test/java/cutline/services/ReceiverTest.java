@@ -5,27 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
-import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReceiverTest extends ServiceFixture {
 
+  private static Receiver receiver(Service service, DataSource source) {
+    Database database = new Database(source);
+    Cuts cuts = new Cuts(service, database);
+    return new Receiver(service, database, cuts, ServiceFixture::store, new Retries(_ -> {}));
+  }
+
   /** For example, the pool may hand out a connection on which somebody has left a COPY open. */
   @Test
   void aReceiverThatIsStuckOutsideAHandlerIsReported() throws Exception {
     DataSource source = database("stuck-receiver");
-    Service service = idle("stuck-receiver", source);
-    Database database = new Database(source);
-    Receiver receiver =
-        new Receiver(
-            service,
-            database,
-            new Cuts(service, database),
-            ServiceFixture::store,
-            new Retries(_ -> {}));
+    Receiver receiver = receiver(idle("stuck-receiver", source), source);
     Duration later = Receiver.now().plus(Receiver.STUCK_TIMEOUT).plusNanos(1);
     assertThat(receiver.blocked(later)).contains("stuck");
 
@@ -34,23 +30,18 @@ class ReceiverTest extends ServiceFixture {
     assertThat(receiver.blocked(later)).isNull();
   }
 
-  /** With more instances than partitions, an empty assignment is normal. */
   @Test
-  void onlyAConsumerThatKeepsWaitingForAnAssignmentIsShutOut() throws Exception {
+  void aReceiverThatCannotJoinItsGroupIsReported() throws Exception {
     DataSource source = database("shut-out");
-    Database database = new Database(source);
-    Confirmations confirmations = new Confirmations(idle("shut-out", source), database);
-    String id = ServiceRow.state(database).id();
-    var positions =
-        new TopicPositions(
-            database, id, new MockConsumer<>("earliest"), confirmations, new Handled());
-    Duration later = Receiver.now().plus(TopicPositions.MAX_REBALANCE.multipliedBy(2));
-    assertThat(positions.isShutOut(Receiver.now())).isFalse();
-    assertThat(positions.isShutOut(later)).isTrue();
-    positions.onPartitionsAssigned(List.of());
-    assertThat(positions.isShutOut(later)).isFalse();
-    positions.onPartitionsLost(List.of(new TopicPartition("topic", 0)));
-    assertThat(positions.isShutOut(later)).isTrue();
+    Receiver receiver = receiver(idle("shut-out", source), source);
+    receiver.countPoll(false);
+    assertThat(receiver.blocked(Receiver.now())).isNull();
+    for (int i = 0; i < 1_000; i++) {
+      receiver.countPoll(false);
+    }
+    assertThat(receiver.blocked(Receiver.now())).contains("unable to join its consumer group");
+    receiver.countPoll(true);
+    assertThat(receiver.blocked(Receiver.now())).isNull();
   }
 
   /**
