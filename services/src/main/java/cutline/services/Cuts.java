@@ -84,9 +84,10 @@ final class Cuts implements AutoCloseable {
     if (snapshot > state.announced() + MAX_MISSED) {
       Answer topic = ask(state.cut());
       if (topic == null) { // After a failover, the sender may be unable to send the message again.
-        String why = "Kafka did not say whether snapshot %s exists: %s";
-        throw new Delivery.Refused(
-            false, new KafkaException(why.formatted(snapshot, Errors.text(failure))));
+        String why =
+            "Kafka did not say whether snapshot %s exists: %s"
+                .formatted(snapshot, Errors.text(failure));
+        throw new Delivery.Refused(false, new KafkaException(why));
       }
       if (snapshot > topic.end()) {
         return false;
