@@ -350,6 +350,8 @@ class HandlerTest extends ServiceFixture {
   void aMessageIsOnDiskBeforeItIsConfirmed() throws Exception {
     DataSource source = database("durable");
     Database database = new Database(source);
+    Confirmations confirmations = new Confirmations(idle("durable", source), database);
+    confirmations.expectDatabase(ServiceRow.state(database).id());
     for (boolean isDurable : List.of(true, false)) {
       String written =
           database.handling(connection -> {
@@ -363,7 +365,7 @@ class HandlerTest extends ServiceFixture {
             return position;
           });
       if (!isDurable) {
-        database.transaction(ServiceRow::durableState); // As for each confirmation.
+        confirmations.load(); // Reads the positions in the same way as each confirmation.
       }
       assertThat(read(source, "SELECT pg_current_wal_flush_lsn() > '%s'".formatted(written)))
           .containsExactly("t");

@@ -139,6 +139,9 @@ class ServiceTest extends ServiceFixture {
     var consumer = new MockConsumer<String, byte[]>("earliest");
     var positions = new TopicPositions(database, id, consumer, confirmations, new Handled());
     positions.onPartitionsAssigned(List.of());
+    assertThat(positions.isInGroup()).isTrue();
+    positions.onPartitionsLost(List.of());
+    assertThat(positions.isInGroup()).isFalse();
     execute(source, "UPDATE cutline.service SET id = DEFAULT");
     confirmations.received(new ChannelName("sender", 0));
     var producer =
@@ -151,6 +154,10 @@ class ServiceTest extends ServiceFixture {
     // The next run may have a confirmation to send before it gets any partitions.
     delivery.expectDatabase(ServiceRow.state(database).id());
     confirmations.sendIfDue(producer);
+
+    // A pool's next connection may lead to another database than its last one.
+    assertThatThrownBy(() -> positions.onPartitionsAssigned(List.of()))
+        .hasStackTraceContaining("joined again");
   }
 
   /** The first confirmation may have been lost. */
