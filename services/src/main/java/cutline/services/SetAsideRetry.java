@@ -124,8 +124,18 @@ final class SetAsideRetry {
         "SELECT id, sender, coalesce(hashtextextended(sender || ' ' || key, 0), id) FROM cutline.set_aside WHERE id > ? AND id <= ? ORDER BY id LIMIT ?";
     Sql.Row<Waiting> waiting =
         row -> new Waiting(row.getLong(1), row.getString(2), row.getLong(3), pass.server());
-    return database.transaction(
-        connection -> Sql.query(connection, waiting, sql, after, pass.last(), PAGE_SIZE));
+    return database.transaction(connection -> {
+      requireServer(connection, pass.server());
+      return Sql.query(connection, waiting, sql, after, pass.last(), PAGE_SIZE);
+    });
+  }
+
+  /** A failover may have undone earlier attempts, so the order of messages could change. */
+  private static void requireServer(Connection connection, String server) throws SQLException {
+    if (!Sql.one(connection, row -> row.getString(1), "SELECT " + ServiceRow.SERVER)
+        .equals(server)) {
+      throw new Aborted("the database was restarted or replaced during the retry: try again");
+    }
   }
 
   private final class Attempt {
@@ -185,10 +195,7 @@ final class SetAsideRetry {
         isLocked = Errors.LOCK_TIMEOUT.equals(e.getSQLState());
         throw e;
       }
-      if (!ServiceRow.identity(connection).server().equals(waiting.server())) {
-        // A failover may have undone earlier attempts, so the order of messages could change.
-        throw new Aborted("the database was restarted or replaced during the retry: try again");
-      }
+      requireServer(connection, waiting.server());
       if (messages.isEmpty()) { // Another instance was faster.
         database.handled(connection, true);
       } else {
@@ -248,8 +255,10 @@ final class SetAsideRetry {
         return;
       }
       try {
-        database.transaction(
-            own -> SetAside.setReason(own, waiting.id(), database.encoding().storable(own, why)));
+        database.transaction(own -> {
+          requireServer(own, waiting.server());
+          return SetAside.setReason(own, waiting.id(), database.encoding().storable(own, why));
+        });
       } catch (SQLException e) {
         if (!Errors.LOCK_TIMEOUT.equals(e.getSQLState())) {
           throw e;

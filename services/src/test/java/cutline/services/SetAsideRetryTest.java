@@ -3,13 +3,16 @@ package cutline.services;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +22,31 @@ import org.junit.jupiter.api.Test;
 class SetAsideRetryTest extends ServiceFixture {
 
   private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
+
+  /** Each round leads another of the retry's connections to the old primary. */
+  @Test
+  void aRetryKeepsTheOrderIfThePoolAlsoReachesAnOldPrimary() throws Exception {
+    DataSource promoted = database("retry-promoted");
+    DataSource old = database("retry-old");
+    for (int stray = 0; stray < 4; stray++) {
+      for (DataSource each : List.of(promoted, old)) {
+        execute(each, "TRUNCATE effect, cutline.set_aside RESTART IDENTITY");
+        setAside(each, "key", "one", "two");
+      }
+      execute(old, "DELETE FROM cutline.set_aside WHERE id = 1"); // The failover lost this retry.
+      AtomicInteger untilStray = new AtomicInteger(stray);
+      DataSource pool =
+          (DataSource)
+              Proxy.newProxyInstance(
+                  getClass().getClassLoader(),
+                  new Class<?>[] {DataSource.class},
+                  (_, _, _) ->
+                      (untilStray.getAndDecrement() == 0 ? old : promoted).getConnection());
+      catchThrowable(new SetAsideRetry(new Database(pool), ServiceFixture::store, _ -> {})::run);
+      new SetAsideRetry(new Database(promoted), ServiceFixture::store, _ -> {}).run();
+      assertThat(read(promoted, "SELECT * FROM effect")).containsExactly("one", "two");
+    }
+  }
 
   @Test
   void aRetryLeavesNothingSetAside() throws Exception {
