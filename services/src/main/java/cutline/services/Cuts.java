@@ -118,8 +118,9 @@ final class Cuts implements AutoCloseable {
     Answer topic = isTrusted ? null : ask(state.cut());
     if (topic != null) {
       await(topic.requiredCut(number));
-    } else if (isTrusted || missed <= MAX_MISSED) {
-      await(number);
+    } else if (isTrusted
+        || number <= database.transaction(ServiceRow::identity).read() + MAX_MISSED) {
+      await(number); // A skipped cut doesn't raise this limit, so forged headers can't add up.
     }
   }
 

@@ -72,7 +72,7 @@ final class Cutter implements AutoCloseable {
   private void cut(long newest, List<Entry> snapshots) throws Exception {
     right.announce(newest);
     Future<ServicePart> pinned =
-        snapshots.isEmpty() ? completedFuture(ServicePart.late(service)) : pin(snapshots);
+        snapshots.isEmpty() ? completedFuture(ServicePart.late(service)) : pin(newest, snapshots);
     long skipped; // An instance that waited too long has skipped the snapshots up to this number.
     ServicePart part;
     try {
@@ -110,7 +110,7 @@ final class Cutter implements AutoCloseable {
   }
 
   /** Pins the state, and reads the service's part from it while the caller finishes the cut. */
-  private Future<ServicePart> pin(List<Entry> snapshots) {
+  private Future<ServicePart> pin(long newest, List<Entry> snapshots) {
     long dump =
         snapshots.stream()
             .filter(each -> each.text().equals(ControlTopic.DUMP))
@@ -123,7 +123,7 @@ final class Cutter implements AutoCloseable {
     try {
       Pin pin = Pin.take(right.database(), dump > 0);
       pins.add(new Kept(pin, dump, System.nanoTime() + PIN_TIMEOUT.toNanos()));
-      return Threads.POOL.submit(() -> pin.read(service));
+      return Threads.POOL.submit(() -> pin.read(service, newest));
     } catch (SQLException e) {
       return completedFuture(Pin.failed(service, e));
     }

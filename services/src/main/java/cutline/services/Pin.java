@@ -41,8 +41,13 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
     }
   }
 
-  ServicePart read(String service) {
+  /** Reads the service's part of a snapshot that the relay has just announced. */
+  ServicePart read(String service, long snapshot) {
     try {
+      if (Sql.number(transaction.connection(), "SELECT max(announced) FROM cutline.service")
+          < snapshot) {
+        return ServicePart.failed(service, ServiceRow.serverChanged().getMessage());
+      }
       ServicePart part =
           ServicePart.read(transaction.connection(), service, exported, lsn, timeline);
       if (exported != null) { // The pin stays open, and its locks would hold up VACUUM FULL.

@@ -69,6 +69,29 @@ class CutsTest extends ServiceFixture {
     }
   }
 
+  @Test
+  void forgedHeadersDoNotAddUpWhileKafkaIsDown() throws Exception {
+    DataSource source = database("forged-series");
+    idle("forged-series", source);
+    Database database = new Database(source);
+    Service service = new Service("forged-series", database, unreachable(), ServiceFixture::store);
+    try (Cuts cuts = new Cuts(service, database)) {
+      cuts.awaitForHeader(new Header(service.epoch(), 1_000, ""));
+      cuts.awaitForHeader(new Header(service.epoch(), 2_000, ""));
+    }
+    assertThat(read(source, CUT)).containsExactly("1000");
+  }
+
+  /** After a failover, a pool may have connections to both the old and the new primary. */
+  @Test
+  void aPinIsRefusedIfItsDatabaseDoesNotKnowTheSnapshot() throws Exception {
+    DataSource database = database("pin-elsewhere");
+    idle("pin-elsewhere", database);
+    try (Pin pin = Pin.take(new Database(database), true)) {
+      assertThat(pin.read("pin-elsewhere", 7).reason()).contains("only one server");
+    }
+  }
+
   /** After a loss has been accepted, only the pinned state still shows it. */
   private static final String ACCEPT_AT_EACH_CUT =
       """
@@ -283,7 +306,7 @@ class CutsTest extends ServiceFixture {
     DataSource database = database("pin-locks");
     try (Pin pin = Pin.take(new Database(database), true);
         OpenTransaction dump = OpenTransaction.begin(database)) {
-      assertThat(pin.read("pin-locks").reason()).isNull();
+      assertThat(pin.read("pin-locks", 0).reason()).isNull();
       execute(
           database,
           "BEGIN; LOCK cutline.outbox, cutline.inbox NOWAIT; INSERT INTO effect VALUES ('late'); COMMIT");
