@@ -41,7 +41,7 @@ final class ConsumerWatch {
       missed = total == heartbeats && isGroupSettled() ? missed + 1 : 0;
       if (missed > 1) { // At the first check, the coordinator may only just have come back.
         throw new KafkaException(
-            "this instance has stopped sending heartbeats to Kafka: its logger may be failing");
+            "this instance has stopped sending heartbeats to Kafka: it may be unable to join its consumer group, or its logger may be failing");
       }
       heartbeats = total;
       checkedAt = System.nanoTime();
