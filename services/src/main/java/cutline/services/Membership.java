@@ -393,7 +393,11 @@ final class Membership {
 
   /** Reads the entries added while no instance was relaying. Returns the last entry's number. */
   long catchUp() throws Exception {
-    long read = database.transaction(ServiceRow::identity).read();
+    ServiceRow.Identity current = database.transaction(ServiceRow::identity);
+    if (!current.server().equals(identity.server())) {
+      throw ServiceRow.serverChanged();
+    }
+    long read = current.read();
     long end = control.end();
     control.seekAfter(Math.min(read, end));
     readUpTo(end, NEW);

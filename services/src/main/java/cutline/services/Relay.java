@@ -156,8 +156,8 @@ final class Relay implements Service.Loop {
   void load() throws Exception {
     channels.clear();
     horizon = new Horizon();
-    database
-        .transaction(Sent::all)
+    right
+        .read(Sent::all)
         .forEach((name, at) -> channels.put(name, new OutgoingChannel(at, System.nanoTime())));
   }
 
@@ -266,8 +266,8 @@ final class Relay implements Service.Loop {
     if (now - checkAt < 0 || channels.values().stream().allMatch(OutgoingChannel::isConfirmed)) {
       return false;
     }
-    database
-        .transaction(connection -> Sent.of(connection, channels.keySet(), false))
+    right
+        .read(connection -> Sent.of(connection, channels.keySet(), false))
         .forEach((name, position) -> channel(name).markConfirmed(position.deleted(), now));
     List<ChannelName> due = new ArrayList<>();
     channels.forEach((name, channel) -> {

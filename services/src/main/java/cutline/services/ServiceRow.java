@@ -315,7 +315,7 @@ final class ServiceRow {
 
     private static final String INTERVAL = "interval '" + SECONDS + " s'";
     private static final String IS_KEPT = "AND %s AND %s".formatted(HAS_JOINED, IS_VALID);
-    private static final String LOCK = State.QUERY + " WHERE relay = ? " + IS_KEPT;
+    private static final String OWN = State.QUERY + " WHERE relay = ? " + IS_KEPT;
 
     /**
      * Thrown if another instance may be relaying now, or if the database or its server has changed.
@@ -353,12 +353,23 @@ final class ServiceRow {
     State keep(Connection connection) throws SQLException, Lost {
       // Change the row rarely: while a dump is running, the database keeps all versions of the row.
       String sql =
-          LOCK + " AND relay_until > clock_timestamp() + 0.8 * " + INTERVAL + " FOR NO KEY UPDATE";
+          OWN + " AND relay_until > clock_timestamp() + 0.8 * " + INTERVAL + " FOR NO KEY UPDATE";
       List<State> fresh = Sql.query(connection, State::of, sql, instance);
       return require(
           fresh.isEmpty()
               ? Sql.query(connection, State::of, extension("", IS_KEPT), instance, 0)
               : fresh);
+    }
+
+    /**
+     * Reads from the database in which this instance has the right. After a failover, a pool may
+     * also have connections to the old primary.
+     */
+    <T> T read(Transactions.Work<T> query) throws Exception {
+      return database.transaction(connection -> {
+        require(Sql.query(connection, State::of, OWN, instance));
+        return query.in(connection);
+      });
     }
 
     void announce(long snapshot) throws Exception {
@@ -378,7 +389,7 @@ final class ServiceRow {
           UPDATE cutline.service SET cut = greatest(cut, ?), relay_read = greatest(relay_read, ?)
           WHERE relay = ? AND %s\
           """
-              .formatted(LOCK, HAS_JOINED);
+              .formatted(OWN, HAS_JOINED);
       return require(database.atOnce(State::of, sql, instance, snapshot, read, instance)).cut();
     }
 

@@ -71,6 +71,14 @@ class RelayTest extends ServiceFixture {
     assertThat(read(database, "SELECT number FROM cutline.outbox")).containsExactly("1");
   }
 
+  /** The positions in an old primary would give new messages numbers that were already used. */
+  @Test
+  void positionsAreNotLoadedFromAnotherDatabase() throws Exception {
+    DataSource old = database("old-positions");
+    Relay relay = new Relay(idle("old-positions", old), new Database(old), "elsewhere");
+    assertThatThrownBy(relay::load).isInstanceOf(ServiceRow.RelayRight.Lost.class);
+  }
+
   /** A proxy may send the search to a standby, where the message has no number yet. */
   @Test
   void aMessageNeverGetsASecondNumber() throws Exception {
