@@ -288,7 +288,12 @@ final class Delivery {
    * or as if the message had arrived too early.
    */
   private void requireCurrent(ChannelName origin, long last) throws Exception {
-    if (database.transaction(other -> Received.last(other, origin)) > last) {
+    long current =
+        database.transaction(other -> {
+          ServiceRow.state(other).requireId(id);
+          return Received.last(other, origin);
+        });
+    if (current > last) {
       throw new SQLException(
           "the connection pool began the transaction before the message arrived", "40001");
     }

@@ -165,11 +165,20 @@ public final class Losses {
     return Objects.requireNonNull(databases.get(service));
   }
 
+  /** A database's address may also lead to an old primary, whose answers would hide losses. */
+  private <T> T read(String service, Work<T> query) throws Exception {
+    return database(service)
+        .transaction(connection -> {
+          requireCompared(connection, service);
+          return query.in(connection);
+        });
+  }
+
   private void compare() throws Exception {
     // The services may be running, so read what the senders have deleted before reading what the
     // receivers have handled. Otherwise, a receiver could seem to lack a message.
-    for (Map.Entry<String, Database> sender : databases.entrySet()) {
-      sent.put(sender.getKey(), sender.getValue().transaction(Sent::all));
+    for (String sender : databases.keySet()) {
+      sent.put(sender, read(sender, Sent::all));
     }
     Map<String, Map<ChannelName, Position>> handled = new HashMap<>(); // By sender.
     try (TopicLog log = new TopicLog(broker, epoch)) {
@@ -188,13 +197,13 @@ public final class Losses {
 
   /** Waits until it is certain which of the messages in its topic a service will handle. */
   private Map<ChannelName, Position> lastMessages(String service, TopicLog log) throws Exception {
-    Database database = database(service);
     long until = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
     do {
-      Map<Integer, Long> next = database.transaction(TopicPositions::read);
-      Map<ChannelName, Position> handled = database.transaction(Received::positions);
+      Map<Integer, Long> next = read(service, TopicPositions::read);
+      Map<ChannelName, Position> handled = read(service, Received::positions);
       TopicLog.Forecast forecast = log.forecast(service, handled, next);
-      if (!ServiceRow.state(database).hasJoined() || !mayHideLoss(service, handled, forecast)) {
+      if (!read(service, ServiceRow::state).hasJoined()
+          || !mayHideLoss(service, handled, forecast)) {
         return forecast.last();
       }
       Thread.sleep(CATCH_UP_INTERVAL);
@@ -211,12 +220,12 @@ public final class Losses {
       String receiver, Map<ChannelName, Position> handled, TopicLog.Forecast forecast)
       throws Exception {
     for (ChannelName origin : forecast.uncertain()) {
-      Database sender = databases.get(origin.peer());
+      String sender = origin.peer();
       ChannelName channel = new ChannelName(receiver, origin.partition());
       var last = Map.of(channel, forecast.last().getOrDefault(origin, Position.NONE));
-      if (deleted(origin.peer(), channel) > handled.getOrDefault(origin, Position.NONE).number()
-          || (sender != null
-              && !sender.transaction(own -> Forgotten.unknown(own, last)).isEmpty())) {
+      if (deleted(sender, channel) > handled.getOrDefault(origin, Position.NONE).number()
+          || (databases.containsKey(sender)
+              && !read(sender, own -> Forgotten.unknown(own, last)).isEmpty())) {
         return true;
       }
     }
@@ -252,7 +261,7 @@ public final class Losses {
       }
     }
     Map<ChannelName, Position> unknown =
-        database(sender).transaction(connection -> Forgotten.unknown(connection, handled));
+        read(sender, connection -> Forgotten.unknown(connection, handled));
     for (Map.Entry<ChannelName, Position> each : unknown.entrySet()) {
       requireReceived(sender, each.getKey(), each.getValue());
       long deleted = deleted(sender, each.getKey());
@@ -268,8 +277,8 @@ public final class Losses {
   private void requireReceived(String sender, ChannelName channel, Position last) throws Exception {
     String receiver = channel.peer();
     ChannelName origin = new ChannelName(sender, channel.partition());
-    ServiceRow.State state = ServiceRow.state(database(receiver));
-    Position handled = database(receiver).transaction(Received::positions).get(origin);
+    ServiceRow.State state = read(receiver, ServiceRow::state);
+    Position handled = read(receiver, Received::positions).get(origin);
     if (!state.isActive() && state.stopped() == null && !last.equals(handled)) {
       throw new IllegalStateException(
           "%s has not received all messages from %s yet: start %s first"
@@ -284,14 +293,12 @@ public final class Losses {
   private void addGone(String sender, ChannelName channel, Sent.Position sent) throws Exception {
     long deleted = sent.deleted();
     List<Outbox.Row> next =
-        database(sender)
-            .transaction(connection -> Outbox.numbered(connection, channel, deleted, deleted + 1));
+        read(sender, connection -> Outbox.numbered(connection, channel, deleted, deleted + 1));
     long checksum = next.isEmpty() ? sent.checksum() : next.getFirst().previous();
     ChannelName origin = new ChannelName(sender, channel.partition());
 
     // The repair also skips any unread messages before the gap.
-    long last =
-        database(channel.peer()).transaction(connection -> Received.last(connection, origin));
+    long last = read(channel.peer(), connection -> Received.last(connection, origin));
     Gap gap = new Gap(channel.peer(), origin, last, new Position(deleted, checksum));
     gaps.add(gap);
     repairsOf(channel.peer()).add(gap::skip);
@@ -300,7 +307,7 @@ public final class Losses {
 
   private void addForgotten(String sender, Forgotten found) throws Exception {
     repairsOf(sender).add(found::accept);
-    Forgotten.Result result = database(sender).transaction(found::compare);
+    Forgotten.Result result = read(sender, found::compare);
     long lost = result.lost().size() + result.expired();
     add(sender, found.channel(), Kind.FORGOTTEN, lost, result.lost());
     add(sender, found.channel(), Kind.REPEATED, result.repeated().size(), result.repeated());
@@ -386,7 +393,7 @@ public final class Losses {
     if (state.epoch() != epoch
         || !ServiceRow.identity(connection).server().equals(servers.get(service))) {
       throw new IllegalStateException(
-          "the database of %s was restarted, replaced or restored after the losses were listed: run the command again"
+          "the database of %s was restarted, replaced or restored while the command was running: run the command again"
               .formatted(service));
     }
     return state;

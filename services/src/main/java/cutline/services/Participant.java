@@ -30,7 +30,8 @@ final class Participant implements AutoCloseable {
     this.right = right;
     this.state = state;
     ServiceRow.Identity identity = right.database().transaction(ServiceRow::identity);
-    if (state.hasJoined() && !identity.server().equals(identity.joined())) {
+    if (state.hasJoined()
+        && !(identity.id().equals(state.id()) && identity.server().equals(identity.joined()))) {
       throw ServiceRow.serverChanged();
     }
     control = new ControlTopic(broker, state.epoch());

@@ -167,7 +167,7 @@ public final class ServiceSnapshots implements AutoCloseable {
       }
       databases.keySet().forEach(service -> parts.putIfAbsent(service, ServicePart.late(service)));
       if (parts.values().stream().allMatch(part -> part.reason() == null)) {
-        refuseOutdated(parts, asDumps);
+        refuseOutdated(number, parts, asDumps);
       }
       return new Taken(number, parts);
     } finally {
@@ -179,7 +179,8 @@ public final class ServiceSnapshots implements AutoCloseable {
    * Refuses the parts of services that don't know all messages that others have received. If a loss
    * has just been accepted, the databases no longer show it, although the pinned states may.
    */
-  private void refuseOutdated(Map<String, ServicePart> parts, boolean asDumps) throws Exception {
+  private void refuseOutdated(long number, Map<String, ServicePart> parts, boolean asDumps)
+      throws Exception {
     Map<String, ServicePart> saved = new TreeMap<>(parts);
     if (!asDumps) { // A position in the log may include commits that were not visible at the cut.
       for (Map.Entry<String, Database> each : databases.entrySet()) {
@@ -192,9 +193,11 @@ public final class ServiceSnapshots implements AutoCloseable {
       Map<ChannelName, Received.Position> handled = ServicePart.unconfirmed(sender, saved);
       long accepted = Objects.requireNonNull(standIns.get(sender)).accepted();
       Work<Boolean> isCurrent =
-          connection ->
-              Forgotten.unknown(connection, handled).isEmpty()
-                  && ServiceRow.state(connection).accepted() == accepted;
+          connection -> {
+            boolean isComplete = Forgotten.unknown(connection, handled).isEmpty();
+            ServiceRow.State state = ServiceRow.state(connection);
+            return isComplete && state.accepted() == accepted && state.cut() >= number;
+          };
       checks.put(sender, Threads.POOL.submit(() -> database.transaction(isCurrent)));
     });
     try {

@@ -174,6 +174,7 @@ final class SetAsideRetry {
     }
 
     private boolean isSetAside(Connection connection) throws SQLException {
+      requireServer(connection, waiting.server());
       String sql = "SELECT count(*) FROM cutline.set_aside WHERE id = ?";
       return Sql.number(connection, sql, waiting.id()) > 0;
     }

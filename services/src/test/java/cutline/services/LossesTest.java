@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.services.Losses.Loss;
 import cutline.services.Received.Position;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -109,6 +110,27 @@ class LossesTest extends ServiceFixture {
     losses.accept();
     assertThat(sent()).isEqualTo("[2 2]");
     assertThat(find().list()).isEmpty();
+  }
+
+  /** The owner is checked in the right database, but later connections reach an old primary. */
+  @Test
+  void lossesAreNotSoughtInAnotherDatabase() throws Exception {
+    DataSource old = database(from + "-old");
+    idle(from, old);
+    DataSource promoted = sender;
+    sender =
+        (DataSource)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {DataSource.class},
+                (_, _, _) -> {
+                  boolean isComparing =
+                      StackWalker.getInstance()
+                          .walk(calls ->
+                              calls.anyMatch(call -> call.getMethodName().equals("compare")));
+                  return (isComparing ? old : promoted).getConnection();
+                });
+    assertThatThrownBy(this::find).hasMessageContaining("restarted, replaced or restored");
   }
 
   /**
