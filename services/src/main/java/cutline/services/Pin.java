@@ -46,7 +46,7 @@ record Pin(OpenTransaction transaction, @Nullable String exported, String lsn, i
     try {
       if (Sql.number(transaction.connection(), "SELECT max(announced) FROM cutline.service")
           < snapshot) {
-        return ServicePart.failed(service, ServiceRow.serverChanged().getMessage());
+        return ServicePart.failed(service, "" + ServiceRow.serverChanged().getMessage());
       }
       ServicePart part =
           ServicePart.read(transaction.connection(), service, exported, lsn, timeline);

@@ -44,7 +44,8 @@ class SetAsideRetryTest extends ServiceFixture {
                       (untilStray.getAndDecrement() == 0 ? old : promoted).getConnection());
       catchThrowable(new SetAsideRetry(new Database(pool), ServiceFixture::store, _ -> {})::run);
       new SetAsideRetry(new Database(promoted), ServiceFixture::store, _ -> {}).run();
-      assertThat(read(promoted, "SELECT * FROM effect")).containsExactly("one", "two");
+      assertThat(read(promoted, "SELECT what FROM effect ORDER BY ctid"))
+          .containsExactly("one", "two");
     }
   }
 
