@@ -3,7 +3,6 @@ package cutline.services;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -42,7 +41,8 @@ class SetAsideRetryTest extends ServiceFixture {
                   new Class<?>[] {DataSource.class},
                   (_, _, _) ->
                       (untilStray.getAndDecrement() == 0 ? old : promoted).getConnection());
-      catchThrowable(new SetAsideRetry(new Database(pool), ServiceFixture::store, _ -> {})::run);
+      assertThatThrownBy(new SetAsideRetry(new Database(pool), ServiceFixture::store, _ -> {})::run)
+          .hasMessageContaining("try again");
       new SetAsideRetry(new Database(promoted), ServiceFixture::store, _ -> {}).run();
       assertThat(read(promoted, "SELECT what FROM effect ORDER BY ctid"))
           .containsExactly("one", "two");
