@@ -23,7 +23,8 @@ final class Cuts implements AutoCloseable {
 
   /**
    * If Kafka is down or has lost its data, this service accepts snapshot numbers that exceed the
-   * newest number it knows by up to this much.
+   * newest number it knows by up to this much. For a header that may be forged, the limit counts
+   * from the last entry that a relay has read.
    */
   private static final int MAX_MISSED = 1_000;
 
