@@ -22,28 +22,28 @@
   </developers>
 
   <modules>
-    <module>core</module>
-    <module>runtime</module>
-    <module>tcp</module>
-    <module>quic</module>
-    <module>rocksdb</module>
-    <module>node</module>
-    <module>trace</module>
-    <module>bank</module>
-    <module>simulation</module>
-    <module>console</module>
-    <module>grader</module>
+    <module>library/core</module>
+    <module>library/runtime</module>
+    <module>library/tcp</module>
+    <module>library/quic</module>
+    <module>library/rocksdb</module>
+    <module>library/api</module>
+    <module>bank/trace</module>
+    <module>bank/members</module>
+    <module>bank/simulation</module>
+    <module>bank/console</module>
+    <module>teaching/grader</module>
     <module>servers</module>
     <module>services</module>
     <module>services-bank</module>
     <module>backup</module>
     <module>spring</module>
-    <module>spec</module>
-    <module>testing</module>
+    <module>verification/spec</module>
+    <module>verification/prerequisites</module>
     <module>cli</module>
-    <module>fuzz</module>
-    <module>benchmarks</module>
-    <module>bom</module>
+    <module>verification/fuzz</module>
+    <module>verification/benchmarks/algorithm</module>
+    <module>library/bom</module>
   </modules>
 
   <properties>
@@ -748,7 +748,7 @@
     </profile>
     <profile>
       <id>mutation</id>
-      <!-- Use with -pl core,runtime and -Dmaven.test.skip.exec: PIT runs the tests itself. -->
+      <!-- Use with -pl library/core,library/runtime and -Dmaven.test.skip.exec: PIT runs the tests itself. -->
       <properties>
         <!-- The only seed for tests that usually try many; empty for all seeds. -->
         <mutation.seed />
@@ -800,11 +800,11 @@
       <!-- `cutline bench peers` compares Cutline with this module. Ordinary builds don't need it. -->
       <id>peers</id>
       <modules>
-        <module>peers/flink</module>
+        <module>verification/benchmarks/flink</module>
       </modules>
     </profile>
     <profile>
-      <!-- Runs only the fuzz tests (see fuzz/pom.xml), to which Jazzer gives this tag. -->
+      <!-- Runs only the fuzz tests (see verification/fuzz/pom.xml), to which Jazzer gives this tag. -->
       <id>fuzz</id>
       <properties>
         <test.groups>jazzer</test.groups>

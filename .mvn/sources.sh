@@ -8,7 +8,7 @@ started=target/source-checksum
 built=cli/target/source-checksum
 
 modules=$(sed -n 's|^    <module>\(.*\)</module>|\1|p' pom.xml)
-paths="pom.xml .mvn/*.sh scenarios/lessons"
+paths="pom.xml .mvn/*.sh teaching/lessons"
 for module in $modules; do
   paths="$paths $module/pom.xml"
   [ ! -d "$module/src/main" ] || paths="$paths $module/src/main"

@@ -177,7 +177,7 @@
                     <argument>-jar</argument>
                     <argument>${project.build.directory}/cutline.jar</argument>
                     <argument>export</argument>
-                    <argument>${maven.multiModuleProjectDirectory}/scenarios/bank.ndjson</argument>
+                    <argument>${maven.multiModuleProjectDirectory}/teaching/scenarios/bank.ndjson</argument>
                     <argument>--format=site</argument>
                     <argument>--output=${project.build.directory}/site</argument>
                   </arguments>

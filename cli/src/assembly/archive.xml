@@ -26,12 +26,13 @@
       <includes>
         <include>*.cmd</include>
         <include>*.md</include>
-        <include>examples/assignment/**</include>
+        <include>teaching/assignment/**</include>
         <include>LICENSE</include>
         <include>branches.txt</include>
         <include>config.json</include>
         <include>docs/**</include>
-        <include>scenarios/**</include>
+        <include>teaching/lessons/**</include>
+        <include>teaching/scenarios/**</include>
       </includes>
     </fileSet>
     <fileSet>

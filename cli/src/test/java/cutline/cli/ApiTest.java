@@ -9,6 +9,7 @@ import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ApiTest {
 
   private static final List<String> LIBRARIES =
-      List.of("core", "runtime", "node", "services", "backup");
+      List.of("library/core", "library/runtime", "library/api", "services", "backup");
 
   private static final Pattern OF_ALL =
       Pattern.compile("(?m)^.* (toString|hashCode|equals|values|valueOf)\\(.*\n");
@@ -65,7 +66,7 @@ class ApiTest {
   private static String publicOnly(List<String> classes) {
     StringWriter out = new StringWriter();
     List<String> arguments = new ArrayList<>(List.of("-public"));
-    classes.stream().sorted().forEach(arguments::add);
+    classes.stream().sorted(Comparator.comparing(file -> file.replaceFirst(".*/classes/", ""))).forEach(arguments::add);
     ToolProvider javap = ToolProvider.findFirst("javap").orElseThrow();
     assertThat(
             javap.run(new PrintWriter(out), new PrintWriter(out), arguments.toArray(String[]::new)))

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks examples/assignment: the logs, and the skeletons with a correct solution. */
+/** Checks teaching/assignment: the logs, and the skeletons with a correct solution. */
 class AssignmentTest {
 
-  private static final Path ASSIGNMENT = Path.of("../examples/assignment");
+  private static final Path ASSIGNMENT = Path.of("../teaching/assignment");
   private static final Path SOLUTIONS = Path.of("src/test/resources/cutline/cli/assignment");
 
   @TempDir private Path directory;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class BomTest {
 
-  private static final Path BOM = Path.of("../bom/pom.xml");
+  private static final Path BOM = Path.of("../library/bom/pom.xml");
 
   private static String read(Path pom, String xpath) throws Exception {
     var document = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(pom.toFile());

@@ -35,7 +35,7 @@ class DocumentsTest {
 
   @Test
   void aSearchThatFindsNoFilesFails() {
-    assertThatThrownBy(() -> sources("bank", "renamed")).hasMessageContaining("renamed");
+    assertThatThrownBy(() -> sources("cli", "renamed")).hasMessageContaining("renamed");
   }
 
   @Test
@@ -69,7 +69,7 @@ class DocumentsTest {
   @Test
   void everyMentionedOptionOfACommandExists() throws IOException {
     List<Path> texts = documents();
-    texts.addAll(sources("[a-z-]+"));
+    texts.addAll(sources(".+"));
     int options = 0;
     for (Path text : texts) {
       Matcher command = COMMAND.matcher(read(text));
@@ -87,7 +87,7 @@ class DocumentsTest {
 
   @Test
   void optionsMentionedWithoutACommandExistInAllPrograms() throws IOException {
-    for (Path source : sources("bank", "quic", "rocksdb", "runtime", "tcp")) {
+    for (Path source : sources("bank/members", "library/(quic|rocksdb|runtime|tcp)")) {
       for (String option : options(COMMAND.matcher(read(source)).replaceAll(""))) {
         for (String program : List.of("branch", "client", "controller")) {
           assertThat(known(program, "")).as("%s in %s", program, source).contains(option);

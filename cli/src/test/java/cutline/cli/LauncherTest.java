@@ -233,7 +233,7 @@ class LauncherTest {
       target = Files.createDirectories(root.resolve("cli/target"));
       fakeJdk(system.resolve("jdk"), "25");
       write("pom.xml", "    <module>core</module>\n");
-      for (String file : List.of("core/pom.xml", SOURCE, "scenarios/lessons/first")) {
+      for (String file : List.of("core/pom.xml", SOURCE, "teaching/lessons/first")) {
         write(file, "old");
       }
       script(root.resolve("mvnw"), BUILD);
@@ -253,7 +253,7 @@ class LauncherTest {
 
     @ParameterizedTest
     @ValueSource(
-        strings = {SOURCE, "core/src/main/new.js", "core/pom.xml", "scenarios/lessons/first"})
+        strings = {SOURCE, "core/src/main/new.js", "core/pom.xml", "teaching/lessons/first"})
     void rebuildsOnceAfterAChangeWhateverItsDate(String file) throws Exception {
       build();
       Files.setLastModifiedTime(write(file, "new"), FileTime.fromMillis(0));

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Compares snapshots of a bank with checkpoints of an Apache Flink job ({@code peers/flink}). The
+ * Compares snapshots of a bank with checkpoints of an Apache Flink job ({@code verification/benchmarks/flink}). The
  * job implements the same bank, with a parallel task for each branch.
  */
 final class FlinkComparison {
@@ -25,11 +25,11 @@ final class FlinkComparison {
   static void measure(Setting setting) throws Exception {
     Path jar =
         ThisProgram.repository()
-            .map(root -> root.resolve("peers/flink/target/flink.jar"))
+            .map(root -> root.resolve("verification/benchmarks/flink/target/flink.jar"))
             .orElse(null);
     if (jar == null || !Files.isRegularFile(jar)) {
       System.err.println(
-          "peers.flink is skipped: to build it, run `./mvnw -Ppeers -pl peers/flink package` in a"
+          "peers.flink is skipped: to build it, run `./mvnw -Ppeers -pl verification/benchmarks/flink package` in a"
               + " clone of Cutline's repository");
       return;
     }

@@ -17,7 +17,7 @@ final class PostgresComparison {
     if (programs.isEmpty()) {
       System.err.println(
           "peers.postgresql is skipped: PostgreSQL is not installed; on Debian, run"
-              + " `peers/install-postgresql` in Cutline's directory");
+              + " `verification/benchmarks/install-postgresql` in Cutline's directory");
       return;
     }
     int rounds = TransferRates.ROUNDS;

@@ -112,7 +112,7 @@ class CutCauseTest {
 
   @Test
   void inARecordedBank() throws Exception {
-    try (InputStream in = Files.newInputStream(Path.of("../scenarios/bank.ndjson"))) {
+    try (InputStream in = Files.newInputStream(Path.of("../teaching/scenarios/bank.ndjson"))) {
       assertThat(check(EventLogReader.read("bank.ndjson", in), false)).isGreaterThan(5);
     }
   }

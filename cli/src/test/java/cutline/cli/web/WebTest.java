@@ -133,7 +133,7 @@ class WebTest {
 
   @Test
   void showsAScenario() throws Exception {
-    String scenario = Path.of("../scenarios/concurrent").toAbsolutePath().normalize().toString();
+    String scenario = Path.of("../teaching/scenarios/concurrent").toAbsolutePath().normalize().toString();
     try (Program run =
         Program.start(
             directory,

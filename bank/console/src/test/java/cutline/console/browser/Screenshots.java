@@ -1,0 +1,78 @@
+package cutline.console.browser;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
+import cutline.console.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Takes the screenshots in docs/images from a recorded demo. To run the program, use {@code ./mvnw
+ * -pl bank/console -am test -Dtest=Screenshots -Dsurefire.failIfNoSpecifiedTests=false}.
+ */
+class Screenshots {
+
+  private static final Path DIRECTORY = Path.of("../../docs/images");
+
+  private static final int DURING_SNAPSHOT = 94;
+
+  private static final int AFTER_SNAPSHOT = 350;
+
+  /** How long animations take to finish, in milliseconds. */
+  private static final long ANIMATION_TIME = 1_200;
+
+  private final Browser browser = new Browser();
+
+  @AfterEach
+  void close() {
+    browser.close();
+  }
+
+  @Test
+  void take() throws IOException {
+    Files.createDirectories(DIRECTORY);
+    Console console = Consoles.replay();
+    bank(console, 1280, 800, ColorScheme.DARK).close();
+    bank(console, 390, 844, ColorScheme.LIGHT).close();
+    Page page = bank(console, 1280, 800, ColorScheme.LIGHT);
+    page.locator("timeline-bar > input").fill(String.valueOf(AFTER_SNAPSHOT));
+    page.locator("h1").click();
+    page.keyboard().press("2");
+    shoot(page, ".cut.chosen", "space-time-light-1280");
+    page.keyboard().press("x");
+    shoot(page, ".cut.chosen", "straight-light-1280");
+    page.keyboard().press("3");
+    page.locator(".strip .good").first().click();
+    shoot(page, "snapshot-gantt .part", "snapshots-light-1280");
+    page.keyboard().press("4");
+    shoot(page, "run-strip .read", "compare-light-1280");
+    page.keyboard().press("5");
+    page.locator(".card").filter(new Locator.FilterOptions().setHasText("two rules")).click();
+    page.locator(".lesson:not([hidden])").waitFor();
+    while (page.locator(".answers").count() == 0) {
+      page.locator("button.next").click();
+      page.waitForTimeout(ANIMATION_TIME);
+    }
+    shoot(page, ".answers", "lesson-light-1280");
+    console.close();
+  }
+
+  private Page bank(Console console, int width, int height, ColorScheme colors) throws IOException {
+    Page page = browser.page(browser.context(width, height, colors, ReducedMotion.NO_PREFERENCE));
+    page.navigate(console.guestLink() + "&t=" + DURING_SNAPSHOT);
+    shoot(page, "g.node", "bank-%s-%d".formatted(colors.name().toLowerCase(Locale.ROOT), width));
+    return page;
+  }
+
+  private static void shoot(Page page, String seen, String name) throws IOException {
+    page.locator(seen).first().waitFor();
+    page.waitForTimeout(ANIMATION_TIME);
+    SmallPng.write(page.screenshot(), DIRECTORY.resolve(name + ".png"));
+  }
+}

@@ -1,0 +1,24 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.cutline</groupId>
+    <artifactId>cutline</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>cutline-core</artifactId>
+
+  <name>Cutline: core</name>
+  <description>The snapshot algorithm, without any I/O</description>
+
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <!-- The full JIT compiler pays off here: the tests try many schedules. -->
+    <test.compiler />
+    <mutation.classes>cutline.core.*</mutation.classes>
+    <mutation.tests>cutline.core.*</mutation.tests>
+  </properties>
+</project>

@@ -1,0 +1,101 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.cutline</groupId>
+    <artifactId>cutline</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>cutline-runtime</artifactId>
+
+  <name>Cutline: runtime</name>
+  <description>A single process: mailbox, commits, and channels that survive faults</description>
+
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <mutation.tests>cutline.runtime.*</mutation.tests>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.cutline</groupId>
+      <artifactId>cutline-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Nearly all other modules wait for this one. -->
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The contract tests for every transport. -->
+            <id>contract</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <includes>
+                <include>cutline/runtime/contract/*.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <!-- The code that commits events and recovers from crashes. -->
+              <targetClasses combine.self="override">
+                <param>cutline.runtime.Parts</param>
+                <param>cutline.runtime.channel.*</param>
+                <param>cutline.runtime.snapshot.*</param>
+                <param>cutline.runtime.node.*</param>
+              </targetClasses>
+              <!-- These run whole systems, which takes seconds for each mutant that survives the other tests. -->
+              <excludedTestClasses combine.self="override">
+                <param>cutline.runtime.node.CrashAtEveryCommitTest</param>
+                <param>cutline.runtime.node.CrashAtEveryRestoreCommitTest</param>
+                <param>cutline.runtime.node.NodeDriverTest</param>
+                <param>cutline.runtime.node.RandomFaultsTest</param>
+                <param>cutline.runtime.node.RestoreWorldTest</param>
+                <param>cutline.runtime.node.StoreHygieneTest</param>
+                <param>cutline.runtime.node.SystemTest</param>
+              </excludedTestClasses>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>
