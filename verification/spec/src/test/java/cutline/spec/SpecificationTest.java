@@ -6,31 +6,37 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Tag("long")
 class SpecificationTest {
 
   private static final Duration SHORT = Duration.ofMinutes(10);
   private static final Duration LONG = Duration.ofHours(2);
 
   static List<Path> clean() {
-    return Tlc.configurations("clean", "services/clean");
+    return Tlc.configurations("clean", "backup/clean");
   }
 
   static List<Path> mistakes() {
-    return Tlc.configurations("mistakes", "services/mistakes");
+    return Tlc.configurations("mistakes", "backup/mistakes");
   }
 
   static List<Path> goals() {
-    return Tlc.configurations("goals");
+    return Tlc.configurations("goals", "backup/goals");
   }
 
   static List<Path> larger() {
-    return Tlc.configurations("long", "services/long");
+    return Tlc.configurations("long");
   }
 
+  @Test
+  void acceptedBackupIsCrashConsistent() throws Exception {
+    assertObeysItsLaws(Path.of("backup/clean/one-of-each.cfg"), SHORT);
+  }
+
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("clean")
   void protocolObeysItsLaws(Path configuration) throws Exception {
@@ -44,12 +50,14 @@ class SpecificationTest {
     assertObeysItsLaws(configuration, LONG);
   }
 
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("mistakes")
   void mistakeBreaksItsLaw(Path configuration) throws Exception {
     assertBreaks(configuration);
   }
 
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("goals")
   void goalIsReachable(Path configuration) throws Exception {

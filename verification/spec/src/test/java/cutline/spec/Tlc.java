@@ -92,13 +92,13 @@ record Tlc(String output, boolean finished, Optional<String> broken) {
             "-workers",
             "2",
             // Don't report states without a next step as deadlocks. They are normal, because the
-            // number of transfers is limited.
+            // number of steps is limited.
             "-deadlock",
             "-metadir",
             scratch.resolve("states").toString(),
             "-config",
             configuration.toString(),
-            configuration.startsWith("services") ? "services/Services.tla" : "Laws.tla"));
+            configuration.startsWith("backup") ? "backup/Backup.tla" : "Laws.tla"));
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
