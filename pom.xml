@@ -32,6 +32,7 @@
     <module>bank/members</module>
     <module>bank/simulation</module>
     <module>bank/console</module>
+    <module>bank/operations</module>
     <module>teaching/grader</module>
     <module>servers</module>
     <module>services</module>
@@ -43,6 +44,8 @@
     <module>cli</module>
     <module>verification/fuzz</module>
     <module>verification/benchmarks/algorithm</module>
+    <module>verification/benchmarks/bank</module>
+    <module>verification/crashes</module>
     <module>library/bom</module>
   </modules>
 
@@ -179,6 +182,11 @@
       <dependency>
         <groupId>dev.cutline</groupId>
         <artifactId>cutline-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.cutline</groupId>
+        <artifactId>cutline-operations</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -797,7 +805,7 @@
       </build>
     </profile>
     <profile>
-      <!-- `cutline bench peers` compares Cutline with this module. Ordinary builds don't need it. -->
+      <!-- `verification/bench peers` compares Cutline with this module. Ordinary builds don't need it. -->
       <id>peers</id>
       <modules>
         <module>verification/benchmarks/flink</module>

@@ -4,9 +4,6 @@
 set -eu
 cd "$1"
 
-# Use a fixed time zone, because times in a jar have none.
-"${JAVA_HOME:?}/bin/java" -Duser.timezone=UTC -cp cutline.jar.new cutline.cli.RecentClasses cutline.jar.new
-
 # Replace the jar atomically: no one can run half a jar, and running programs keep the old one.
 rm -f cutline.aot source-checksum
 mv -f cutline.jar.new cutline.jar

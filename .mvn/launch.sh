@@ -57,9 +57,9 @@ launch_build() (
   } >&2
 )
 
-# launch ARGUMENT...: replaces this process with `java -jar cutline.jar ARGUMENT...`.
-launch() {
-  find_jdk_tool=java
+# Sets JAVA_HOME and launch_jar. $1 is the JDK's program that is needed.
+launch_prepare() {
+  find_jdk_tool=$1
   . "$root/.mvn/find-jdk.sh"
 
   if [ -f "$root/pom.xml" ]; then
@@ -68,27 +68,49 @@ launch() {
   else
     launch_jar=$root/cutline.jar # the release archive
   fi
+}
 
-  set -f # CUTLINE_JAVA_OPTS is split at blanks, but not expanded as patterns.
-  launch_opts=${CUTLINE_JAVA_OPTS:-}
-  case $launch_opts in
-    *-XX:+Use*GC*) ;; # the user has chosen a collector
-    *) launch_opts="-XX:+UseSerialGC $launch_opts" ;;
-  esac
+# launch ARGUMENT...: replaces this process with `java -jar cutline.jar ARGUMENT...`.
+launch() {
+  launch_prepare java
   # Long-running commands use the optimizing compiler. Their files hold a bank's state, so only this
   # user may read them. All other commands start faster with the quick compiler (docs/benchmarks.md).
   case ${1:-} in
-    branch | controller | client | demo | simulate | chaos | bench | sidecar) umask 077 ;;
-    *) launch_opts="-XX:TieredStopAtLevel=1 $launch_opts" ;;
+    branch | controller | client | demo | simulate | sidecar) umask 077 ;;
+    *) launch_compiler=-XX:TieredStopAtLevel=1 ;;
+  esac
+  launch_java -jar "$launch_jar" "$@"
+}
+
+# launch_tool MODULE CLASS ARGUMENT...: runs a program that uses Cutline's jar, but isn't part of it.
+# Compiles the module with javac, because Maven would replace Cutline's jar too.
+launch_tool() {
+  launch_prepare javac
+  launch_classes=$root/$1/target/launcher
+  if ! cmp -s "$root/cli/target/source-checksum" "$launch_classes/source-checksum"; then
+    rm -rf "$launch_classes"
+    find "$root/$1/src/main/java" -name '*.java' \
+      -exec "$JAVA_HOME/bin/javac" -nowarn -cp "$launch_jar" -d "$launch_classes" {} +
+    cp "$root/cli/target/source-checksum" "$launch_classes"
+  fi
+  shift
+  umask 077
+  launch_java -cp "$launch_jar:$launch_classes" "$@"
+}
+
+launch_java() {
+  set -f # CUTLINE_JAVA_OPTS is split at blanks, but not expanded as patterns.
+  launch_opts="${launch_compiler:-} ${CUTLINE_JAVA_OPTS:-}"
+  case $launch_opts in
+    *-XX:+Use*GC*) ;; # the user has chosen a collector
+    *) launch_opts="-XX:+UseSerialGC $launch_opts" ;;
   esac
   # Loaded and linked classes, for a faster start. The build may have failed to create this file.
   launch_cache=$root/cli/target/cutline.aot
   # If the JVM can't use the cache, such as with a debugger, it must not print warnings about that.
   if [ "$launch_cache" -nt "$launch_jar" ]; then
     launch_opts="-Xlog:disable -Xlog:all=warning:stderr -Xlog:aot*=off:stderr $launch_opts"
-    set -- -XX:AOTCache="$launch_cache" -jar "$launch_jar" "$@"
-  else
-    set -- -jar "$launch_jar" "$@"
+    set -- -XX:AOTCache="$launch_cache" "$@"
   fi
   # Without ExitOnOutOfMemoryError, a process that runs out of memory might hang.
   # shellcheck disable=SC2086

@@ -32,10 +32,6 @@
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-quic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.cutline</groupId>
       <artifactId>cutline-rocksdb</artifactId>
     </dependency>
     <dependency>
@@ -49,6 +45,10 @@
     <dependency>
       <groupId>dev.cutline</groupId>
       <artifactId>cutline-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.cutline</groupId>
+      <artifactId>cutline-operations</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
@@ -75,12 +75,13 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline</artifactId>
+      <!-- The launchers in verification compile against this module's jar. -->
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
+      <groupId>org.jline</groupId>
+      <artifactId>jline</artifactId>
     </dependency>
     <dependency>
       <groupId>com.zaxxer</groupId>
@@ -113,6 +114,24 @@
             <CUTLINE_ARCHIVE>none</CUTLINE_ARCHIVE>
           </environmentVariables>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The test helpers, which the modules in verification need too. -->
+            <id>testing</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>cutline/cli/testing/**</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

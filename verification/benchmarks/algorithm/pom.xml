@@ -12,7 +12,7 @@
   <artifactId>cutline-benchmarks</artifactId>
 
   <name>Cutline: benchmarks</name>
-  <description>JMH benchmarks of single components; `cutline bench` measures whole banks</description>
+  <description>JMH benchmarks of single components; `verification/bench` measures whole banks</description>
 
   <properties>
     <jar.main>org.openjdk.jmh.Main</jar.main>

@@ -12,7 +12,7 @@
   <artifactId>cutline-peers-flink</artifactId>
 
   <name>Cutline: Apache Flink comparison</name>
-  <description>An Apache Flink job that `cutline bench peers` measures; not part of the product</description>
+  <description>An Apache Flink job that `verification/bench peers` measures; not part of the product</description>
 
   <properties>
     <flink.version>2.3.0</flink.version>

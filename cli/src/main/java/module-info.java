@@ -1,13 +1,12 @@
 // This module is open because picocli and Jackson use reflection.
 open module cutline.cli {
-  requires HdrHistogram;
   requires com.zaxxer.hikari;
   requires cutline.backup;
   requires cutline.bank;
   requires cutline.console;
   requires cutline.core;
   requires cutline.grader;
-  requires cutline.quic;
+  requires cutline.operations;
   requires cutline.rocksdb;
   requires cutline.runtime;
   requires cutline.servers;

@@ -1,25 +1,20 @@
 package cutline.cli;
 
-import cutline.cli.attach.BranchProcessCommand;
-import cutline.cli.attach.StatusCommand;
 import cutline.cli.backup.BackupCommand;
-import cutline.cli.bench.BenchCommand;
 import cutline.cli.branch.BranchCommand;
 import cutline.cli.certificates.CertificatesCommand;
-import cutline.cli.chaos.ChaosCommand;
 import cutline.cli.client.ClientCommand;
 import cutline.cli.controller.ControllerCommand;
 import cutline.cli.demo.DemoCommand;
 import cutline.cli.grade.GradeCommand;
-import cutline.cli.scenario.CheckCommand;
-import cutline.cli.scenario.ExportCommand;
+import cutline.cli.logs.CheckCommand;
+import cutline.cli.logs.ExportCommand;
 import cutline.cli.scenario.GenerateCommand;
-import cutline.cli.scenario.ReplayCommand;
 import cutline.cli.scenario.RunCommand;
 import cutline.cli.sidecar.SidecarCommand;
 import cutline.cli.simulate.SimulateCommand;
 import cutline.cli.snapshots.SnapshotCommand;
-import cutline.cli.snapshots.SnapshotsCommand;
+import cutline.cli.status.StatusCommand;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.AutoComplete.GenerateCompletion;
@@ -41,21 +36,16 @@ final class Commands {
                   ClientCommand.class,
                   CertificatesCommand.class)),
           new Group(
-              "Watch a bank, and break it",
-              List.of(
-                  StatusCommand.class,
-                  BranchProcessCommand.Kill.class,
-                  BranchProcessCommand.Restart.class)),
-          new Group("Snapshots", List.of(SnapshotCommand.class, SnapshotsCommand.class)),
+              "Work with a running bank", List.of(StatusCommand.class, SnapshotCommand.class)),
           new Group("Services with databases", List.of(BackupCommand.class, SidecarCommand.class)),
+          new Group("Teach", List.of(GradeCommand.class, GenerateCommand.class)),
           new Group(
-              "Teach", List.of(GradeCommand.class, CheckCommand.class, GenerateCommand.class)),
-          new Group(
-              "Scenarios and event logs",
-              List.of(RunCommand.class, ReplayCommand.class, ExportCommand.class)),
-          new Group(
-              "Test Cutline itself",
-              List.of(SimulateCommand.class, ChaosCommand.class, BenchCommand.class)));
+              "Simulations and event logs",
+              List.of(
+                  RunCommand.class,
+                  SimulateCommand.class,
+                  CheckCommand.class,
+                  ExportCommand.class)));
 
   private Commands() {}
 

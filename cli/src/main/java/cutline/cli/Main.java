@@ -10,10 +10,13 @@ import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.LibraryLog;
 import cutline.cli.command.Platform;
+import cutline.cli.command.Usage;
 import cutline.cli.terminal.Colors;
 import cutline.cli.web.WebAddress;
 import cutline.core.SnapshotId;
+import cutline.operations.UnavailableException;
 import cutline.runtime.Untrusted;
+import cutline.trace.EventLogException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
@@ -29,9 +32,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -63,12 +68,17 @@ public final class Main implements Runnable {
   private Main() {}
 
   public static void main(String[] args) {
+    runAndExit(commandLine(args), args);
+  }
+
+  /** Runs any command with Cutline's rules for arguments, errors and exit codes. */
+  public static void runAndExit(CommandLine command, String... args) {
     if (Platform.IS_WINDOWS) {
       WindowsConsole.prepare();
     }
     StandardOutput out = new StandardOutput();
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
-    int exitCode = run(utf8(out), err, args);
+    int exitCode = run(command, utf8(out), err, args);
     String failure = out.failure();
     if (failure != null) {
       err.println(
@@ -84,25 +94,30 @@ public final class Main implements Runnable {
   }
 
   public static int run(PrintStream out, PrintStream err, String... args) {
+    return run(commandLine(args), out, err, args);
+  }
+
+  private static int run(
+      CommandLine commandLine, PrintStream out, PrintStream err, String... args) {
     System.setOut(out);
     System.setErr(err);
     Locale.setDefault(Locale.ROOT);
     LibraryLog.to(err::println);
-    CommandLine commandLine =
-        commandLine(args)
-            .setDefaultValueProvider(new EnvironmentDefaults(System.getenv()))
-            .registerConverter(Duration.class, converter(Durations::parse))
-            .registerConverter(DurationRange.class, converter(Durations::parseRange))
-            .registerConverter(WebAddress.class, WebAddress::parse)
-            .registerConverter(SnapshotId.class, SnapshotId::parse)
-            .registerConverter(int.class, text -> Math.toIntExact(wholeNumber(text, 32)))
-            .registerConverter(Integer.class, text -> Math.toIntExact(wholeNumber(text, 32)))
-            .registerConverter(long.class, text -> wholeNumber(text, 64))
-            .registerConverter(Long.class, text -> wholeNumber(text, 64))
-            .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8))
-            .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
-            .setParameterExceptionHandler(Main::misused)
-            .setExecutionExceptionHandler((e, command, _) -> failed(e, command));
+    commandLine
+        .setDefaultValueProvider(new EnvironmentDefaults(System.getenv()))
+        .registerConverter(Duration.class, converter(Durations::parse))
+        .registerConverter(DurationRange.class, converter(Durations::parseRange))
+        .registerConverter(WebAddress.class, WebAddress::parse)
+        .registerConverter(SnapshotId.class, SnapshotId::parse)
+        .registerConverter(int.class, text -> Math.toIntExact(wholeNumber(text, 32)))
+        .registerConverter(Integer.class, text -> Math.toIntExact(wholeNumber(text, 32)))
+        .registerConverter(long.class, text -> wholeNumber(text, 64))
+        .registerConverter(Long.class, text -> wholeNumber(text, 64))
+        .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8))
+        .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
+        .setExecutionStrategy(Main::execute)
+        .setParameterExceptionHandler(Main::misused)
+        .setExecutionExceptionHandler((e, command, _) -> failed(e, command));
     int exitCode;
     try {
       exitCode = commandLine.execute(args);
@@ -113,6 +128,21 @@ public final class Main implements Runnable {
     // the stream's lock, and flushing would then wait forever.
     out.flush();
     return exitCode;
+  }
+
+  /** Refuses options that would be ignored, as in {@code snapshot --bank ADDRESS restore ID}. */
+  private static int execute(ParseResult parsed) {
+    ParseResult command = parsed.subcommand();
+    if (command != null && command.hasSubcommand()) {
+      CommandSpec last = command.subcommand().commandSpec();
+      for (OptionSpec option : command.matchedOptions()) {
+        Usage.require(
+            last,
+            option.inherited() || option.usageHelp(),
+            "%s can't come before %s".formatted(option.longestName(), last.name()));
+      }
+    }
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   private static CommandLine commandLine(String... args) {
@@ -196,7 +226,8 @@ public final class Main implements Runnable {
     int exitCode =
         switch (e) {
           case CommandException known -> known.exitCode();
-          case ConfigurationException _ -> ExitCode.CONFIGURATION;
+          case UnavailableException _ -> ExitCode.NETWORK;
+          case ConfigurationException _, EventLogException _ -> ExitCode.CONFIGURATION;
           case BackupException known ->
               switch (known.kind()) {
                 case INCOMPLETE -> ExitCode.INCOMPLETE;

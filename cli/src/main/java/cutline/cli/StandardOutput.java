@@ -11,7 +11,7 @@ final class StandardOutput extends OutputStream {
 
   /**
    * The error messages of Unix and Windows if the program that reads the output has ended, as in
-   * {@code cutline replay LOG | head}. This error is normal, so it isn't reported.
+   * {@code cutline check LOG | head}. This error is normal, so it isn't reported.
    */
   private static final List<String> READER_GONE =
       List.of("Broken pipe", "The pipe is being closed", "The pipe has been ended");

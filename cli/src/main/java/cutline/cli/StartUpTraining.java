@@ -1,6 +1,6 @@
 package cutline.cli;
 
-import cutline.cli.command.Protocol;
+import cutline.operations.Protocol;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

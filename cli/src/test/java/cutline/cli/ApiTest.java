@@ -66,7 +66,9 @@ class ApiTest {
   private static String publicOnly(List<String> classes) {
     StringWriter out = new StringWriter();
     List<String> arguments = new ArrayList<>(List.of("-public"));
-    classes.stream().sorted(Comparator.comparing(file -> file.replaceFirst(".*/classes/", ""))).forEach(arguments::add);
+    classes.stream()
+        .sorted(Comparator.comparing(file -> file.replaceFirst(".*/classes/", "")))
+        .forEach(arguments::add);
     ToolProvider javap = ToolProvider.findFirst("javap").orElseThrow();
     assertThat(
             javap.run(new PrintWriter(out), new PrintWriter(out), arguments.toArray(String[]::new)))

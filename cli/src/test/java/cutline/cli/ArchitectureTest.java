@@ -125,6 +125,8 @@ class ArchitectureTest {
         .definedBy(SERVICES_BANK)
         .layer("backup")
         .definedBy(BACKUP)
+        .layer("operations")
+        .definedBy("cutline.operations..")
         .layer("grader")
         .definedBy(GRADER)
         .layer("cli")
@@ -162,8 +164,12 @@ class ArchitectureTest {
         .mayOnlyAccessLayers("services", "runtime")
         .whereLayer("grader")
         .mayOnlyAccessLayers("trace", "runtime", "core")
+        .whereLayer("operations")
+        .mayOnlyAccessLayers(
+            "console", "bank", "trace", "tcp", "quic", "netty", "rocksdb", "runtime", "core")
         .whereLayer("cli")
         .mayOnlyAccessLayers(
+            "operations",
             "grader",
             "core",
             "runtime",

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.bank.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
-import cutline.cli.command.Protocol;
 import cutline.cli.testing.SocketBank;
+import cutline.operations.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -56,16 +56,7 @@ class CompletionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "snapshots, snapshots",
-    "st, status",
-    "k, kill",
-    "res, restart",
-    "ru, run",
-    "rep, replay",
-    "expo, export",
-    "cont, controller"
-  })
+  @CsvSource({"sn, snapshot", "cont, controller"})
   void completesCommands(String typed, String command) throws Exception {
     assertThat(offered("cutline", typed)).containsExactly(command);
   }

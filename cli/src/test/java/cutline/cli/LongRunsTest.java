@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.bank.BankConnection;
 import cutline.bank.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
-import cutline.cli.live.LocalBank;
+import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
+import cutline.operations.supervisor.LocalBank;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -51,7 +52,7 @@ class LongRunsTest {
   void branchesInSeparateProcesses(int branches) throws Exception {
     BankDefinition definition =
         BankDefinition.dealt(1_000L * branches, LocalBank.members(branches), SocketBank.TRAFFIC);
-    try (LocalBank bank = new LocalBank(definition, List.of(), _ -> {}, false)) {
+    try (LocalBank bank = new LocalBank(definition, Program.command(), List.of(), _ -> {}, false)) {
       bank.deal();
       try (BankConnection connection = bank.connect(SocketBank.TIMEOUT)) {
         run(() -> List.of(connection.snapshot("A", null)));

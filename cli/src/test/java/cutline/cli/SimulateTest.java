@@ -69,11 +69,11 @@ class SimulateTest {
     String log = directory.resolve("events.ndjson").toString();
     assertThat(Said.by("simulate", "--seeds=7..7", "--faults=none", "--log=" + log).exitCode())
         .isEqualTo(ExitCode.OK);
-    Said clean = Said.by("replay", log);
+    Said clean = Said.by("check", "--events", log);
     assertThat(clean.exitCode()).isEqualTo(ExitCode.OK);
     assertThat(clean.out()).contains("✓ consistent").doesNotContain("✗");
     Said.by("simulate", SEEDS, "--bug=state-recorded-late", "--channels=fifo", "--log=" + log);
-    Said guilty = Said.by("replay", log);
+    Said guilty = Said.by("check", "--events", log);
     assertThat(guilty.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     assertThat(guilty.out()).contains("✗ inconsistent");
   }

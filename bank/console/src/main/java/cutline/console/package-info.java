@@ -1,3 +1,4 @@
+/** Starts the web page for a live bank, a recorded log or a simulation. */
 @NullMarked
 package cutline.console;
 

@@ -4,8 +4,11 @@ import cutline.bank.config.Member;
 import cutline.core.ChannelOrder;
 import cutline.trace.LogHeader;
 import cutline.trace.Processes;
+import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 public record BankAddress(String id, long total, List<Member> members, ChannelOrder order) {
 
@@ -26,5 +29,14 @@ public record BankAddress(String id, long total, List<Member> members, ChannelOr
 
   public LogHeader logHeader() {
     return new LogHeader(id, new Processes(names()), null, total, order);
+  }
+
+  /** Returns the unresolved address of each member, by name. */
+  public Map<String, InetSocketAddress> sockets() {
+    Map<String, InetSocketAddress> sockets = new TreeMap<>();
+    for (Member member : members) {
+      sockets.put(member.name(), InetSocketAddress.createUnresolved(member.host(), member.port()));
+    }
+    return sockets;
   }
 }

@@ -1,8 +1,10 @@
 package cutline.bank;
 
+import cutline.bank.config.ClientsConfig;
 import cutline.bank.config.Member;
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.Rhythm;
 import cutline.bank.domain.Traffic;
 import cutline.bank.wire.InitBranch;
 import cutline.core.ChannelOrder;
@@ -12,6 +14,7 @@ import cutline.runtime.MalformedException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -256,5 +259,17 @@ public record BankDefinition(
 
   private static List<Long> shares(InitBranch request) {
     return request.getMembersList().stream().map(cutline.bank.wire.Member::getShare).toList();
+  }
+
+  /** A bank of clients. {@code random} chooses the seed if the configuration has none. */
+  public static BankDefinition of(ClientsConfig config, SecureRandom random) {
+    return joined(
+        config.clients().stream().map(ClientsConfig.Client::member).toList(),
+        config.clients().stream().map(ClientsConfig.Client::balance).toList(),
+        new Traffic(
+            new Rhythm.Regular(config.interval(), config.probability()),
+            config.delay(),
+            config.maxAmount(),
+            config.seed().orElseGet(random::nextLong)));
   }
 }

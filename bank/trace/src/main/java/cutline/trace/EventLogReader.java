@@ -32,7 +32,7 @@ public final class EventLogReader {
     return read(new TextLines(name, in));
   }
 
-  private static EventLog read(TextLines lines) throws EventLogException, IOException {
+  static EventLog read(TextLines lines) throws EventLogException, IOException {
     LogHeader header = null;
     List<Event> events = new ArrayList<>();
     long seq = 0;

@@ -27,7 +27,7 @@ public final class LocalLogReader {
     return TextLines.read(file, LocalLogReader::read);
   }
 
-  private static LocalLog read(TextLines lines) throws EventLogException, IOException {
+  static LocalLog read(TextLines lines) throws EventLogException, IOException {
     LocalLogReader reader = null;
     List<LocalEvent> all = new ArrayList<>();
     for (String text = lines.next(); text != null; text = lines.next()) {

@@ -70,6 +70,16 @@ final class TextLines {
     }
   }
 
+  /** Returns the schema that the next line names, if any, without consuming the line. */
+  @Nullable String schema() throws EventLogException, IOException {
+    in.mark(MAX_LINE + 1);
+    String text = next();
+    String schema = text == null ? null : LogLine.parse(where(), text).optionalText("schema");
+    in.reset();
+    line--;
+    return schema;
+  }
+
   /** Whether the file ended in the middle of the last line read, without a line break. */
   boolean isCutOff() {
     return cutOff;

@@ -1,6 +1,5 @@
 package cutline.cli.branch;
 
-import cutline.bank.ProcessEnvironment;
 import cutline.bank.domain.Bank;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.End;
@@ -8,33 +7,24 @@ import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.LibraryLog;
 import cutline.cli.command.Listening;
-import cutline.cli.command.Protocol;
+import cutline.cli.command.LogChoice;
 import cutline.cli.command.StoreChoice;
 import cutline.cli.command.TlsChoice;
 import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
-import cutline.cli.observe.LogChoice;
-import cutline.cli.running.RunningBanks;
-import cutline.cli.terminal.LineLog;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
+import cutline.operations.Protocol;
+import cutline.operations.member.BranchHost;
+import cutline.operations.member.HostedBranch;
+import cutline.operations.member.LineLog;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
-import cutline.runtime.Ticker;
-import cutline.runtime.Transport;
-import cutline.runtime.memory.MemoryNetwork;
-import cutline.runtime.node.SharedAddress;
 import java.io.IOException;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.stream.Stream;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -124,7 +114,6 @@ public final class BranchCommand implements Callable<Integer> {
       Signals.register("INT", () -> {});
     }
     End end = new End();
-    RunningBanks banks = new RunningBanks();
     List<HostedBranch> branches = new ArrayList<>();
     try (LineLog lines = LineLog.onStandardError();
         Network network = tls.open(protocol)) {
@@ -134,8 +123,8 @@ public final class BranchCommand implements Callable<Integer> {
         Store store = storeChoice.open(each + "-" + port, part, lines::line);
         branches.add(new HostedBranch(each, store, logChoice.open(part, lines::line)));
       }
-      SharedAddress address = new SharedAddress(start(branches, network, lines, banks, end));
-      Network.Server server = Listening.listen(network, bind, port, address);
+      BranchHost host = start(branches, network, lines, end);
+      Network.Server server = Listening.listen(network, bind, port, host.acceptor());
       try (server) {
         String where = protocol.at("" + server.address().getPort());
         branches.forEach(branch -> lines.line(branch.greeting(where)));
@@ -149,7 +138,7 @@ public final class BranchCommand implements Callable<Integer> {
       } finally {
         branches.forEach(branch -> lines.line(branch.stop()));
         branches.clear();
-        banks.remove();
+        host.unregister();
       }
     } finally {
       branches.forEach(HostedBranch::close);
@@ -177,41 +166,24 @@ public final class BranchCommand implements Callable<Integer> {
     Listening.check(spec, protocol, "--bind " + bind, bind, insecure || tls.isGiven());
   }
 
-  private SequencedMap<String, Transport.Acceptor> start(
-      List<HostedBranch> branches, Network network, LineLog lines, RunningBanks banks, End end)
+  private BranchHost start(List<HostedBranch> branches, Network network, LineLog lines, End end)
       throws CommandException {
-    MemoryNetwork inside = new MemoryNetwork();
-    SecureRandom random = new SecureRandom();
-    SequencedMap<String, Transport.Acceptor> acceptors = new LinkedHashMap<>();
-    // Use at most one thread per processor, because more threads would only compete with each
-    // other.
-    List<ScheduledExecutorService> threads =
-        Stream.generate(() -> storeChoice.executor(network.executor()))
-            .limit(Math.min(branches.size(), Runtime.getRuntime().availableProcessors()))
-            .toList();
+    BranchHost host =
+        new BranchHost(
+            network,
+            () -> storeChoice.executor(network.executor()),
+            new BranchHost.Options(bank, !quiet, ledger),
+            lines::line,
+            end::halted);
     for (HostedBranch branch : branches) {
-      ProcessEnvironment environment =
-          new ProcessEnvironment(
-              joined -> branch.transport(joined, inside, network),
-              network.order(),
-              branch.store,
-              Ticker.system(),
-              Clock.systemUTC(),
-              threads.get(acceptors.size() % threads.size()),
-              random::nextLong,
-              new BranchLog(branch.name, lines, banks, end, branch.eventLog),
-              !quiet,
-              ledger);
       try {
-        Transport.Acceptor acceptor = branch.start(environment, bank);
-        inside.listen(branch.name, acceptor);
-        acceptors.put(branch.name, acceptor);
+        host.start(branch);
       } catch (Store.StoreException e) {
         String part = branches.size() == 1 ? "" : branch.name;
         throw storeChoice.unusable(branch.name + "-" + port, part, e);
       }
     }
-    return acceptors;
+    return host;
   }
 
   private static void awaitEndOfInput(End end) {

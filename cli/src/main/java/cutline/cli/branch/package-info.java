@@ -1,3 +1,4 @@
+/** The command {@code branch}. */
 @NullMarked
 package cutline.cli.branch;
 

@@ -1,3 +1,4 @@
+/** The command {@code certificates}. */
 @NullMarked
 package cutline.cli.certificates;
 

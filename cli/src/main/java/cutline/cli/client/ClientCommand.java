@@ -3,35 +3,31 @@ package cutline.cli.client;
 import cutline.bank.BankDefinition;
 import cutline.bank.BankProcess;
 import cutline.bank.ProcessEnvironment;
+import cutline.bank.archive.Archivist;
 import cutline.bank.config.ClientsConfig;
 import cutline.bank.config.ClientsFile;
-import cutline.bank.config.ConfigurationException;
-import cutline.bank.config.DidYouMean;
 import cutline.bank.config.Member;
-import cutline.bank.domain.Rhythm;
-import cutline.bank.domain.Traffic;
-import cutline.cli.command.Addresses;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.End;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.LibraryLog;
 import cutline.cli.command.Listening;
-import cutline.cli.command.Protocol;
+import cutline.cli.command.LogChoice;
 import cutline.cli.command.SafeName;
 import cutline.cli.command.StoreChoice;
 import cutline.cli.command.TlsChoice;
 import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
-import cutline.cli.live.BankView;
-import cutline.cli.observe.LocalLogWriter;
-import cutline.cli.observe.LogChoice;
-import cutline.cli.running.RunningBanks;
 import cutline.cli.snapshots.ArchiveChoice;
-import cutline.cli.snapshots.Archivist;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.Prompt;
 import cutline.cli.terminal.Terminals;
+import cutline.cli.web.BankPage;
 import cutline.cli.web.WebChoice;
+import cutline.operations.Protocol;
+import cutline.operations.RunningBanks;
+import cutline.operations.log.LocalLogWriter;
+import cutline.operations.member.ClientLog;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
 import cutline.runtime.Ticker;
@@ -41,7 +37,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -117,7 +112,7 @@ public final class ClientCommand implements Callable<Integer> {
     ClientsConfig config = ClientsFile.read(file);
     Protocol protocol =
         transportChoice.chosen().or(() -> config.order().map(Protocol::of)).orElse(Protocol.TCP);
-    Member self = self(config);
+    Member self = config.member(id, file);
     // The configuration file overrides CUTLINE_TLS, because this variable names the certificate of
     // a program that controls a bank, not of a client.
     if (!spec.commandLine().getParseResult().hasMatchedOption("--tls")) {
@@ -131,7 +126,7 @@ public final class ClientCommand implements Callable<Integer> {
         address,
         insecure || tls.isGiven());
     SecureRandom random = new SecureRandom();
-    BankDefinition bank = bank(config, random).withOrder(protocol.order());
+    BankDefinition bank = BankDefinition.of(config, random).withOrder(protocol.order());
     Interrupts interrupts = new Interrupts();
     End end = new End();
     try (ClientConsole console = console(bank);
@@ -144,21 +139,21 @@ public final class ClientCommand implements Callable<Integer> {
               id,
               bank,
               new ProcessEnvironment(
-                  of -> network.transport(Addresses.of(of.members())),
+                  of -> network.transport(of.address().sockets()),
                   network.order(),
                   store,
                   Ticker.system(),
                   Clock.systemUTC(),
                   storeChoice.executor(network.executor()),
                   random::nextLong,
-                  new ClientLog(id, console::log, quiet, end, eventLog),
+                  new ClientLog(id, console::log, quiet, end::halted, eventLog),
                   true,
                   false));
       Archivist archivist = archiveChoice.archivist(console::log);
       ClientPrompt prompt = new ClientPrompt(process, timeout, archivist, console);
       CompletableFuture<Transport.Acceptor> acceptor = new CompletableFuture<>();
-      try (BankView _ =
-              BankView.open(
+      try (BankPage _ =
+              BankPage.open(
                   webChoice, tls, bank.address(), "clients", timeout, archivist, console::log);
           Network.Server server =
               Listening.listen(
@@ -223,34 +218,6 @@ public final class ClientCommand implements Callable<Integer> {
     }
     SnapshotTally tally = prompt.tally();
     return interrupts.wasCaught() ? tally.exitCode(interrupts.exitCode()) : tally.exitCode();
-  }
-
-  private Member self(ClientsConfig config) throws ConfigurationException {
-    List<Member> members = config.clients().stream().map(ClientsConfig.Client::member).toList();
-    for (Member member : members) {
-      if (member.name().equals(id)) {
-        return member;
-      }
-    }
-    List<String> ids = members.stream().map(Member::name).toList();
-    throw new ConfigurationException(
-        "%s: no client %s%s; the clients are %s"
-            .formatted(
-                file,
-                id,
-                DidYouMean.closest(id, ids).map(" (did you mean %s?)"::formatted).orElse(""),
-                String.join(", ", ids)));
-  }
-
-  private static BankDefinition bank(ClientsConfig config, SecureRandom random) {
-    return BankDefinition.joined(
-        config.clients().stream().map(ClientsConfig.Client::member).toList(),
-        config.clients().stream().map(ClientsConfig.Client::balance).toList(),
-        new Traffic(
-            new Rhythm.Regular(config.interval(), config.probability()),
-            config.delay(),
-            config.maxAmount(),
-            config.seed().orElseGet(random::nextLong)));
   }
 
   private static ClientConsole console(BankDefinition bank) throws IOException {

@@ -1,6 +1,6 @@
 package cutline.cli.client;
 
-import cutline.cli.terminal.LineLog;
+import cutline.operations.member.LineLog;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

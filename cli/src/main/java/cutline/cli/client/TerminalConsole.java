@@ -1,8 +1,8 @@
 package cutline.cli.client;
 
-import cutline.cli.terminal.LineLog;
 import cutline.cli.terminal.Prompt;
 import cutline.cli.terminal.Terminals;
+import cutline.operations.member.LineLog;
 import org.jspecify.annotations.Nullable;
 
 final class TerminalConsole implements ClientConsole {

@@ -1,3 +1,4 @@
+/** The command {@code client}, and the commands that you type at its prompt. */
 @NullMarked
 package cutline.cli.client;
 

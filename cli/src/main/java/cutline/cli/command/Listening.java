@@ -1,5 +1,6 @@
 package cutline.cli.command;
 
+import cutline.operations.Protocol;
 import cutline.runtime.Network;
 import cutline.runtime.Transport;
 import java.io.IOException;

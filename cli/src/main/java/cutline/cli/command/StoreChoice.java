@@ -1,5 +1,6 @@
 package cutline.cli.command;
 
+import cutline.operations.Protocol;
 import cutline.rocksdb.RocksDbStore;
 import cutline.runtime.ChannelOrderException;
 import cutline.runtime.OtherProcessException;

@@ -20,15 +20,15 @@ public final class ThisProgram {
 
   /**
    * Returns the command line that runs this program in a new process. The new process gets this
-   * JVM's flags; on Unix, only if this process was started with {@code -jar}.
+   * JVM's flags.
    */
-  public static List<String> command(List<String> arguments) {
+  public static List<String> command(String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(flags());
+    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.addAll(List.of("-cp", System.getProperty("java.class.path", ""), MAIN));
-    command.addAll(arguments);
+    command.addAll(List.of(arguments));
     return command;
   }
 
@@ -38,13 +38,5 @@ public final class ThisProgram {
     Path directory = Path.of(URI.create(location.toString())).resolveSibling("");
     return Optional.of(directory.resolve("../..").normalize())
         .filter(_ -> directory.endsWith("cli/target"));
-  }
-
-  private static List<String> flags() {
-    if (Platform.IS_WINDOWS) { // Windows doesn't tell Java the arguments of a process.
-      return ManagementFactory.getRuntimeMXBean().getInputArguments();
-    }
-    List<String> own = List.of(ProcessHandle.current().info().arguments().orElse(new String[0]));
-    return own.subList(0, Math.max(0, own.indexOf("-jar")));
   }
 }

@@ -1,8 +1,9 @@
 package cutline.cli.command;
 
-import cutline.netty.Credentials;
+import cutline.bank.config.ConfigurationException;
+import cutline.operations.Protocol;
+import cutline.operations.UnavailableException;
 import cutline.runtime.Network;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -21,23 +22,15 @@ public final class TlsChoice {
     directory = chosen;
   }
 
-  @Override
-  public String toString() {
-    return "" + directory;
+  public @Nullable Path directory() {
+    return directory;
   }
 
   public boolean isGiven() {
     return directory != null;
   }
 
-  public Network open(Protocol protocol) throws CommandException {
-    if (directory == null) {
-      return protocol.open();
-    }
-    try {
-      return protocol.open(new Credentials(directory));
-    } catch (UncheckedIOException e) {
-      throw new CommandException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()));
-    }
+  public Network open(Protocol protocol) throws ConfigurationException, UnavailableException {
+    return protocol.open(directory);
   }
 }

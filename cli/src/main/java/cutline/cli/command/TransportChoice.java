@@ -1,5 +1,6 @@
 package cutline.cli.command;
 
+import cutline.operations.Protocol;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;

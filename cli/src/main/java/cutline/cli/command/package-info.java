@@ -1,3 +1,4 @@
+/** What several commands share: options, exit codes and signals. */
 @NullMarked
 package cutline.cli.command;
 

@@ -6,20 +6,20 @@ import cutline.bank.ControllerException;
 import cutline.bank.ControllerLog;
 import cutline.bank.ControllerOptions;
 import cutline.bank.SnapshotProgress;
+import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BankSnapshot;
-import cutline.cli.command.Addresses;
-import cutline.cli.command.CommandException;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.Protocol;
-import cutline.cli.command.TlsChoice;
-import cutline.cli.running.RunningBanks;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.ProgressBar;
 import cutline.cli.terminal.Terminals;
 import cutline.cli.text.SnapshotText;
+import cutline.operations.Protocol;
+import cutline.operations.RunningBanks;
+import cutline.operations.UnavailableException;
 import cutline.runtime.Network;
 import cutline.runtime.Ticker;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
@@ -61,16 +61,16 @@ public final class BankRun implements ControllerLog {
   }
 
   public int run(
-      BankDefinition bank, TlsChoice tls, ControllerOptions options, Interrupts interrupts)
-      throws ControllerException, CommandException {
+      BankDefinition bank, @Nullable Path tls, ControllerOptions options, Interrupts interrupts)
+      throws ControllerException, ConfigurationException, UnavailableException {
     boolean interrupted = false;
     members = bank.members().size();
-    try (Network network = tls.open(Protocol.of(bank.order()));
+    try (Network network = Protocol.of(bank.order()).open(tls);
         Controller controller =
             new Controller(
                 bank,
                 options,
-                network.transport(Addresses.of(bank.members())),
+                network.transport(bank.address().sockets()),
                 Ticker.system(),
                 Clock.systemUTC(),
                 new SecureRandom().nextLong(),

@@ -5,6 +5,7 @@ import cutline.bank.BankDefinition;
 import cutline.bank.ControllerOptions;
 import cutline.bank.archive.ArchiveName;
 import cutline.bank.archive.ArchivedSnapshot;
+import cutline.bank.archive.Archivist;
 import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.config.BranchesFile;
 import cutline.bank.config.ConfigurationException;
@@ -14,15 +15,14 @@ import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.Protocol;
 import cutline.cli.command.TlsChoice;
 import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
-import cutline.cli.live.BankView;
-import cutline.cli.running.RunningBanks;
 import cutline.cli.snapshots.ArchiveChoice;
-import cutline.cli.snapshots.Archivist;
+import cutline.cli.web.BankPage;
 import cutline.cli.web.WebChoice;
+import cutline.operations.Protocol;
+import cutline.operations.RunningBanks;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -160,17 +160,17 @@ public final class ControllerCommand implements Callable<Integer> {
     Archivist archivist = choice.archivist(lines);
     BankAddress address = bank.address();
     ControllerOptions options = new ControllerOptions(count, interval, timeout, chosen);
-    try (BankView view =
-        BankView.open(webChoice, tls, address, "branches", timeout, archivist, lines)) {
+    try (BankPage page =
+        BankPage.open(webChoice, tls, address, "branches", timeout, archivist, lines)) {
       Consumer<BankSnapshot> told =
           snapshot -> {
             archivist.keep(bank.id(), snapshot);
-            if (view != null) {
-              view.decided(snapshot);
+            if (page != null) {
+              page.view().log().decided(snapshot);
             }
           };
       return new BankRun(System.out, System.err, json, new RunningBanks(), told)
-          .run(bank, tls, options, interrupts);
+          .run(bank, tls.directory(), options, interrupts);
     }
   }
 

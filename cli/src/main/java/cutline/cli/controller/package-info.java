@@ -1,3 +1,4 @@
+/** The command {@code controller}. */
 @NullMarked
 package cutline.cli.controller;
 

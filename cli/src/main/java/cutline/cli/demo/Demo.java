@@ -1,19 +1,21 @@
 package cutline.cli.demo;
 
 import cutline.bank.ControllerException;
+import cutline.bank.archive.Archivist;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.LibraryLog;
-import cutline.cli.live.BankCommands;
-import cutline.cli.live.CommandText;
-import cutline.cli.live.LocalBank;
-import cutline.cli.live.ShownLog;
 import cutline.cli.snapshots.ArchiveChoice;
-import cutline.cli.snapshots.Archivist;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.Prompt;
 import cutline.console.log.Notice;
+import cutline.console.log.WatchedLog;
+import cutline.operations.log.SavedRun;
+import cutline.operations.remote.BankCommands;
+import cutline.operations.remote.CommandText;
+import cutline.operations.supervisor.LocalBank;
+import cutline.operations.supervisor.Supervisor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,12 +37,16 @@ final class Demo implements BankCommands.Listener {
   private final LocalBank bank;
   private final @Nullable Prompt prompt;
   private final Colors colors;
-  private final ShownLog log;
+  private final WatchedLog log;
   private final Archivist archivist;
   private final SnapshotTally tally = new SnapshotTally();
 
   Demo(
-      LocalBank bank, @Nullable Prompt prompt, Colors colors, ShownLog log, ArchiveChoice archive) {
+      LocalBank bank,
+      @Nullable Prompt prompt,
+      Colors colors,
+      WatchedLog log,
+      ArchiveChoice archive) {
     this.bank = bank;
     this.prompt = prompt;
     this.colors = colors;
@@ -48,11 +54,11 @@ final class Demo implements BankCommands.Listener {
     this.archivist = archive.archivist(this::say);
   }
 
-  BankCommands acceptCommands() {
+  Supervisor acceptCommands() {
     bank.tell(this::say);
-    BankCommands commands = BankCommands.of(bank, MAX_WAIT, this);
-    log.log().setCommandHandler(commands);
-    return commands;
+    Supervisor supervisor = new Supervisor(bank, MAX_WAIT, this);
+    log.setCommandHandler(supervisor.commands());
+    return supervisor;
   }
 
   /**
@@ -70,7 +76,8 @@ final class Demo implements BankCommands.Listener {
     print(DemoText.opening(bank.definition()));
     print(List.of(DemoText.KEYS));
     boolean interrupted = false;
-    try (BankCommands commands = acceptCommands()) {
+    try (Supervisor supervisor = acceptCommands()) {
+      BankCommands commands = supervisor.commands();
       try {
         readCommands(commands);
       } catch (InterruptedException e) {
@@ -121,9 +128,7 @@ final class Demo implements BankCommands.Listener {
 
   private void save(String name, String again) {
     try {
-      print(
-          List.of(
-              "Saved %s (see ./cutline replay)".formatted(SavedRun.save(RUNS, name, log.log()))));
+      print(List.of("Saved %s (see ./cutline check)".formatted(SavedRun.save(RUNS, name, log))));
     } catch (IOException e) {
       print(List.of("The run could not be saved: " + e));
     }
@@ -149,14 +154,16 @@ final class Demo implements BankCommands.Listener {
 
   @Override
   public void notice(Notice notice) {
-    log.log().notice(notice);
+    log.notice(notice);
     print(DemoText.lines(notice));
   }
 
   @Override
-  public void progress(List<String> lines) {
+  public void progress(List<BankCommands.SlowSnapshot> snapshots) {
     if (prompt != null) {
-      prompt.showBelow(colors.faint(String.join("\n", lines)));
+      prompt.showBelow(
+          colors.faint(
+              snapshots.stream().map(DemoText::progress).collect(Collectors.joining("\n"))));
     }
   }
 
@@ -170,7 +177,7 @@ final class Demo implements BankCommands.Listener {
   }
 
   void keep(BankSnapshot snapshot) {
-    log.log().decided(snapshot);
+    log.decided(snapshot);
     archivist.keep(bank.definition().id(), snapshot);
   }
 }

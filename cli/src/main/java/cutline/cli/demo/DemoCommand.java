@@ -5,14 +5,10 @@ import cutline.bank.ControllerOptions;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.Protocol;
+import cutline.cli.command.ThisProgram;
 import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
 import cutline.cli.controller.BankRun;
-import cutline.cli.live.BankCommands;
-import cutline.cli.live.BranchLogs;
-import cutline.cli.live.LocalBank;
-import cutline.cli.live.ShownLog;
 import cutline.cli.snapshots.ArchiveChoice;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.Prompt;
@@ -20,6 +16,14 @@ import cutline.cli.terminal.Terminals;
 import cutline.cli.text.Figures;
 import cutline.cli.web.WebAddress;
 import cutline.cli.web.WebPage;
+import cutline.console.Console;
+import cutline.console.log.WatchedLog;
+import cutline.operations.Protocol;
+import cutline.operations.log.EventFile;
+import cutline.operations.log.LiveLog;
+import cutline.operations.supervisor.BranchLogs;
+import cutline.operations.supervisor.LocalBank;
+import cutline.operations.supervisor.Supervisor;
 import cutline.trace.LogHeader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +50,7 @@ import picocli.CommandLine.Spec;
       "Starts a demo bank for you to snapshot and break.",
       "Each branch is a separate process. The commands you can type are shown at the start."
     },
+    subcommands = {BranchProcessCommand.Kill.class, BranchProcessCommand.Restart.class},
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
 
@@ -104,7 +109,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--log",
       paramLabel = "FILE",
-      description = "Write an event log to FILE, for replay and export.")
+      description = "Write an event log to FILE, for check and export.")
   private @Nullable Path logFile;
 
   @Option(
@@ -168,19 +173,19 @@ public final class DemoCommand implements Callable<Integer> {
     Map<String, Long> opening = new HashMap<>();
     bank.names().forEach(name -> opening.put(name, bank.share(name)));
     Consumer<String> lines = System.err::println;
+    WatchedLog shown = LiveLog.watched("branches", header, opening);
     try (EventFile file = logFile == null ? null : new EventFile(logFile, header, lines);
-        ShownLog shown = new ShownLog(address, "branches", header, opening);
         BranchLogs logs =
-            new BranchLogs(
-                header, file == null ? shown.log()::add : file.andThen(shown.log()::add), lines);
-        LocalBank processes = new LocalBank(bank, BranchLogs.OPTIONS, logs::follow, tls)) {
-      WebPage page = shown.serve();
+            new BranchLogs(header, file == null ? shown::add : file.andThen(shown::add), lines);
+        LocalBank processes =
+            new LocalBank(bank, ThisProgram.command(), BranchLogs.OPTIONS, logs::follow, tls);
+        WebPage page = address.serve((at, keys) -> Console.of(at, keys, shown))) {
       if (page != null && open) {
         page.open();
       }
       List<String> head = new ArrayList<>();
       head.add(Figures.bankTitle(branches, total, chosen, protocol));
-      if (processes.tls().isGiven()) {
+      if (processes.tls() != null) {
         head.add("In other terminals: export CUTLINE_TLS=" + processes.tls());
       }
       head.addAll(page == null ? List.of() : page.lines());
@@ -223,10 +228,10 @@ public final class DemoCommand implements Callable<Integer> {
     return "./cutline " + typed + (seed == null ? " --seed " + chosen : "");
   }
 
-  private int takeSnapshots(LocalBank bank, long chosen, Interrupts interrupts, ShownLog shown)
+  private int takeSnapshots(LocalBank bank, long chosen, Interrupts interrupts, WatchedLog shown)
       throws Exception {
     Demo demo = new Demo(bank, null, Colors.NONE, shown, archive);
-    try (BankCommands _ = demo.acceptCommands()) {
+    try (Supervisor _ = demo.acceptCommands()) {
       return new BankRun(System.out, System.err, json, null, demo::keep)
           .run(
               bank.definition(),

@@ -3,10 +3,12 @@ package cutline.cli.demo;
 import cutline.bank.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.terminal.Colors;
+import cutline.cli.terminal.ProgressBar;
 import cutline.cli.text.Figures;
 import cutline.cli.text.SnapshotText;
 import cutline.console.log.Command;
 import cutline.console.log.Notice;
+import cutline.operations.remote.BankCommands;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,5 +108,11 @@ final class DemoText {
                 verdict.group().startsWith("✓")
                     ? colors.good(verdict.group())
                     : colors.bad(verdict.group())));
+  }
+
+  static String progress(BankCommands.SlowSnapshot slow) {
+    String bar =
+        ProgressBar.text("markers", slow.arrived(), slow.markers(), slow.elapsed().toNanos());
+    return "Snapshot %s from %s   %s".formatted(slow.id(), slow.id().initiator(), bar);
   }
 }

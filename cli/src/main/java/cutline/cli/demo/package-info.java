@@ -1,3 +1,4 @@
+/** The command {@code demo}, and its prompt. */
 @NullMarked
 package cutline.cli.demo;
 

@@ -3,6 +3,7 @@ package cutline.cli.scenario;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Usage;
+import cutline.operations.log.TextOutput;
 import cutline.simulation.scenario.CourseScenario;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,28 +2,21 @@ package cutline.cli.scenario;
 
 import cutline.bank.SnapshotJson;
 import cutline.bank.config.ConfigurationException;
-import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.web.WebChoice;
 import cutline.console.Console;
 import cutline.console.lesson.Scenario;
+import cutline.operations.log.TextOutput;
 import cutline.simulation.scenario.Caption;
 import cutline.simulation.scenario.Delays;
 import cutline.simulation.scenario.ScenarioRun;
 import cutline.simulation.scenario.ScenarioTopology;
 import cutline.simulation.scenario.Script;
 import cutline.simulation.scenario.SnapshotFile;
-import cutline.trace.Details;
-import cutline.trace.Event;
 import cutline.trace.EventJson;
 import cutline.trace.Violation;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -83,7 +76,7 @@ public final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--log",
       paramLabel = "FILE",
-      description = "Write an event log to FILE, for replay and export.")
+      description = "Write an event log to FILE, for check and export.")
   private @Nullable Path logFile;
 
   @Option(names = "--json", description = "One JSON object per snapshot (docs/formats.md).")
@@ -141,7 +134,7 @@ public final class RunCommand implements Callable<Integer> {
     }
     for (int number = 0; number < run.snapshots().size(); number++) {
       if (json) {
-        System.out.println(json(run, number));
+        System.out.println(SnapshotJson.line(run.bankSnapshot(number)));
       } else {
         System.out.print(number == 0 ? "" : "\n");
         System.out.print(SnapshotFile.text(number, run.snapshots().get(number)));
@@ -150,25 +143,5 @@ public final class RunCommand implements Callable<Integer> {
     for (Violation violation : run.verification().violations()) {
       System.err.println("✗ " + violation.sentence());
     }
-  }
-
-  /**
-   * Formats a scenario's snapshot like a snapshot of a bank. A token counts as a dollar, and a tick
-   * counts as a millisecond.
-   */
-  private static String json(ScenarioRun run, int number) {
-    List<Long> times =
-        run.log().events().stream()
-            .filter(event ->
-                event.details() instanceof Details.OfSnapshot details
-                    && details.snapshot().equals("" + number))
-            .map(Event::at)
-            .toList();
-    return SnapshotJson.line(
-        new BankSnapshot(
-            run.snapshots().get(number),
-            Objects.requireNonNull(run.log().header().total()),
-            Instant.EPOCH.plus(times.getFirst(), ChronoUnit.MICROS),
-            Duration.of(times.getLast() - times.getFirst(), ChronoUnit.MICROS)));
   }
 }

@@ -1,3 +1,4 @@
+/** The commands for scenario files: {@code run} and {@code generate}. */
 @NullMarked
 package cutline.cli.scenario;
 

@@ -2,11 +2,10 @@ package cutline.cli.simulate;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.ExitCode;
-import cutline.cli.scenario.TextOutput;
 import cutline.cli.terminal.ProgressBar;
+import cutline.operations.log.TextOutput;
 import cutline.simulation.BrokenLaw;
 import cutline.simulation.EventTrace;
-import cutline.simulation.Minimiser;
 import cutline.simulation.Mutation;
 import cutline.simulation.Outcome;
 import cutline.simulation.Search;
@@ -14,7 +13,8 @@ import cutline.simulation.SimulatedWorld;
 import cutline.simulation.bug.Bug;
 import cutline.simulation.plan.Channels;
 import cutline.simulation.plan.Fault;
-import cutline.simulation.plan.Plan;
+import cutline.simulation.scenario.SearchWorlds;
+import cutline.simulation.scenario.SimulationResult;
 import cutline.simulation.scenario.WorldFile;
 import cutline.trace.EventJson;
 import java.io.PrintStream;
@@ -82,7 +82,7 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--log",
       paramLabel = "FILE",
       description =
-          "Write an event log of the first violation (minimized) to FILE, for replay and export."
+          "Write an event log of the first violation (minimized) to FILE, for check and export."
               + " With a single seed, write its log even if there is no violation.")
   private @Nullable Path log;
 
@@ -141,16 +141,14 @@ public final class SimulateCommand implements Callable<Integer> {
     WorldFile kept = null;
     Search.Finding first = result.first();
     if (first != null) {
-      kept = smallest(search, planted, first);
+      kept = new SearchWorlds(search, planted).smallest(first);
       words.printf("%nSeed %d breaks the law %s:%n", first.seed(), first.broken().law());
       words.println("  " + first.broken().sentence() + "\n");
       words.println(kept.about().getFirst());
       tell(kept, kept.broken(), words);
       words.println("\nReproduce: " + kept.about().getLast());
     } else if (seeds.count() == 1) {
-      kept =
-          WorldFile.of(
-              List.of(command(search, seeds.from())), search.plan(seeds.from()), planted, null);
+      kept = new SearchWorlds(search, planted).of(seeds.from());
     }
     keep(kept);
     return first == null ? ExitCode.OK : ExitCode.INCONSISTENT;
@@ -169,29 +167,6 @@ public final class SimulateCommand implements Callable<Integer> {
             ? "No law was broken."
             : "A law was broken in %,d of %,d schedules."
                 .formatted(result.violations(), result.schedules()));
-  }
-
-  private WorldFile smallest(Search search, @Nullable Bug planted, Search.Finding found) {
-    Plan whole = search.plan(found.seed());
-    Plan small = Minimiser.minimise(whole, search.mutation(), found.broken().law());
-    return WorldFile.of(
-        List.of(
-            "Minimized to %d of %d planned operations:"
-                .formatted(small.operations().size(), whole.operations().size()),
-            command(search, found.seed())),
-        small,
-        planted,
-        SimulatedWorld.run(small, search.mutation().get(), null).broken());
-  }
-
-  private String command(Search search, long seed) {
-    return "cutline simulate --seeds %d..%d --faults %s --channels %s%s"
-        .formatted(
-            seed,
-            seed,
-            Fault.text(search.faults()),
-            search.channels(seed),
-            bug == null ? "" : " --bug " + bug);
   }
 
   private static void tell(WorldFile file, @Nullable BrokenLaw broken, PrintStream words) {

@@ -1,3 +1,4 @@
+/** The command {@code simulate}. */
 @NullMarked
 package cutline.cli.simulate;
 

@@ -1,5 +1,6 @@
 package cutline.cli.snapshots;
 
+import cutline.bank.archive.Archivist;
 import cutline.bank.archive.SnapshotArchive;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;

@@ -2,15 +2,16 @@ package cutline.cli.snapshots;
 
 import cutline.bank.BankConnection;
 import cutline.bank.SnapshotProgress;
+import cutline.bank.archive.Archivist;
 import cutline.bank.domain.BankSnapshot;
-import cutline.cli.attach.AttachCommand;
-import cutline.cli.attach.Attachment;
 import cutline.cli.command.CommandException;
+import cutline.cli.command.RunningBankCommand;
 import cutline.cli.command.Usage;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.ProgressBar;
 import cutline.cli.terminal.Terminals;
 import cutline.cli.text.SnapshotText;
+import cutline.operations.remote.RemoteBank;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,9 +20,16 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "snapshot",
-    description = "Takes a snapshot of a running bank.",
+    description = "Takes a snapshot of a running bank; lists or restores saved ones.",
+    subcommands = {
+      ArchiveCommand.ListCommand.class,
+      ArchiveCommand.ShowCommand.class,
+      ArchiveCommand.VerifyCommand.class,
+      RestoreCommand.class,
+      RecoverCommand.class
+    },
     mixinStandardHelpOptions = true)
-public final class SnapshotCommand extends AttachCommand {
+public final class SnapshotCommand extends RunningBankCommand {
 
   @Option(
       names = "--from",
@@ -47,16 +55,16 @@ public final class SnapshotCommand extends AttachCommand {
   }
 
   @Override
-  protected int run(Attachment attachment, Colors colors)
+  protected int run(RemoteBank remote, Colors colors)
       throws CommandException, InterruptedException {
     SnapshotTally tally = new SnapshotTally();
     Archivist archivist = choice.archivist(System.err::println);
-    try (BankConnection connection = attachment.connect(attachment.timeout())) {
-      String initiator = member("--from", from, connection, attachment.timeout());
+    try (BankConnection connection = remote.connect(remote.timeout())) {
+      String initiator = member("--from", from, connection, remote.timeout());
       for (int number = 1; number <= count && !System.out.checkError(); number++) {
         BankSnapshot snapshot = take(connection, initiator);
         System.out.println(SnapshotText.of(snapshot, json));
-        archivist.keep(attachment.bank().id(), snapshot);
+        archivist.keep(remote.bank().id(), snapshot);
         tally.add(snapshot);
       }
     }

@@ -1,3 +1,4 @@
+/** The command {@code snapshot}, and its subcommands for saved snapshots. */
 @NullMarked
 package cutline.cli.snapshots;
 

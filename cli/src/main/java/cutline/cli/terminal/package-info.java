@@ -1,3 +1,4 @@
+/** Colors, prompts and progress bars. */
 @NullMarked
 package cutline.cli.terminal;
 

@@ -1,6 +1,7 @@
 package cutline.cli.text;
 
-import cutline.cli.command.Protocol;
+import cutline.bank.BankAddress;
+import cutline.operations.Protocol;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -27,5 +28,10 @@ public final class Figures {
     return millis >= 1_000
         ? String.format(Locale.ROOT, "%.1f s", millis / 1_000)
         : String.format(Locale.ROOT, "%.1f ms", millis);
+  }
+
+  public static String members(BankAddress bank) {
+    int members = bank.members().size();
+    return members + (members == 1 ? " member" : " members");
   }
 }

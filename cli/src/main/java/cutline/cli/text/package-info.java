@@ -1,3 +1,4 @@
+/** Formats snapshots, numbers and tables for people to read. */
 @NullMarked
 package cutline.cli.text;
 

@@ -3,11 +3,11 @@ package cutline.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.command.ExitCode;
-import cutline.cli.running.RunningBanks;
 import cutline.cli.testing.ClientBank;
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
+import cutline.operations.RunningBanks;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,15 +5,15 @@ import static org.awaitility.Awaitility.await;
 import cutline.bank.BankDefinition;
 import cutline.bank.BankProcess;
 import cutline.bank.ProcessEnvironment;
+import cutline.bank.archive.Archivist;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Rhythm;
 import cutline.bank.domain.Traffic;
-import cutline.cli.command.End;
-import cutline.cli.observe.LocalLogWriter;
-import cutline.cli.snapshots.Archivist;
 import cutline.cli.testing.SocketBank;
 import cutline.core.ChannelOrder;
+import cutline.operations.log.LocalLogWriter;
+import cutline.operations.member.ClientLog;
 import cutline.runtime.Ticker;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.memory.MemoryStore;
@@ -81,7 +81,7 @@ final class MemoryClients implements AutoCloseable {
                 Clock.systemUTC(),
                 executor,
                 nonces::incrementAndGet,
-                new ClientLog(id, log::add, false, new End(), LocalLogWriter.NONE),
+                new ClientLog(id, log::add, false, (_, _) -> {}, LocalLogWriter.NONE),
                 true,
                 false));
     processes.put(id, process);

@@ -7,6 +7,7 @@ import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.netty.CertificateAuthority;
 import cutline.netty.Credentials;
+import cutline.operations.Protocol;
 import cutline.runtime.Connection;
 import cutline.runtime.Network;
 import cutline.runtime.Transport;
@@ -117,7 +118,7 @@ class FalsePeersTest {
       InetSocketAddress b =
           new InetSocketAddress(InetAddress.getLoopbackAddress(), programs.get(1).port());
       for (Path falsePeer : List.of(stranger, expired, certificates.resolve("C"), controller)) {
-        networks.add(protocol.open(new Credentials(falsePeer)));
+        networks.add(protocol.open(falsePeer));
       }
       networks.add(protocol.open());
       for (int i = 0; i < COUNT; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.Main;
 import cutline.cli.testing.Program;
+import cutline.operations.Protocol;
 import cutline.runtime.Network;
 import java.nio.file.Files;
 import java.nio.file.Path;

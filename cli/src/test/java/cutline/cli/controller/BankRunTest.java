@@ -7,14 +7,12 @@ import cutline.bank.BankDefinition;
 import cutline.bank.ControllerException;
 import cutline.bank.ControllerOptions;
 import cutline.bank.config.Member;
-import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.TlsChoice;
-import cutline.cli.running.RunningBanks;
 import cutline.cli.testing.Snapshots;
 import cutline.cli.testing.SocketBank;
 import cutline.core.SnapshotStatus;
+import cutline.operations.RunningBanks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -56,8 +54,8 @@ class BankRunTest {
     return new BankRun(stream(out), stream(err), json, null, _ -> {});
   }
 
-  private int exitCode(BankRun run) throws CommandException, ControllerException {
-    return run.run(branches.of(2_000), new TlsChoice(), options(2), new Interrupts());
+  private int exitCode(BankRun run) throws Exception {
+    return run.run(branches.of(2_000), null, options(2), new Interrupts());
   }
 
   private static ControllerOptions options(int count) {
@@ -140,8 +138,7 @@ class BankRunTest {
   @Test
   void refusesABankWithAnotherTotal() throws Exception {
     exitCode(run(false));
-    assertThatThrownBy(
-            () -> run(false).run(branches.of(3_000), new TlsChoice(), options(1), new Interrupts()))
+    assertThatThrownBy(() -> run(false).run(branches.of(3_000), null, options(1), new Interrupts()))
         .isInstanceOf(ControllerException.class)
         .hasMessageContaining(": this bank holds $2,000, not $3,000; use the same settings");
   }
@@ -159,8 +156,7 @@ class BankRunTest {
     BankRun run = new BankRun(stream(closed), stream(err), false, null, _ -> {});
     ControllerOptions endless =
         new ControllerOptions(null, Duration.ofHours(1), SocketBank.TIMEOUT, 1);
-    assertThat(run.run(branches.of(2_000), new TlsChoice(), endless, new Interrupts()))
-        .isEqualTo(ExitCode.OK);
+    assertThat(run.run(branches.of(2_000), null, endless, new Interrupts())).isEqualTo(ExitCode.OK);
     assertThat(err()).last().asString().startsWith("1 snapshot: 1 exact, ");
   }
 

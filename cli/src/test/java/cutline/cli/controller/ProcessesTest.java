@@ -3,11 +3,11 @@ package cutline.cli.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.command.ExitCode;
-import cutline.cli.command.Protocol;
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.Said;
 import cutline.cli.testing.SocketBank;
+import cutline.operations.Protocol;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

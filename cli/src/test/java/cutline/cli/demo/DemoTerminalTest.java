@@ -69,7 +69,7 @@ class DemoTerminalTest {
       assertThat(tmux.screen())
           .anyMatch(line -> line.startsWith("Snapshot B.1.1 from B   markers 2"))
           .contains(
-              "Saved ./cutline-runs/7/: cut.svg events.ndjson (see ./cutline replay)",
+              "Saved ./cutline-runs/7/: cut.svg events.ndjson (see ./cutline check)",
               "Reproduce: ./cutline demo --branches 2 --seed 7 --every 50ms --web off"
                   + " --delay");
     }

@@ -2,6 +2,7 @@ package cutline.cli.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.bank.archive.Archivist;
 import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.testing.Snapshots;

@@ -127,7 +127,7 @@ class SnapshotsRecoverTest {
   }
 
   private Said recover(String snapshot, String... names) {
-    List<String> words = new ArrayList<>(List.of("snapshots", "recover", snapshot));
+    List<String> words = new ArrayList<>(List.of("snapshot", "recover", snapshot));
     for (String name : names) {
       words.add(directory.resolve(name).toString());
     }

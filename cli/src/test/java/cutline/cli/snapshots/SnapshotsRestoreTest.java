@@ -37,7 +37,7 @@ class SnapshotsRestoreTest {
   }
 
   private Said snapshots(String command, String... more) {
-    List<String> words = new ArrayList<>(List.of("snapshots", command));
+    List<String> words = new ArrayList<>(List.of("snapshot", command));
     words.addAll(List.of(more));
     words.addAll(List.of("--archive", directory.toString()));
     return Said.by(words.toArray(String[]::new));
@@ -76,7 +76,7 @@ class SnapshotsRestoreTest {
 
   private static void failed(Said said, int exitCode, String line) {
     assertThat(said.out()).isEmpty();
-    assertThat(said.err()).isEqualTo("cutline snapshots restore: " + line + "\n");
+    assertThat(said.err()).isEqualTo("cutline snapshot restore: " + line + "\n");
     assertThat(said.exitCode()).isEqualTo(exitCode);
   }
 
@@ -128,7 +128,7 @@ class SnapshotsRestoreTest {
     assertThat(said.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
     assertThat(said.out()).isEmpty();
     assertThat(said.err())
-        .startsWith("cutline snapshots restore: the snapshot was not restored: ")
+        .startsWith("cutline snapshot restore: the snapshot was not restored: ")
         .contains(first)
         .hasLineCount(1);
     assertThat(archive().names()).hasSize(21);

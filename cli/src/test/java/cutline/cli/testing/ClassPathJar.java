@@ -1,7 +1,6 @@
 package cutline.cli.testing;
 
 import cutline.cli.Main;
-import cutline.cli.RecentClasses;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +8,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.Attributes;
@@ -87,24 +85,13 @@ public final class ClassPathJar {
       for (String each : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
         if (Files.exists(Path.of(each))) {
           Path entry = Path.of(each).toRealPath();
-          boolean isPicocli = entry.getFileName().toString().startsWith("picocli");
-          jars.add(Files.isDirectory(entry) ? jar(entry) : isPicocli ? recent(entry) : entry);
+          jars.add(Files.isDirectory(entry) ? jar(entry) : entry);
         }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return jars;
-  }
-
-  /**
-   * Converts the jar's classes to the current class file format, because the JVM can't cache
-   * classes in older formats.
-   */
-  private static Path recent(Path jar) throws IOException {
-    Path copy = Files.copy(jar, temporary(".jar"), StandardCopyOption.REPLACE_EXISTING);
-    RecentClasses.main(new String[] {copy.toString()});
-    return copy;
   }
 
   private static Path jar(Path classes) throws IOException {

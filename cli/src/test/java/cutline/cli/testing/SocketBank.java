@@ -13,9 +13,8 @@ import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
-import cutline.cli.command.Addresses;
-import cutline.cli.command.Protocol;
 import cutline.netty.ConnectionLimits;
+import cutline.operations.Protocol;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
@@ -88,7 +87,7 @@ public final class SocketBank implements AutoCloseable {
         server(
             name,
             new ProcessEnvironment(
-                bank -> network.transport(Addresses.of(bank.members())),
+                bank -> network.transport(bank.address().sockets()),
                 network.order(),
                 new MemoryStore(),
                 Ticker.system(),
@@ -152,7 +151,7 @@ public final class SocketBank implements AutoCloseable {
             new Controller(
                 bank,
                 options,
-                own.transport(Addresses.of(bank.members())),
+                own.transport(bank.address().sockets()),
                 Ticker.system(),
                 clock,
                 nonces.incrementAndGet(),

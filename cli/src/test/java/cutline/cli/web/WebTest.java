@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import cutline.bank.BankDefinition;
+import cutline.bank.archive.Archivist;
 import cutline.cli.command.TlsChoice;
-import cutline.cli.live.BankView;
-import cutline.cli.snapshots.Archivist;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.Said;
 import cutline.cli.testing.SocketBank;
@@ -98,8 +97,8 @@ class WebTest {
       Queue<String> told = new ConcurrentLinkedQueue<>();
       WebChoice choice =
           CommandLine.populateCommand(new WebChoice(), "--web", ":" + taken.getLocalPort());
-      try (BankView view =
-          BankView.open(
+      try (BankPage view =
+          BankPage.open(
               choice,
               new TlsChoice(),
               bank.address(),
@@ -133,7 +132,8 @@ class WebTest {
 
   @Test
   void showsAScenario() throws Exception {
-    String scenario = Path.of("../teaching/scenarios/concurrent").toAbsolutePath().normalize().toString();
+    String scenario =
+        Path.of("../teaching/scenarios/concurrent").toAbsolutePath().normalize().toString();
     try (Program run =
         Program.start(
             directory,

@@ -73,6 +73,6 @@ class Screenshots {
   private static void shoot(Page page, String seen, String name) throws IOException {
     page.locator(seen).first().waitFor();
     page.waitForTimeout(ANIMATION_TIME);
-    SmallPng.write(page.screenshot(), DIRECTORY.resolve(name + ".png"));
+    Files.write(DIRECTORY.resolve(name + ".png"), page.screenshot());
   }
 }

@@ -1,3 +1,4 @@
+/** Saves snapshots as signed files, and reads them back. */
 @NullMarked
 package cutline.bank.archive;
 

@@ -2,6 +2,7 @@ package cutline.bank.config;
 
 import cutline.bank.domain.DurationRange;
 import cutline.core.ChannelOrder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,4 +27,22 @@ public record ClientsConfig(
     Optional<String> tls) {
 
   public record Client(Member member, long balance) {}
+
+  /** Returns the client with this id. {@code file} is for the error message. */
+  public Member member(String id, Path file) throws ConfigurationException {
+    List<Member> members = clients.stream().map(Client::member).toList();
+    for (Member member : members) {
+      if (member.name().equals(id)) {
+        return member;
+      }
+    }
+    List<String> ids = members.stream().map(Member::name).toList();
+    throw new ConfigurationException(
+        "%s: no client %s%s; the clients are %s"
+            .formatted(
+                file,
+                id,
+                DidYouMean.closest(id, ids).map(" (did you mean %s?)"::formatted).orElse(""),
+                String.join(", ", ids)));
+  }
 }

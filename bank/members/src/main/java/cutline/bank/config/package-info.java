@@ -1,3 +1,4 @@
+/** Reads {@code branches.txt} and {@code config.json}, and explains mistakes in them. */
 @NullMarked
 package cutline.bank.config;
 

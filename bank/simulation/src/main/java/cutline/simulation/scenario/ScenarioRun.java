@@ -4,19 +4,25 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import cutline.bank.config.ConfigurationException;
+import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotResult;
 import cutline.trace.Collector;
+import cutline.trace.Details;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.LogHeader;
 import cutline.trace.Processes;
 import cutline.trace.Verdict;
 import cutline.trace.Verification;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,5 +123,24 @@ public record ScenarioRun(
     return verification.ofLog().isEmpty()
         && verification.verdicts().stream()
             .allMatch(verdict -> verdict.status() == Verdict.Status.CONSISTENT);
+  }
+
+  /**
+   * Returns a scenario's snapshot as a snapshot of a bank. A token counts as a dollar, and a tick
+   * counts as a millisecond.
+   */
+  public BankSnapshot bankSnapshot(int number) {
+    List<Long> times =
+        log().events().stream()
+            .filter(event ->
+                event.details() instanceof Details.OfSnapshot details
+                    && details.snapshot().equals("" + number))
+            .map(Event::at)
+            .toList();
+    return new BankSnapshot(
+        snapshots().get(number),
+        Objects.requireNonNull(log().header().total()),
+        Instant.EPOCH.plus(times.getFirst(), ChronoUnit.MICROS),
+        Duration.of(times.getLast() - times.getFirst(), ChronoUnit.MICROS));
   }
 }

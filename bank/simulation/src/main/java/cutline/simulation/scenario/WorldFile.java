@@ -118,12 +118,7 @@ public record WorldFile(
   }
 
   public static WorldFile parse(String file, String text) throws ConfigurationException {
-    if (!text.stripLeading().startsWith("{")) {
-      throw new Place(file, 1, 1)
-          .error(
-              "is not JSON; if an older version of cutline saved this file, save it again with"
-                  + " `simulate --save`");
-    }
+
     WorldFile world = json(file, 1, text, WorldFile.class);
     try {
       world.plan();

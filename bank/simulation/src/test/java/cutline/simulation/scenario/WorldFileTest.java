@@ -86,7 +86,6 @@ class WorldFileTest {
             + " \"SLEEPING\"",
         "recording-not-durable\" | no-bug\" | 21:10: Cannot deserialize value of type Bug from",
         "\"at\":388.000522 | \"at\":1e9 | 1:1: Partition[",
-        "{ | seed 10 { | 1:1: is not JSON; if an older version of cutline saved this",
       })
   void invalidWorldIsRejectedWithThePlaceOfTheError(String right, String wrong, String message)
       throws Exception {

@@ -1,4 +1,4 @@
-/** JMH benchmarks of single components. To measure whole banks, use {@code cutline bench}. */
+/** JMH benchmarks of single components. To measure whole banks, use {@code verification/bench}. */
 @NullMarked
 package cutline.benchmarks;
 

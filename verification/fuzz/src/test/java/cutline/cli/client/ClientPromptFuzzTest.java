@@ -6,14 +6,14 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import cutline.bank.BankDefinition;
 import cutline.bank.BankProcess;
 import cutline.bank.ProcessEnvironment;
+import cutline.bank.archive.Archivist;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
-import cutline.cli.command.End;
-import cutline.cli.observe.LocalLogWriter;
-import cutline.cli.snapshots.Archivist;
 import cutline.core.ChannelOrder;
 import cutline.fuzz.Texts;
+import cutline.operations.log.LocalLogWriter;
+import cutline.operations.member.ClientLog;
 import cutline.runtime.Ticker;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.memory.MemoryStore;
@@ -47,7 +47,7 @@ class ClientPromptFuzzTest implements ClientConsole {
             List.of(new Member("1", "memory", 9_101), new Member("2", "memory", 9_102)),
             List.of(1_000L, 1_000L),
             TRAFFIC);
-    ClientLog log = new ClientLog("1", _ -> {}, true, new End(), LocalLogWriter.NONE);
+    ClientLog log = new ClientLog("1", _ -> {}, true, (_, _) -> {}, LocalLogWriter.NONE);
     MemoryNetwork network = new MemoryNetwork();
     process =
         new BankProcess(

@@ -1,0 +1,65 @@
+package cutline.operations.member;
+
+import cutline.bank.BankDefinition;
+import cutline.core.SnapshotId;
+import cutline.operations.RunningBanks;
+import cutline.operations.log.LocalLogWriter;
+import cutline.runtime.HaltCause;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+final class BranchLog extends MemberLog {
+
+  private final String name;
+  private final RunningBanks banks;
+
+  BranchLog(
+      String name,
+      Consumer<String> lines,
+      RunningBanks banks,
+      BiConsumer<HaltCause, String> halted,
+      LocalLogWriter eventLog) {
+    super(lines, halted, eventLog);
+    this.name = name;
+    this.banks = banks;
+  }
+
+  @Override
+  public void joined(BankDefinition bank) {
+    lines.accept(
+        "%s joined a bank with %d branches and a total of $%,d. Balance: $%,d"
+            .formatted(name, bank.members().size(), bank.total(), bank.share(name)));
+    banks.add(bank.address(), lines);
+  }
+
+  @Override
+  public void recovered(BankDefinition bank, long balance) {
+    lines.accept(
+        "%s resumed in a bank with %d branches and a total of $%,d. Balance: $%,d"
+            .formatted(name, bank.members().size(), bank.total(), balance));
+    banks.add(bank.address(), lines);
+  }
+
+  @Override
+  public void startedInEpoch(long epoch) {
+    lines.accept(
+        "%s: this bank has been restored %s"
+            .formatted(name, epoch == 1 ? "once" : "%,d times".formatted(epoch)));
+  }
+
+  @Override
+  public void sent(String to, long amount, long balance) {
+    lines.accept("%s sent $%,d to %s. Balance: $%,d".formatted(name, amount, to, balance));
+  }
+
+  @Override
+  public void received(String from, long amount, long balance) {
+    lines.accept("%s received $%,d from %s. Balance: $%,d".formatted(name, amount, from, balance));
+  }
+
+  @Override
+  public void restored(SnapshotId snapshot) {
+    lines.accept(
+        "All branches, including %s, were restored to snapshot %s".formatted(name, snapshot));
+  }
+}

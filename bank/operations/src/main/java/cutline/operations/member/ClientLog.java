@@ -1,0 +1,104 @@
+package cutline.operations.member;
+
+import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.BranchState;
+import cutline.bank.domain.Transfer;
+import cutline.core.LocalSnapshot;
+import cutline.core.SnapshotId;
+import cutline.operations.log.LocalLogWriter;
+import cutline.runtime.HaltCause;
+import cutline.runtime.Warning;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+public final class ClientLog extends MemberLog {
+
+  private static final String HINT =
+      "; compare the ids, ports and opening balances in their config.json";
+
+  private final String id;
+  private final boolean quiet;
+  private final Set<String> known = new HashSet<>();
+
+  public ClientLog(
+      String id,
+      Consumer<String> lines,
+      boolean quiet,
+      BiConsumer<HaltCause, String> halted,
+      LocalLogWriter eventLog) {
+    super(lines, halted, eventLog);
+    this.id = id;
+    this.quiet = quiet;
+  }
+
+  @Override
+  public void sent(String to, long amount, long balance) {
+    if (!quiet) {
+      lines.accept(
+          "Client %s sent $%,d dollar to Client %s. Balance: $%,d"
+              .formatted(id, amount, to, balance));
+    }
+  }
+
+  @Override
+  public void received(String from, long amount, long balance) {
+    if (!quiet) {
+      lines.accept(
+          "Client %s received $%,d dollar from Client %s. Balance: $%,d"
+              .formatted(id, amount, from, balance));
+    }
+  }
+
+  @Override
+  public void recorded(LocalSnapshot<BranchState, Transfer> part) {
+    if (!quiet && !part.id().initiator().equals(id)) {
+      lines.accept(
+          ("Client %1$s took part in snapshot %2$s from Client %3$s: balance $%4$,d,"
+                  + " $%5$,d on the fly to Client %1$s")
+              .formatted(
+                  id,
+                  part.id(),
+                  part.id().initiator(),
+                  part.state().balance(),
+                  BankSnapshot.sum(
+                      part.channels().values().stream().flatMap(Collection::stream).toList())));
+    }
+  }
+
+  @Override
+  public void restored(SnapshotId snapshot) {
+    lines.accept(
+        "All clients, including Client %s, were restored to snapshot %s.".formatted(id, snapshot));
+  }
+
+  @Override
+  public void connected(String member) {
+    super.connected(member);
+    known.add(member);
+    lines.accept("Client %s is online.".formatted(member));
+  }
+
+  @Override
+  public void disconnected(String member) {
+    super.disconnected(member);
+    lines.accept("Client %s is offline.".formatted(member));
+  }
+
+  /** Reports each member only once, although this client keeps trying to connect to it. */
+  @Override
+  public void unreachable(String member, String sentence) {
+    if (known.add(member)) {
+      lines.accept("Client %s is not online yet.".formatted(member));
+    }
+  }
+
+  @Override
+  public void warning(Warning warning) {
+    String sentence = warning.sentence();
+    String text = sentence.startsWith(id + " ") ? "Client " + sentence : sentence;
+    warnings.line(warning.kind() == Warning.Kind.WRONG_IDENTITY ? text + HINT : text);
+  }
+}

@@ -1,0 +1,23 @@
+package cutline.operations.remote;
+
+import cutline.bank.BankConnection;
+import java.time.Duration;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+
+@FunctionalInterface
+public interface BankConnector {
+
+  BankConnection connect(Duration timeout);
+
+  default BankConnection connectPresent(Duration timeout) {
+    return connect(timeout);
+  }
+
+  /**
+   * Returns the members that are known to be absent, with a reason such as {@code killed} for each.
+   */
+  default SequencedMap<String, String> absent() {
+    return new TreeMap<>();
+  }
+}

@@ -1,0 +1,123 @@
+package cutline.operations.remote;
+
+import cutline.bank.MemberObserver;
+import cutline.core.SnapshotId;
+import cutline.operations.log.LocalLogWriter;
+import cutline.trace.Details;
+import cutline.trace.LocalEvent;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+final class MemberView implements MemberObserver.Sink {
+
+  /**
+   * The maximum difference between a member's clock and this machine's clock, in microseconds. If
+   * the difference is larger, the member's times are ignored.
+   */
+  private static final long MAX_CLOCK_ERROR = Duration.ofDays(1).toNanos() / 1_000;
+
+  /**
+   * If a member restored snapshots while it wasn't observed, at most this many restores are added
+   * to the log afterwards.
+   */
+  private static final long MAX_MISSED_RESTORES = 64;
+
+  private final String member;
+  private final LongUnaryOperator startEpoch;
+  private final Consumer<LocalEvent> log;
+  private final Consumer<String> notices;
+  private @Nullable Long balance;
+  private boolean wasObserved;
+  private boolean isUnreachable;
+  private String lastRefusal = "";
+  private long epoch;
+  private long viewStart;
+
+  /**
+   * {@code startEpoch} receives the member's epoch, and returns the epoch in which the bank's log
+   * starts. {@code log} receives events whose times are in microseconds since 1970.
+   */
+  MemberView(
+      String member,
+      LongUnaryOperator startEpoch,
+      Consumer<LocalEvent> log,
+      Consumer<String> notices) {
+    this.member = member;
+    this.startEpoch = startEpoch;
+    this.log = log;
+    this.notices = notices;
+  }
+
+  @Override
+  public void started(long opening, long newEpoch, @Nullable SnapshotId restored) {
+    long now = LocalLogWriter.now();
+    String reason = wasObserved ? "it was not observed for a while" : "its log starts here";
+    if (!wasObserved) {
+      viewStart = startEpoch.applyAsLong(newEpoch);
+      epoch = Math.min(viewStart, newEpoch);
+    }
+    for (long missed = Math.min(newEpoch - epoch, MAX_MISSED_RESTORES); missed > 0; missed--) {
+      restored(now, String.valueOf(restored), opening);
+    }
+    epoch = newEpoch;
+    add(now, new Details.Gap(reason, opening));
+    wasObserved = true;
+    lastRefusal = "";
+  }
+
+  @Override
+  public void resumed() {
+    if (isUnreachable) {
+      isUnreachable = false;
+      add(LocalLogWriter.now(), new Details.Restart(balance));
+      notices.accept(member + " is online.");
+    }
+  }
+
+  @Override
+  public void event(LocalEvent event) {
+    switch (event.details()) {
+      case Details.Restore(String snapshot, Long after) -> restored(event.at(), snapshot, after);
+      case Details details -> add(event.at(), details);
+    }
+  }
+
+  /**
+   * Adds a restore to the log. If the restore happened before the start of the log, adds a {@link
+   * Details.Gap} instead.
+   */
+  private void restored(long at, String snapshot, @Nullable Long after) {
+    epoch++;
+    add(
+        at,
+        epoch <= viewStart
+            ? new Details.Gap("it restored snapshot " + snapshot, after)
+            : new Details.Restore(snapshot, after));
+  }
+
+  @Override
+  public void unreachable(String reason) {
+    if (!isUnreachable) {
+      isUnreachable = true;
+      add(LocalLogWriter.now(), new Details.Kill());
+      notices.accept("%s can't be observed: %s.".formatted(member, reason));
+    }
+  }
+
+  @Override
+  public void refused(String reason) {
+    if (!reason.equals(lastRefusal)) {
+      lastRefusal = reason;
+      notices.accept("%s can't be observed: %s.".formatted(member, reason));
+    }
+  }
+
+  private void add(long at, Details details) {
+    long now = LocalLogWriter.now();
+    balance = details.balance() == null ? balance : details.balance();
+    boolean isCredible = at > now - MAX_CLOCK_ERROR && at < now + MAX_CLOCK_ERROR;
+    log.accept(new LocalEvent(member, isCredible ? at : now, details));
+  }
+}

@@ -1,0 +1,40 @@
+package cutline.operations.remote;
+
+import cutline.bank.BankAddress;
+import cutline.bank.BankConnection;
+import cutline.runtime.Network;
+import cutline.runtime.Ticker;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A running bank and the network for reaching it. {@code supervisor} is the socket on which a demo
+ * accepts commands for its branches, or {@code null} if the bank doesn't belong to a demo.
+ */
+public record RemoteBank(
+    Network network, BankAddress bank, @Nullable Path supervisor, Duration timeout)
+    implements AutoCloseable {
+
+  private static final SecureRandom NONCES = new SecureRandom();
+
+  /**
+   * Opens a connection to the bank. Connections aren't thread-safe, so each thread needs its own.
+   */
+  public BankConnection connect(Duration timeout) {
+    return new BankConnection(
+        bank,
+        network.transport(bank.sockets()),
+        timeout,
+        Ticker.system(),
+        Clock.systemUTC(),
+        NONCES.nextLong());
+  }
+
+  @Override
+  public void close() {
+    network.close();
+  }
+}

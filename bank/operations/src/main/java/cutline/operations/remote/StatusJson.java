@@ -1,0 +1,66 @@
+package cutline.operations.remote;
+
+import cutline.bank.RecordJson;
+import cutline.bank.config.Member;
+import cutline.bank.wire.OpenSnapshot;
+import cutline.bank.wire.Status;
+import cutline.operations.Protocol;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This record is printed as JSON, so the names of its fields belong to the format {@code
+ * cutline.status/1} (docs/formats.md).
+ */
+public record StatusJson(
+    String schema, String bank, long total, String transport, List<MemberStatus> members) {
+
+  record MemberStatus(
+      String name,
+      String host,
+      int port,
+      String state,
+      @Nullable Long balance,
+      @Nullable Long sent,
+      @Nullable Long received,
+      @Nullable Integer setAside,
+      @Nullable Long connected,
+      @Nullable Integer peers,
+      @Nullable List<String> openSnapshots,
+      @Nullable String reason) {
+
+    static MemberStatus of(Member member, BankStatus status) {
+      Status said = status.statuses().get(member.name());
+      return new MemberStatus(
+          member.name(),
+          member.host(),
+          member.port(),
+          said == null ? "unreachable" : BankStatus.state(said),
+          get(said, Status::getBalance),
+          get(said, Status::getSent),
+          get(said, Status::getReceived),
+          get(said, BankStatus::setAside),
+          get(said, BankStatus::connected),
+          get(said, Status::getPeersCount),
+          get(said, known -> known.getOpenList().stream().map(OpenSnapshot::getSnapshot).toList()),
+          status.reasons().get(member.name()));
+    }
+
+    private static <T> @Nullable T get(@Nullable Status said, Function<Status, T> what) {
+      return said == null ? null : what.apply(said);
+    }
+  }
+
+  public static String line(BankStatus status) {
+    return RecordJson.line(
+        new StatusJson(
+            "cutline.status/1",
+            status.bank().id(),
+            status.bank().total(),
+            Protocol.of(status.bank().order()).word(),
+            status.bank().members().stream()
+                .map(member -> MemberStatus.of(member, status))
+                .toList()));
+  }
+}

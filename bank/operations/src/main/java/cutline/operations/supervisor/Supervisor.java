@@ -1,0 +1,175 @@
+package cutline.operations.supervisor;
+
+import cutline.bank.BankAddress;
+import cutline.bank.BankConnection;
+import cutline.bank.wire.Peer;
+import cutline.bank.wire.Status;
+import cutline.console.log.Command;
+import cutline.console.log.Notice;
+import cutline.operations.RunningBanks;
+import cutline.operations.UnavailableException;
+import cutline.operations.remote.BankCommands;
+import cutline.operations.remote.BankCommands.Refusal;
+import cutline.operations.remote.CommandText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Kills and restarts the branches of a {@link LocalBank} for its user, from any terminal. */
+public final class Supervisor implements BankCommands.Processes, AutoCloseable {
+
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  private final LocalBank local;
+  private final BankAddress bank;
+  private final BankCommands.Listener listener;
+  private final BankCommands commands;
+  private final RunningBanks banks = new RunningBanks();
+  private @Nullable SupervisorSocket otherTerminals;
+
+  /** {@code timeout} is how long a snapshot waits for a branch. */
+  public Supervisor(LocalBank local, Duration timeout, BankCommands.Listener listener) {
+    this.local = local;
+    this.bank = local.definition().address();
+    this.listener = listener;
+    this.commands = new BankCommands(bank, local, this, timeout, listener);
+    try {
+      listen();
+      banks.add(bank);
+    } catch (IOException e) {
+      listener.notice(Notice.of("Other terminals can't find this bank: " + e.getMessage()));
+    }
+  }
+
+  private void listen() throws IOException {
+    try {
+      otherTerminals = new SupervisorSocket(banks.socket(), this::answer);
+    } catch (UnsupportedOperationException e) {
+      listener.notice(
+          Notice.of(
+              "Other terminals can't kill or restart branches, because this system has no Unix"
+                  + " sockets."));
+    }
+  }
+
+  public BankCommands commands() {
+    return commands;
+  }
+
+  private String answer(String line) {
+    try {
+      Command command = CommandText.parse(line, bank.names(), commands.isPaused());
+      Notice notice = command.kind().needsProcess() ? commands.carryOut(command) : null;
+      if (notice == null) {
+        return "no: expected kill NAME or restart NAME";
+      }
+      if (notice.done()) {
+        listener.notice(Notice.of("From another terminal: " + notice.text()));
+      }
+      return notice.done() ? notice.text() : "no: " + notice.text();
+    } catch (IllegalArgumentException e) {
+      return "no: " + e.getMessage();
+    } catch (InterruptedException e) {
+      return "no: the demo is ending";
+    }
+  }
+
+  @Override
+  public String kill(String branch) throws Refusal, InterruptedException {
+    if (!local.isAlive(branch)) {
+      throw new Refusal(branch + " is already dead");
+    }
+    local.kill(branch);
+    long held = channelsTo(branch).stream().mapToLong(Peer::getUnacknowledged).sum();
+    return "%1$s killed. The other branches keep $%2$,d for %1$s until it restarts."
+        .formatted(branch, held);
+  }
+
+  @Override
+  public String restart(String branch) throws Refusal, InterruptedException {
+    boolean isAlive = local.isAlive(branch);
+    if (isAlive && !local.absent().containsKey(branch)) {
+      throw new Refusal(branch + " is running");
+    }
+    int resent = channelsTo(branch).stream().mapToInt(Peer::getUnacknowledgedTransfers).sum();
+    try {
+      if (!isAlive) { // Otherwise, the branch is already starting.
+        local.start(branch);
+      }
+      local.awaitStart(branch);
+    } catch (IOException | UnavailableException e) {
+      throw new Refusal("%s cannot be started: %s".formatted(branch, e.getMessage()));
+    }
+    Status status = awaitConnections(branch);
+    if (status == null) {
+      throw new Refusal(branch + " was restarted but is not answering");
+    }
+
+    List<String> disconnected = disconnected(status);
+    return "%s recovered from its journal: %,d transfer%s resent, %s. Balance now: $%,d"
+        .formatted(
+            branch,
+            resent,
+            resent == 1 ? "" : "s",
+            disconnected.isEmpty()
+                ? "0 lost"
+                : "not yet connected to " + String.join(", ", disconnected),
+            status.getBalance());
+  }
+
+  private List<Peer> channelsTo(String branch) throws InterruptedException {
+    try (BankConnection connection = local.connectPresent(ANSWER_TIMEOUT)) {
+      return connection.statuses(ANSWER_TIMEOUT, true).values().stream()
+          .filter(status -> !status.getName().equals(branch))
+          .map(status -> peer(status, branch))
+          .toList();
+    }
+  }
+
+  private Peer peer(Status status, String other) {
+    return status.getPeers(
+        bank.names().stream()
+            .filter(name -> !name.equals(status.getName()))
+            .sorted()
+            .toList()
+            .indexOf(other));
+  }
+
+  /**
+   * Waits until a restarted branch has reconnected to all other running branches, because only then
+   * is it known which transfers have arrived. Returns {@code null} if the branch never answered.
+   */
+  private @Nullable Status awaitConnections(String branch) throws InterruptedException {
+    long deadline = System.nanoTime() + RECONNECT_TIMEOUT.toNanos();
+    Status status = null;
+    try (BankConnection connection = local.connectPresent(ANSWER_TIMEOUT)) {
+      while (System.nanoTime() < deadline && (status == null || !disconnected(status).isEmpty())) {
+        Thread.sleep(POLL_INTERVAL);
+        Status now = connection.statuses(ANSWER_TIMEOUT, false).get(branch);
+        status = now == null ? status : now;
+      }
+    }
+    return status;
+  }
+
+  private List<String> disconnected(Status status) {
+    Set<String> absent = local.absent().keySet();
+    return bank.names().stream()
+        .filter(name -> !name.equals(status.getName()) && !absent.contains(name))
+        .filter(name -> !peer(status, name).getConnected())
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    commands.close();
+    if (otherTerminals != null) {
+      otherTerminals.close();
+      banks.remove();
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package cutline.operations.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.bank.domain.BranchState;
+import cutline.bank.domain.Transfer;
+import cutline.core.LocalSnapshot;
+import cutline.core.SnapshotId;
+import cutline.operations.log.LocalLogWriter;
+import cutline.runtime.HaltCause;
+import cutline.runtime.Warning;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class ClientLogTest {
+
+  private final List<String> lines = new ArrayList<>();
+  private final Map<HaltCause, String> halts = new HashMap<>();
+  private final ClientLog log =
+      new ClientLog("1", lines::add, false, halts::put, LocalLogWriter.NONE);
+
+  private void recorded(String initiator, long... fromThree) {
+    TreeMap<String, List<Transfer>> channels = new TreeMap<>();
+    channels.put("2", List.of());
+    List<Transfer> transfers = new ArrayList<>();
+    for (long amount : fromThree) {
+      transfers.add(new Transfer(amount));
+    }
+    channels.put("3", transfers);
+    log.recorded(
+        new LocalSnapshot<>(new SnapshotId(initiator, 1, 1), "1", new BranchState(972), channels));
+  }
+
+  @Test
+  void logsTransfers() {
+    log.sent("3", 40, 1_960);
+    log.received("2", 1_200, 3_160);
+    assertThat(lines)
+        .containsExactly(
+            "Client 1 sent $40 dollar to Client 3. Balance: $1,960",
+            "Client 1 received $1,200 dollar from Client 2. Balance: $3,160");
+  }
+
+  @Test
+  void logsOtherClientsSnapshots() {
+    recorded("2", 30, 10);
+    recorded("3");
+    recorded("1", 5);
+    assertThat(lines)
+        .containsExactly(
+            "Client 1 took part in snapshot 2.1.1 from Client 2: balance $972, $40 on the fly to"
+                + " Client 1",
+            "Client 1 took part in snapshot 3.1.1 from Client 3: balance $972, $0 on the fly to"
+                + " Client 1");
+  }
+
+  @Test
+  void quietLeavesOutTransfers() {
+    ClientLog quiet = new ClientLog("1", lines::add, true, halts::put, LocalLogWriter.NONE);
+    quiet.sent("3", 40, 1_960);
+    quiet.received("2", 1_200, 3_160);
+    quiet.connected("2");
+    assertThat(lines).containsExactly("Client 2 is online.");
+  }
+
+  /** The client keeps trying to connect, and each attempt may fail for a different reason. */
+  @Test
+  void namesAnOfflineClientOnce() {
+    log.unreachable("2", "1 cannot reach 2: nothing is listening at 127.0.0.1:9102");
+    log.unreachable("3", "1 cannot reach 3: nothing is listening at 127.0.0.1:9103");
+    log.unreachable("2", "1 cannot reach 2: host x is unknown");
+    log.connected("2");
+    log.disconnected("2");
+    log.unreachable("2", "1 cannot reach 2: nothing is listening at 127.0.0.1:9102");
+    assertThat(lines)
+        .containsExactly(
+            "Client 2 is not online yet.",
+            "Client 3 is not online yet.",
+            "Client 2 is online.",
+            "Client 2 is offline.");
+  }
+
+  @Test
+  void warnsOnceAboutAClientOfAnotherBank() {
+    String why = "they belong to different systems (2 belongs to abc, 1 belongs to def)";
+    log.warning(
+        new Warning(
+            Warning.Kind.WRONG_IDENTITY,
+            "1 refused a connection from 2 (127.0.0.1:40001): " + why));
+    log.warning(
+        new Warning(
+            Warning.Kind.WRONG_IDENTITY,
+            "1 refused a connection from 2 (127.0.0.1:40002): " + why));
+    log.warning(new Warning(Warning.Kind.REFUSED, "something else"));
+    assertThat(lines)
+        .containsExactly(
+            "Client 1 refused a connection from 2 (127.0.0.1:40001): "
+                + why
+                + "; compare the ids, ports and opening balances in their config.json",
+            "something else");
+  }
+
+  @Test
+  void aClientThatMustNotContinueStops() {
+    log.halted(HaltCause.FENCED, "1 stops: a later incarnation of 1 is known");
+    assertThat(halts).containsEntry(HaltCause.FENCED, "1 stops: a later incarnation of 1 is known");
+  }
+}

@@ -1,0 +1,36 @@
+package cutline.operations.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WarningLinesTest {
+
+  private final List<String> lines = new ArrayList<>();
+  private long now;
+  private final WarningLines warnings = new WarningLines(lines::add, () -> now);
+
+  @Test
+  void skipsRepeatedWarnings() {
+    for (String warning : List.of("a", "a", "b", "a", "a")) {
+      warnings.line(warning);
+    }
+    assertThat(lines).containsExactly("a", "b", "a");
+  }
+
+  @Test
+  void printsTenWarningsPerSecond() {
+    for (int i = 0; i < 1_010; i++) {
+      warnings.line("" + i);
+    }
+    assertThat(lines).hasSize(10).endsWith("9");
+    now += Duration.ofSeconds(1).toNanos();
+    warnings.line("later");
+    warnings.line("and later");
+    assertThat(lines.subList(10, 12))
+        .containsExactly("later (earlier warnings suppressed: 1,000)", "and later");
+  }
+}

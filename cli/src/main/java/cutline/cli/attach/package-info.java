@@ -1,4 +1,0 @@
-@NullMarked
-package cutline.cli.attach;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package cutline.cli.bench;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package cutline.cli.chaos;
-
-import org.jspecify.annotations.NullMarked;

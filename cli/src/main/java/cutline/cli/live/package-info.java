@@ -1,4 +1,0 @@
-@NullMarked
-package cutline.cli.live;
-
-import org.jspecify.annotations.NullMarked;

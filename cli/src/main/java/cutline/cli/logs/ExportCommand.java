@@ -1,0 +1,101 @@
+package cutline.cli.logs;
+
+import cutline.bank.config.ConfigurationException;
+import cutline.cli.command.ExitCode;
+import cutline.console.web.Site;
+import cutline.operations.log.LogFile;
+import cutline.operations.log.TextOutput;
+import cutline.trace.EventJson;
+import cutline.trace.EventLog;
+import cutline.trace.EventLogException;
+import cutline.trace.EventLogReader;
+import cutline.trace.export.MermaidDiagram;
+import cutline.trace.export.ShiVizLog;
+import cutline.trace.export.SvgDiagram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "export",
+    description = "Draws an event log, or converts it for another program.",
+    mixinStandardHelpOptions = true)
+public final class ExportCommand implements Callable<Integer> {
+
+  enum Format {
+    svg,
+    json,
+    shiviz,
+    mermaid,
+    site
+  }
+
+  @Parameters(index = "0", paramLabel = "LOG", description = "An event log (docs/formats.md).")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--format",
+      paramLabel = "svg|json|shiviz|mermaid|site",
+      required = true,
+      description = {
+        "svg: a space-time diagram. json: the log as one document. shiviz: a log for ShiViz.",
+        "mermaid: a sequence diagram of the events around a cut.",
+        "site: the web page with all lessons, as files that need no server."
+      })
+  private Format format = Format.svg;
+
+  @Option(
+      names = "--snapshot",
+      paramLabel = "ID",
+      description = "The snapshot to show if the whole log doesn't fit (default: the first).")
+  private @Nullable String snapshot;
+
+  @Option(
+      names = "--output",
+      paramLabel = "FILE",
+      description =
+          "The file to write (default: standard output). For a site, a directory (default: site).")
+  private @Nullable Path output;
+
+  @Override
+  public Integer call() throws ConfigurationException, EventLogException {
+    EventLog log = EventLogReader.read(file);
+    if (snapshot != null && !log.mentions(snapshot)) {
+      throw new ConfigurationException(file + ": no snapshot " + snapshot);
+    }
+    if (format == Format.site) {
+      Path directory = output == null ? Path.of("site") : output;
+      if (Files.exists(directory) && !Files.exists(directory.resolve("data/index.js"))) {
+        throw new ConfigurationException(
+            directory + " already exists and isn't an earlier export; choose a new directory");
+      }
+      try {
+        Site.write(directory, "A recorded bank", log);
+      } catch (IOException e) {
+        throw LogFile.failed(directory, e);
+      } catch (ArithmeticException e) {
+        throw new ConfigurationException(file + ": the sum of its amounts is too large", e);
+      }
+      return ExitCode.OK;
+    }
+    String text =
+        switch (format) {
+          case svg -> SvgDiagram.of(log, snapshot);
+          case json -> EventJson.document(log);
+          case shiviz -> ShiVizLog.of(log);
+          case mermaid -> MermaidDiagram.of(log, snapshot);
+          case site -> throw new IllegalStateException("a site is not a single text");
+        };
+    if (output == null) {
+      System.out.print(text);
+    } else {
+      TextOutput.write(output, text);
+    }
+    return ExitCode.OK;
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package cutline.cli.observe;
-
-import org.jspecify.annotations.NullMarked;

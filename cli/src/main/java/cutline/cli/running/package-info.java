@@ -1,4 +1,0 @@
-@NullMarked
-package cutline.cli.running;
-
-import org.jspecify.annotations.NullMarked;

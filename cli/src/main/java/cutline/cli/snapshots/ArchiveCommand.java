@@ -1,0 +1,161 @@
+package cutline.cli.snapshots;
+
+import cutline.bank.RecordJson;
+import cutline.bank.archive.ArchiveName;
+import cutline.bank.archive.ArchivedSnapshot;
+import cutline.bank.archive.SnapshotArchive;
+import cutline.bank.config.ConfigurationException;
+import cutline.bank.domain.BankSnapshot;
+import cutline.cli.command.CommandException;
+import cutline.cli.command.ExitCode;
+import cutline.cli.terminal.Colors;
+import cutline.cli.text.SnapshotText;
+import cutline.cli.text.TextTable;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The commands that only read the archive of snapshots. */
+abstract class ArchiveCommand implements Callable<Integer> {
+
+  static final String ID = "The snapshot's id, such as A.1.7, or an unambiguous prefix of it.";
+
+  @Option(names = "--json", description = "One JSON object per snapshot (docs/formats.md).")
+  boolean json;
+
+  @Mixin private ArchiveChoice choice = new ArchiveChoice();
+
+  @Override
+  public Integer call() throws CommandException, ConfigurationException {
+    return run(choice.archive());
+  }
+
+  abstract int run(SnapshotArchive archive) throws ConfigurationException;
+
+  @Command(
+      name = "list",
+      description = "Lists archived snapshots, oldest first.",
+      mixinStandardHelpOptions = true)
+  static final class ListCommand extends ArchiveCommand {
+
+    @Override
+    int run(SnapshotArchive archive) throws ConfigurationException {
+      List<ArchivedSnapshot> snapshots = new ArrayList<>();
+      for (ArchiveName name : archive.names()) {
+        try {
+          snapshots.add(archive.read(name));
+        } catch (ConfigurationException e) {
+          System.err.println(e.getMessage() + "; skipped");
+        }
+      }
+      snapshots.sort(Comparator.comparing(each -> each.snapshot().startedAt()));
+      if (json) {
+        snapshots.forEach(each -> System.out.println(each.json()));
+      } else if (snapshots.isEmpty()) {
+        System.out.println("No snapshots in %s.".formatted(archive.directory()));
+      } else {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("SNAPSHOT", "TAKEN", "BALANCES", "IN FLIGHT", "TOTAL"));
+        snapshots.forEach(each -> rows.add(row(each)));
+        TextTable.lines(rows).forEach(System.out::println);
+      }
+      return ExitCode.OK;
+    }
+
+    private static List<String> row(ArchivedSnapshot archived) {
+      BankSnapshot snapshot = archived.snapshot();
+      return List.of(
+          archived.id().toString(),
+          snapshot.startedAt().truncatedTo(ChronoUnit.SECONDS).toString(),
+          "$%,d".formatted(snapshot.balanceTotal()),
+          "$%,d".formatted(snapshot.inFlightTotal()),
+          "$%,d".formatted(snapshot.total()));
+    }
+  }
+
+  @Command(
+      name = "show",
+      description = "Shows an archived snapshot.",
+      mixinStandardHelpOptions = true)
+  static final class ShowCommand extends ArchiveCommand {
+
+    @Parameters(index = "0", paramLabel = "ID", description = ID)
+    private String id = "";
+
+    @Override
+    int run(SnapshotArchive archive) throws ConfigurationException {
+      ArchivedSnapshot archived = archive.read(archive.find(id, null));
+      System.out.println(
+          json ? archived.json() : String.join("\n", SnapshotText.lines(archived.snapshot())));
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(
+      name = "verify",
+      description = {
+        "Checks that archived snapshots add up and carry your signature.",
+        "The exit code is 1 if anything is wrong."
+      },
+      mixinStandardHelpOptions = true)
+  static final class VerifyCommand extends ArchiveCommand {
+
+    private record Verification(
+        String schema, String file, String id, boolean ok, @Nullable String reason) {}
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+        arity = "0..*",
+        paramLabel = "ID",
+        description = "The snapshots to check (default: all).")
+    private @Nullable List<String> ids;
+
+    @Override
+    int run(SnapshotArchive archive) throws ConfigurationException {
+      List<ArchiveName> names = new ArrayList<>();
+      if (ids == null) {
+        names.addAll(archive.names());
+      } else {
+        for (String id : ids) {
+          names.add(archive.find(id, null));
+        }
+      }
+      Colors colors = Colors.chosen(spec);
+      int bad = 0;
+      for (ArchiveName name : names) {
+        String reason = null;
+        try {
+          var _ = archive.verify(name);
+        } catch (ConfigurationException e) {
+          reason = e.getMessage();
+          bad++;
+        }
+        System.out.println(
+            json
+                ? RecordJson.line(
+                    new Verification(
+                        "cutline.verification/1", name.file(), name.id(), reason == null, reason))
+                : "%s  %s"
+                    .formatted(
+                        name.qualified(),
+                        reason == null ? colors.good("ok") : colors.bad("BAD") + " " + reason));
+      }
+      if (!json) {
+        System.out.println(
+            "%,d snapshot%s: %,d ok, %,d bad"
+                .formatted(names.size(), names.size() == 1 ? "" : "s", names.size() - bad, bad));
+      }
+      return bad == 0 ? ExitCode.OK : ExitCode.INCONSISTENT;
+    }
+  }
+}

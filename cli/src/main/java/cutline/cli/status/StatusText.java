@@ -1,0 +1,81 @@
+package cutline.cli.status;
+
+import cutline.bank.config.Member;
+import cutline.bank.wire.Status;
+import cutline.cli.command.HostPort;
+import cutline.cli.terminal.Colors;
+import cutline.cli.text.Figures;
+import cutline.cli.text.TextTable;
+import cutline.operations.Protocol;
+import cutline.operations.remote.BankStatus;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+
+final class StatusText {
+
+  private static final List<String> HEADINGS =
+      List.of(
+          "member", "address", "state", "balance", "sent", "received", "connected", "snapshots");
+  private static final int FIGURES = HEADINGS.indexOf("balance");
+
+  private StatusText() {}
+
+  static List<String> lines(BankStatus status, Colors colors) {
+    List<List<String>> rows = new ArrayList<>(List.of(HEADINGS));
+    status.bank().members().forEach(member -> rows.add(row(member, status, colors)));
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "Bank of %s · total $%,d".formatted(Figures.members(status.bank()), status.bank().total()));
+    TextTable.lines(rows, FIGURES).forEach(line -> lines.add("  " + line));
+    lines.set(1, colors.faint(lines.get(1)));
+    status
+        .statuses()
+        .forEach((name, said) -> {
+          int setAside = BankStatus.setAside(said);
+          if (setAside > 0) {
+            lines.add(
+                colors.bad(
+                    "%s has set aside %,d invalid transfer%s; see its log"
+                        .formatted(name, setAside, setAside == 1 ? "" : "s")));
+          }
+        });
+    lines.add(sum(status));
+    return lines;
+  }
+
+  private static List<String> row(Member member, BankStatus status, Colors colors) {
+    String address =
+        Protocol.of(status.bank().order()).at(HostPort.text(member.host(), member.port()));
+    Status said = status.statuses().get(member.name());
+    if (said == null) {
+      String reason = status.reasons().get(member.name());
+      return List.of(member.name(), address, colors.bad("not reachable (%s)".formatted(reason)));
+    }
+    String state = BankStatus.state(said);
+    return List.of(
+        member.name(),
+        address,
+        state.equals("started") ? colors.good(state) : colors.notable(state),
+        Figures.number(said.getBalance()),
+        Figures.number(said.getSent()),
+        Figures.number(said.getReceived()),
+        BankStatus.connected(said) + "/" + said.getPeersCount(),
+        String.valueOf(said.getOpenCount()));
+  }
+
+  private static String sum(BankStatus status) {
+    BigInteger balances =
+        status.statuses().values().stream()
+            .map(said -> BigInteger.valueOf(said.getBalance()))
+            .reduce(BigInteger.ZERO, BigInteger::add);
+    BigInteger total = BigInteger.valueOf(status.bank().total());
+    String sum = "balances add up to $%,d of $%,d".formatted(balances, total);
+    if (!status.reasons().isEmpty()) {
+      return "%s, without %s".formatted(sum, String.join(", ", status.reasons().keySet()));
+    }
+    return ("%s: %sthe members answered at different times;"
+            + " for an exact total, run `./cutline snapshot`")
+        .formatted(sum, balances.compareTo(total) < 0 ? "the rest is in flight, or " : "");
+  }
+}

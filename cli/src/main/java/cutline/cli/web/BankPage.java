@@ -1,0 +1,57 @@
+package cutline.cli.web;
+
+import cutline.bank.BankAddress;
+import cutline.bank.archive.Archivist;
+import cutline.bank.config.ConfigurationException;
+import cutline.cli.command.CommandException;
+import cutline.cli.command.TlsChoice;
+import cutline.console.Console;
+import cutline.operations.Protocol;
+import cutline.operations.UnavailableException;
+import cutline.operations.remote.BankView;
+import cutline.operations.remote.RemoteBank;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The web page of a bank whose members run in other processes. */
+public record BankPage(BankView view, WebPage page) implements AutoCloseable {
+
+  /**
+   * Returns {@code null} if the user doesn't want a page. {@code told} receives the links to the
+   * page.
+   */
+  public static @Nullable BankPage open(
+      WebChoice choice,
+      TlsChoice tls,
+      BankAddress bank,
+      String members,
+      Duration timeout,
+      Archivist archivist,
+      Consumer<String> told)
+      throws CommandException, ConfigurationException, UnavailableException {
+    if (!choice.address().isWanted()) {
+      return null;
+    }
+    RemoteBank remote = new RemoteBank(tls.open(Protocol.of(bank.order())), bank, null, timeout);
+    BankView view = new BankView(remote, members, archivist);
+    try {
+      view.start();
+      WebPage page =
+          Objects.requireNonNull(
+              choice.address().serve((at, keys) -> Console.of(at, keys, view.log())));
+      choice.tell(page, told);
+      return new BankPage(view, page);
+    } catch (Throwable e) {
+      view.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() {
+    view.close();
+    page.close();
+  }
+}

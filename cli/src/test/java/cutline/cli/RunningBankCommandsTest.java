@@ -1,0 +1,218 @@
+package cutline.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.bank.BankAddress;
+import cutline.bank.BankDefinition;
+import cutline.cli.command.ExitCode;
+import cutline.cli.testing.Said;
+import cutline.cli.testing.SocketBank;
+import cutline.operations.Protocol;
+import cutline.operations.RunningBanks;
+import cutline.operations.supervisor.SupervisorSocket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RunningBankCommandsTest {
+
+  private final RunningBanks banks = new RunningBanks();
+  private SocketBank branches;
+  private BankDefinition bank;
+
+  @BeforeEach
+  void start() throws Exception {
+    branches = new SocketBank(3);
+    bank = branches.of(4_000);
+    branches.takeExact(bank, 1);
+  }
+
+  @AfterEach
+  void close() {
+    banks.remove();
+    branches.close();
+  }
+
+  private BankAddress address() {
+    return bank.address();
+  }
+
+  private String member(int number) {
+    return "127.0.0.1:" + bank.members().get(number).port();
+  }
+
+  private static Said succeeded(Said said) {
+    assertThat(said.err()).isEmpty();
+    assertThat(said.exitCode()).isEqualTo(ExitCode.OK);
+    return said;
+  }
+
+  private static void assertFailed(Said said, int exitCode, String line) {
+    assertThat(said.out()).isEmpty();
+    assertThat(said.err()).isEqualTo(line + "\n");
+    assertThat(said.exitCode()).isEqualTo(exitCode);
+  }
+
+  @Test
+  void findsTheWholeBankThroughAnyMember() {
+    for (int number = 0; number < 3; number++) {
+      Said said = succeeded(Said.by("status", "--bank", member(number)));
+      assertThat(said.out()).startsWith("Bank of 3 members · total $4,000\n");
+    }
+  }
+
+  @Test
+  void findsTheOnlyBankWithoutAnOption() throws Exception {
+    banks.add(address());
+    assertThat(succeeded(Said.by("status")).out()).startsWith("Bank of 3 members");
+  }
+
+  @Test
+  void findsABankThatUsesUdp() throws Exception {
+    try (SocketBank unordered = new SocketBank(Protocol.UDP, 2)) {
+      BankDefinition other = unordered.of(7);
+      unordered.takeExact(other, 1);
+      String member = "127.0.0.1:" + other.members().getFirst().port();
+      Said said = succeeded(Said.by("snapshot", "--bank", member, "--transport", "udp"));
+      assertThat(said.out()).endsWith("total           7  ✓ exact\n");
+      banks.add(other.address());
+      assertThat(succeeded(Said.by("status")).out()).contains(member + " (UDP)  started");
+    }
+  }
+
+  @Test
+  void asksForAnOptionIfThereAreSeveralBanks() throws Exception {
+    banks.add(address());
+    Path other = Objects.requireNonNull(banks.socket().getParent()).resolveSibling("1");
+    assertThat(ProcessHandle.of(1)).as("the process 1 is always there").isPresent();
+    Files.write(
+        Files.createDirectories(other).resolve("bank"), List.of("f00d 7 udp", "X ::1 9091"));
+    try {
+      assertFailed(
+          Said.by("status"),
+          ExitCode.USAGE,
+          "cutline status: you are running several banks here; choose one:"
+              + " --bank [::1]:9091 --transport udp ($7, 1 member), --bank %s ($4,000, 3 members)"
+                  .formatted(member(0)));
+      succeeded(Said.by("status", "--bank", member(1)));
+    } finally {
+      RunningBanks.delete(other);
+    }
+  }
+
+  @Test
+  void aBranchWithoutAControllerIsNotABank() throws Exception {
+    try (SocketBank fresh = new SocketBank(1)) {
+      String where = "127.0.0.1:" + fresh.members().getFirst().port();
+      assertFailed(
+          Said.by("snapshot", "--bank", where),
+          ExitCode.CONFIGURATION,
+          "cutline snapshot: B0 is waiting for a controller and isn't part of a bank yet");
+    }
+  }
+
+  @Test
+  void reportsThatAStoppedBankDoesNotAnswer() throws Exception {
+    banks.add(address());
+    branches.close();
+    Said status = Said.by("status");
+    assertThat(status.exitCode()).isEqualTo(ExitCode.NETWORK);
+    assertThat(status.out())
+        .contains("B0      %s  not reachable (nothing is listening at %<s)".formatted(member(0)))
+        .endsWith("balances add up to $0 of $4,000, without B0, B1, B2\n");
+    assertFailed(
+        Said.by("snapshot"),
+        ExitCode.NETWORK,
+        "cutline snapshot: no member of the bank answered: B0: nothing is listening at %s, B1: nothing is listening at %s, B2: nothing is listening at %s"
+            .formatted(member(0), member(1), member(2)));
+  }
+
+  @Test
+  void takesAnExactSnapshot() {
+    Said said = succeeded(Said.by("snapshot", "--bank", member(0)));
+    assertThat(said.out()).startsWith("Snapshot B0.1.1 from B0   markers 6   ");
+    assertThat(said.out()).endsWith("total       4,000  ✓ exact\n");
+  }
+
+  @Test
+  void takesSeveralSnapshotsFromAChosenMember() {
+    Said said = succeeded(Said.by("snapshot", "--bank", member(0), "--from", "B2", "--count", "3"));
+    assertThat(said.out().lines().filter(line -> line.startsWith("Snapshot ")))
+        .hasSize(3)
+        .allMatch(line -> line.contains(" from B2 "));
+    assertThat(said.out().lines().filter(line -> line.endsWith("✓ exact"))).hasSize(3);
+  }
+
+  @Test
+  void printsASnapshotAsOneLineOfJson() {
+    Said said = succeeded(Said.by("snapshot", "--bank", member(0), "--json"));
+    assertThat(said.out().lines()).hasSize(1);
+    assertThat(said.out())
+        .startsWith("{\"schema\":\"cutline.snapshot/1\",\"id\":\"B0.")
+        .contains("\"total\":4000,\"expected\":4000,\"consistent\":true");
+  }
+
+  @Test
+  void refusesAnUnknownInitiator() {
+    assertFailed(
+        Said.by("snapshot", "--bank", member(0), "--from", "Z"),
+        ExitCode.USAGE,
+        "cutline snapshot: --from Z: no such member; the members are B0, B1, B2");
+  }
+
+  @Test
+  void printsTheStatusAsOneJsonObject() {
+    Said said = succeeded(Said.by("status", "--bank", member(0), "--json"));
+    assertThat(said.out().lines()).hasSize(1);
+    assertThat(said.out())
+        .startsWith(
+            "{\"schema\":\"cutline.status/1\",\"bank\":\"%s\",\"total\":4000,\"transport\":\"tcp\",\"members\":[{\"name\":\"B0\",\"host\":\"127.0.0.1\","
+                .formatted(bank.id()))
+        .contains("\"state\":\"started\"", "\"connected\":2,\"peers\":2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "restart"})
+  void killsAndRestartsOnlyBranchesOfADemo(String command) throws Exception {
+    String line =
+        "cutline demo %s: only the branches of a demo can be killed and restarted"
+            .formatted(command);
+    assertFailed(Said.by("demo", command, "B1", "--bank", member(0)), ExitCode.USAGE, line);
+    banks.add(address());
+    assertFailed(Said.by("demo", command, "B1"), ExitCode.USAGE, line);
+  }
+
+  private SupervisorSocket supervisor() throws IOException {
+    banks.add(address());
+    return new SupervisorSocket(
+        banks.socket(),
+        command ->
+            command.endsWith(" Z") ? "no: no branch is called Z" : "done: \"" + command + "\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "restart"})
+  void printsTheAnswerOfTheDemo(String command) throws Exception {
+    try (SupervisorSocket _ = supervisor()) {
+      assertThat(succeeded(Said.by("demo", command, "B1")).out())
+          .isEqualTo("done: \"%s B1\"\n".formatted(command));
+      assertThat(succeeded(Said.by("demo", command, "B1", "--bank", member(2))).out())
+          .isEqualTo("done: \"%s B1\"\n".formatted(command));
+      assertThat(succeeded(Said.by("demo", command, "B1", "--json")).out())
+          .isEqualTo(
+              "{\"schema\":\"cutline.command/1\",\"command\":\"%s\",\"branch\":\"B1\",\"answer\":\"done: \\\"%<s B1\\\"\"}\n"
+                  .formatted(command));
+      assertFailed(
+          Said.by("demo", command, "Z", "--json"),
+          ExitCode.USAGE,
+          "cutline demo %s: no branch is called Z".formatted(command));
+    }
+  }
+}

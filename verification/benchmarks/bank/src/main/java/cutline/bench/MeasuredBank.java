@@ -1,0 +1,153 @@
+package cutline.bench;
+
+import cutline.bank.BankConnection;
+import cutline.bank.BankDefinition;
+import cutline.bank.config.Member;
+import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.DurationRange;
+import cutline.bank.domain.Traffic;
+import cutline.bank.wire.Status;
+import cutline.cli.command.ThisProgram;
+import cutline.operations.remote.RemoteBank;
+import cutline.operations.supervisor.BranchProcess;
+import cutline.operations.supervisor.LocalBank;
+import cutline.runtime.Network;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+final class MeasuredBank implements AutoCloseable {
+
+  static final Traffic IDLE = Traffic.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 1);
+  static final Traffic FULL_LOAD = Traffic.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(10);
+  private static final long SHARE = 500_000_000L;
+
+  private final Setting setting;
+  private final @Nullable Path directory;
+  private final List<BranchProcess> processes = new ArrayList<>();
+  private final Network network;
+  private final BankConnection connection;
+  private int snapshots;
+
+  /** If {@code directory} is {@code null}, the branches keep their state in memory. */
+  MeasuredBank(Setting setting, int branches, @Nullable Path directory, Traffic traffic)
+      throws Exception {
+    this(setting, branches, branches, directory, 1, traffic);
+  }
+
+  MeasuredBank(
+      Setting setting,
+      int branches,
+      int jvms,
+      @Nullable Path directory,
+      int accounts,
+      Traffic traffic)
+      throws Exception {
+    this.setting = setting;
+    this.directory = directory == null ? null : Files.createTempDirectory(directory, "bank");
+    network = setting.tls().open(setting.protocol());
+    try {
+      for (int jvm = 0; jvm < jvms; jvm++) {
+        String names =
+            IntStream.iterate(jvm, branch -> branch < branches, branch -> branch + jvms)
+                .mapToObj(branch -> "B" + branch)
+                .collect(Collectors.joining(","));
+        processes.add(start(names, 0));
+      }
+      List<Member> members = new ArrayList<>();
+      for (BranchProcess process : processes) {
+        int port = process.awaitPort(TIMEOUT);
+        for (String name : process.name().split(",", -1)) {
+          members.add(new Member(name, "127.0.0.1", port));
+        }
+      }
+      BankDefinition bank =
+          BankDefinition.dealt(SHARE * branches, members, accounts, traffic)
+              .withOrder(setting.protocol().order());
+      LocalBank.deal(bank, network);
+      connection = new RemoteBank(network, bank.address(), null, TIMEOUT).connect(TIMEOUT);
+    } catch (Exception e) {
+      end();
+      throw e;
+    }
+  }
+
+  private BranchProcess start(String names, int port) throws IOException {
+    List<String> options = new ArrayList<>();
+    options.addAll(
+        directory == null
+            ? List.of("--store", "memory")
+            : List.of("--data", directory.resolve(names).toString()));
+    if (setting.tls().isGiven()) {
+      options.addAll(List.of("--tls", "" + setting.tls().directory()));
+    }
+    return BranchProcess.start(ThisProgram.command(), names, port, setting.protocol(), options);
+  }
+
+  long received() throws InterruptedException {
+    return all(connection.statuses(TIMEOUT, false)).stream().mapToLong(Status::getReceived).sum();
+  }
+
+  /**
+   * Resumes transfers if {@code on} is true. Otherwise, pauses transfers and waits until no money
+   * is in flight.
+   */
+  void load(boolean on) throws InterruptedException {
+    var _ = all(connection.pause(!on));
+    if (!on) {
+      // Take a snapshot to wait for the money in flight, because a snapshot completes only after
+      // all earlier transfers have arrived.
+      var _ = snapshot();
+    }
+  }
+
+  private List<Status> all(SequencedMap<String, Status> statuses) {
+    if (statuses.size() < connection.bank().members().size()) {
+      throw new IllegalStateException("a branch did not answer");
+    }
+    return List.copyOf(statuses.values());
+  }
+
+  Duration snapshot() throws InterruptedException {
+    List<String> names = connection.bank().names();
+    BankSnapshot snapshot = connection.snapshot(names.get(snapshots++ % names.size()), null);
+    if (!snapshot.snapshot().isComplete() || snapshot.isInconsistent()) {
+      throw new IllegalStateException("a snapshot is not exact: " + snapshot);
+    }
+    return snapshot.took();
+  }
+
+  Duration recover() throws Exception {
+    BranchProcess killed = processes.removeFirst();
+    killed.kill();
+    long start = System.nanoTime();
+    processes.addFirst(start(killed.name(), killed.awaitPort(TIMEOUT)));
+    @Nullable Status status = null;
+    while (status == null || status.getReceived() == 0) {
+      Thread.sleep(1);
+      status = connection.statuses(POLL_TIMEOUT, false).get(killed.name());
+    }
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+    end();
+  }
+
+  private void end() {
+    network.close();
+    processes.forEach(BranchProcess::requestEnd);
+    processes.forEach(BranchProcess::close);
+  }
+}

@@ -1,0 +1,101 @@
+package cutline.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.cli.testing.Program;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("long")
+@Timeout(300)
+class BenchTest {
+
+  private static final Pattern FIGURE =
+      Pattern.compile(
+          "\\{\"schema\":\"cutline.bench/1\",\"name\":\"([^\"]+)\",\"value\":([^,]+),\"unit\":\"[^\"]+\""
+              + ",\"samples\":\\d+(,\"transport\":\"udp\")?(,\"low\":[^,]+,\"high\":[^,]+)?}");
+
+  @TempDir private Path directory;
+  @TempDir private Path output;
+
+  private Map<String, Double> figures(String name, String... options) throws Exception {
+    List<String> arguments =
+        new ArrayList<>(List.of(name, "--seconds", "1", "--json", "--data", directory.toString()));
+    arguments.addAll(List.of(options));
+    List<String> lines;
+    try (Program bench =
+        Program.start(
+            output,
+            Map.of(),
+            Program.command(BenchCommand.class, arguments.toArray(String[]::new)))) {
+      assertThat(bench.process().waitFor()).as("%s", bench.err()).isZero();
+      lines = bench.out();
+    }
+    assertThat(directory).isEmptyDirectory();
+    Map<String, Double> figures = new TreeMap<>();
+    for (String line : lines) {
+      Matcher figure = FIGURE.matcher(line);
+      assertThat(figure.matches()).as(line).isTrue();
+      figures.put(figure.group(1), Double.valueOf(figure.group(2)));
+    }
+    return figures;
+  }
+
+  @Test
+  void measuresASnapshotAndItsFloor() throws Exception {
+    assertThat(figures("snapshot.idle.2"))
+        .containsOnlyKeys(
+            "snapshot.idle.2.p50",
+            "snapshot.idle.2.p99",
+            "snapshot.idle.2.max",
+            "floor.2.p50",
+            "floor.2.p99",
+            "floor.2.max")
+        .allSatisfy((_, value) -> assertThat(value).isPositive());
+  }
+
+  @Test
+  void measuresThePauseOfASnapshotAndOfAHaltedBank() throws Exception {
+    assertThat(figures("stop-the-world.1.p99"))
+        .containsKeys("pause.1.p99", "pause.1.without-snapshot.p99", "stop-the-world.1.p99")
+        .allSatisfy((_, value) -> assertThat(value).isPositive());
+  }
+
+  @Test
+  void measuresTransfersAtASteadyRate() throws Exception {
+    assertThat(figures("transfer.steady", "--transport", "udp"))
+        .containsOnlyKeys(
+            "transfer.steady.p50",
+            "transfer.steady.p99",
+            "transfer.steady.max",
+            "transfer.steady.cpu");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "transfers.durable.2, transfers.durable.2",
+    "transfers.snapshot-ratio, transfers.snapshot-ratio",
+    "floor.8.p50, floor.8.p50 floor.8.p99 floor.8.max"
+        + " snapshot.idle.8.p50 snapshot.idle.8.p99 snapshot.idle.8.max",
+    "snapshot.loaded, snapshot.loaded.4.p50 snapshot.loaded.4.p99 snapshot.loaded.4.max",
+    "snapshot.durable.4.p50, snapshot.durable.4.p50 snapshot.durable.4.p99 snapshot.durable.4.max",
+    "recovery, recovery.1000000",
+    "start-up.p50, start-up.p50"
+  })
+  void measuresOnlyWhatIsWanted(String name, String wanted) throws Exception {
+    assertThat(figures(name))
+        .containsOnlyKeys(wanted.split(" "))
+        .allSatisfy((_, value) -> assertThat(value).isPositive());
+  }
+}
