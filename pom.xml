@@ -59,6 +59,7 @@
 
     <!-- Libraries -->
     <hikaricp.version>7.0.2</hikaricp.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.2.4</jackson.version>
     <jmh.version>1.37</jmh.version>

@@ -14,6 +14,10 @@
   <name>Cutline: QUIC</name>
   <description>Channels over UDP, using QUIC</description>
 
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>

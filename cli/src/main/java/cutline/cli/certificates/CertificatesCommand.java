@@ -63,8 +63,8 @@ public final class CertificatesCommand implements Callable<Integer> {
   private int days;
 
   @Override
-  public Integer call() throws CommandException, InterruptedException {
-    Usage.require(spec, days >= 1, "--days must be at least 1");
+  public Integer call() throws CommandException {
+    Usage.require(spec, days >= 1 && days <= 36_500, "--days must be between 1 and 36500");
     try {
       CertificateAuthority authority = new CertificateAuthority(directory);
       for (String each : holders) {

@@ -83,7 +83,7 @@ class FalsePeersTest {
     Path controller = certificates.resolve("controller");
     authority.issue(controller, List.of("controller"), Set.of("administer"), 30);
     Path expired = certificates.resolve("expired");
-    authority.issue(expired, List.of("A"), Set.of(), 1, "-startdate", "-3d");
+    authority.issue(expired, List.of("A"), Set.of(), 0);
     Path stranger = directory.resolve("stranger");
     new CertificateAuthority(stranger).issue(stranger, List.of("A"), Set.of(), 30);
     Files.copy(

@@ -35,13 +35,20 @@ sealed interface Control {
 
   int HEAD = 4;
 
+  // The kinds of messages.
+  int OPEN = 1;
+  int OPENED = 2;
+  int FIRST = 3;
+  int ALIVE = 4;
+  int END = 5;
+
   default ByteBuf bytes(ByteBufAllocator allocator) {
     return switch (this) {
-      case Open() -> bytes(allocator, 1);
-      case Opened() -> bytes(allocator, 2);
-      case First(byte[] frame) -> bytes(allocator, 3, frame);
-      case Alive() -> bytes(allocator, 4);
-      case End(long streams) -> head(allocator, 5, Long.BYTES).writeLong(streams);
+      case Open() -> bytes(allocator, OPEN);
+      case Opened() -> bytes(allocator, OPENED);
+      case First(byte[] frame) -> bytes(allocator, FIRST, frame);
+      case Alive() -> bytes(allocator, ALIVE);
+      case End(long streams) -> head(allocator, END, Long.BYTES).writeLong(streams);
     };
   }
 
@@ -59,12 +66,12 @@ sealed interface Control {
     }
     int kind = in.getByte(in.readerIndex());
     int length = in.getUnsignedMedium(in.readerIndex() + 1);
-    int min = kind == 3 ? 1 : kind == 5 ? Long.BYTES : 0;
+    int min = kind == FIRST ? 1 : kind == END ? Long.BYTES : 0;
     int max =
         switch (kind) {
-          case 1, 2, 4 -> 0;
-          case 3 -> Connection.MAX_FRAME;
-          case 5 -> Long.BYTES;
+          case OPEN, OPENED, ALIVE -> 0;
+          case FIRST -> Connection.MAX_FRAME;
+          case END -> Long.BYTES;
           default -> throw new CorruptedFrameException("unknown control message kind " + kind);
         };
     if (length < min || length > max) {
@@ -77,14 +84,14 @@ sealed interface Control {
 
   private static Control read(int kind, ByteBuf in, int length) {
     return switch (kind) {
-      case 1 -> new Open();
-      case 2 -> new Opened();
-      case 3 -> {
+      case OPEN -> new Open();
+      case OPENED -> new Opened();
+      case FIRST -> {
         byte[] frame = new byte[length];
         in.readBytes(frame);
         yield new First(frame);
       }
-      case 4 -> new Alive();
+      case ALIVE -> new Alive();
       default -> new End(in.readLong());
     };
   }

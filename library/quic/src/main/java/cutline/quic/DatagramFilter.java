@@ -54,8 +54,8 @@ final class DatagramFilter extends ChannelDuplexHandler {
     openIds.add(admitted);
     connection
         .closeFuture()
-        .addListener(_ -> {
-          peers.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
+        .addListener(unused -> {
+          peers.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
           openIds.remove(admitted);
         });
   }

@@ -365,8 +365,8 @@ abstract class QuicConnection extends NettyConnection {
         closeIfComplete();
       }
       case Control.Alive() -> {}
-      case Control.Open(), Control.Opened() ->
-          throw new CorruptedFrameException("it opened the connection twice");
+      case Control.Open() -> throw new CorruptedFrameException("it opened the connection twice");
+      case Control.Opened() -> throw new CorruptedFrameException("it opened the connection twice");
     }
   }
 
@@ -421,10 +421,10 @@ abstract class QuicConnection extends NettyConnection {
   protected final void failed(Throwable cause) {
     super.failed(
         switch (cause) {
-          case QuicException _ -> new CorruptedFrameException(cause);
-          case SSLPeerUnverifiedException _ -> cause;
+          case QuicException unused -> new CorruptedFrameException(cause);
+          case SSLPeerUnverifiedException unused -> cause;
           // The exception does not say why the handshake failed, so assume the most likely reason.
-          case SSLException _ -> new SSLException("its certificate is not trusted here");
+          case SSLException unused -> new SSLException("its certificate is not trusted here");
           default -> cause;
         });
   }

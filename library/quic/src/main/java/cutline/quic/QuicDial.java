@@ -45,7 +45,7 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
         .addListener((Future<QuicChannel> connected) -> {
           if (connected.isSuccess()) {
             answered = true;
-            connected.getNow().closeFuture().addListener(_ -> socket.close());
+            connected.getNow().closeFuture().addListener(unused -> socket.close());
             connected.getNow().pipeline().get(DialedConnection.class).begin();
           } else {
             fail(connected.cause());
@@ -56,10 +56,10 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
 
   private String whyNot(Throwable cause) {
     return switch (cause) {
-      case PortUnreachableException _ -> "nothing is listening at " + peer;
-      case ConnectTimeoutException _ ->
+      case PortUnreachableException unused -> "nothing is listening at " + peer;
+      case ConnectTimeoutException unused ->
           peer + " did not answer within " + limits.connect().toMillis() + " ms";
-      case ClosedChannelException _ -> peer + " closed the connection before answering";
+      case ClosedChannelException unused -> peer + " closed the connection before answering";
       default -> "cannot reach " + peer + ": " + cause.getMessage();
     };
   }

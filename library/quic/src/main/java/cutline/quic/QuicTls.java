@@ -1,33 +1,27 @@
 package cutline.quic;
 
+import cutline.netty.CertifiedKey;
 import cutline.netty.Credentials;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import java.io.IOException;
-import java.io.InputStream;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.Objects;
-import javax.net.ssl.KeyManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the TLS settings, which QUIC always needs. Without credentials, all servers use a
- * certificate whose private key is part of this program, so anyone can impersonate a server.
+ * Creates the TLS settings, which QUIC always needs. Without credentials, a server makes up a
+ * certificate that nobody checks, so anyone can impersonate it.
  */
 final class QuicTls {
 
   private static final String PROTOCOL = "cutline/2";
-  private static final String ANYBODY = "anybody";
 
   private QuicTls() {}
 
   static QuicSslContext server(@Nullable Credentials credentials) {
     QuicSslContextBuilder builder =
         credentials == null
-            ? QuicSslContextBuilder.forServer(anybody(), ANYBODY)
+            ? anonymous()
             : QuicSslContextBuilder.forServer(
                     credentials.file(Credentials.KEY),
                     null,
@@ -51,16 +45,8 @@ final class QuicTls {
     return builder.applicationProtocols(PROTOCOL).build();
   }
 
-  private static KeyManagerFactory anybody() {
-    try (InputStream in = QuicTls.class.getResourceAsStream(ANYBODY + ".p12")) {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(Objects.requireNonNull(in), ANYBODY.toCharArray());
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, ANYBODY.toCharArray());
-      return keys;
-    } catch (IOException | GeneralSecurityException e) {
-      throw new AssertionError("the file is part of this program", e);
-    }
+  private static QuicSslContextBuilder anonymous() {
+    CertifiedKey throwaway = CertifiedKey.selfSigned("anybody");
+    return QuicSslContextBuilder.forServer(throwaway.key(), null, throwaway.certificate());
   }
 }

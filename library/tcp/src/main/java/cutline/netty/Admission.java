@@ -13,16 +13,20 @@ import java.util.concurrent.atomic.LongAdder;
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class Admission {
 
+  /** Gets each connection after its handshake. */
   public final Transport.Acceptor acceptor;
 
+  /** The limits for the server and for each of its connections. */
   public final ConnectionLimits limits;
 
+  /** Counts the connections that the server closes. */
   public final Rejections rejections;
 
   final ChannelGroup connections;
   final LongAdder asked = new LongAdder();
   private final AtomicInteger unproven = new AtomicInteger();
 
+  /** Admitted connections are added to {@code connections}. */
   public Admission(
       Transport.Acceptor acceptor,
       ChannelGroup connections,

@@ -3,116 +3,109 @@ package cutline.netty;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import cutline.runtime.files.PrivateFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import javax.naming.ldap.Rdn;
+import javax.security.auth.x500.X500Principal;
 
-/** Issues certificates for the processes of a bank, using the JDK's {@code keytool}. */
+/** Issues the {@link Credentials} of a system's processes. */
 public final class CertificateAuthority {
 
-  private static final String CA = "ca";
-  private static final String STORE = "ca.p12";
-  private static final int CA_DAYS = 3650;
+  private static final String ALIAS = "ca";
 
   /** The password needn't be secret, because the file's permissions protect the key. */
-  private static final String PASSWORD = "cutline";
+  private static final char[] PASSWORD = "cutline".toCharArray();
 
-  private final Path directory;
+  private final CertifiedKey authority;
 
-  /** Creates an authority if the directory doesn't contain one. */
-  public CertificateAuthority(Path directory) throws IOException, InterruptedException {
-    this.directory = directory;
-    Path store = directory.resolve(STORE);
-    if (!Files.exists(store)) {
-      Files.createDirectories(directory);
-      Path made = scratch(CA).resolve(STORE);
-      generate(made, CA, "CN=authority of a bank", CA_DAYS, "-ext", "bc:c=ca:true,pathlen:0");
-      PrivateFiles.tryRestrict(made);
-      PrivateFiles.restrict(Files.move(made, store));
-      Files.delete(made.getParent());
+  /** Reads the authority's key from {@code ca.p12} in a directory, or creates that file. */
+  public CertificateAuthority(Path directory) throws IOException {
+    Path file = directory.resolve("ca.p12");
+    try {
+      authority = Files.exists(file) ? read(file) : create(file);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(file + ": " + e.getMessage(), e);
     }
+  }
+
+  private static CertifiedKey read(Path file) throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD);
+    if (store.getKey(ALIAS, PASSWORD) instanceof ECPrivateKey key
+        && store.getCertificate(ALIAS) instanceof X509Certificate certificate) {
+      return new CertifiedKey(key, certificate);
+    }
+    throw new IOException(file + " wasn't created by Cutline; choose another directory");
+  }
+
+  private static CertifiedKey create(Path file) throws IOException, GeneralSecurityException {
+    CertifiedKey created = CertifiedKey.selfSigned("authority of a bank");
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry(
+        ALIAS, created.key(), PASSWORD, new X509Certificate[] {created.certificate()});
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    store.store(bytes, PASSWORD);
+    write(file, bytes.toByteArray());
+    PrivateFiles.restrict(file);
+    return created;
   }
 
   /**
-   * Writes a new key and certificate to {@code to}, and replaces existing files. {@code more}
-   * contains further options for {@code keytool}.
+   * Writes a new key and certificate to the directory {@code to}, and replaces existing files.
+   *
+   * @param names the processes that the owner may act as
+   * @param days how long the certificate is valid; with 0, it has already expired
    */
-  public void issue(
-      Path to, Collection<String> names, Collection<String> roles, int days, String... more)
-      throws IOException, InterruptedException {
+  public void issue(Path to, Collection<String> names, Collection<String> roles, int days)
+      throws IOException {
     List<String> subject = new ArrayList<>();
     names.forEach(name -> subject.add("CN=" + Rdn.escapeValue(name)));
     roles.forEach(role -> subject.add("OU=" + Rdn.escapeValue(role)));
-    Files.createDirectories(to);
-    // If this process is killed, a copy of the authority's key remains in the scratch directory.
-    // Don't create that directory inside `to`, which might be copied to another machine.
-    Path scratch = scratch("new");
-    Path store = Files.copy(directory.resolve(STORE), scratch.resolve(STORE));
-    List<String> options =
-        new ArrayList<>(List.of("-signer", CA, "-ext", "eku=serverAuth,clientAuth"));
-    options.addAll(List.of(more));
-    generate(store, "process", String.join(",", subject), days, options.toArray(String[]::new));
-    try (InputStream in = Files.newInputStream(store)) {
-      KeyStore made = KeyStore.getInstance("PKCS12");
-      made.load(in, PASSWORD.toCharArray());
-      byte[] key = made.getKey("process", PASSWORD.toCharArray()).getEncoded();
-      write(
-          scratch, to, Credentials.AUTHORITY, "CERTIFICATE", made.getCertificate(CA).getEncoded());
-      write(scratch, to, Credentials.KEY, "PRIVATE KEY", key);
-      write(
-          scratch,
-          to,
-          Credentials.CERTIFICATE,
-          "CERTIFICATE",
-          made.getCertificate("process").getEncoded());
-    } catch (GeneralSecurityException e) {
-      throw new IOException(directory.resolve(STORE) + ": " + e.getMessage(), e);
-    } finally {
-      Files.delete(store);
-      Files.delete(scratch);
+    CertifiedKey issued =
+        authority.issue(
+            new X500Principal(String.join(",", subject)),
+            Instant.now().plus(Duration.ofDays(days)));
+    try {
+      writePem(
+          to.resolve(Credentials.AUTHORITY), "CERTIFICATE", authority.certificate().getEncoded());
+      writePem(to.resolve(Credentials.KEY), "PRIVATE KEY", issued.key().getEncoded());
+      writePem(
+          to.resolve(Credentials.CERTIFICATE), "CERTIFICATE", issued.certificate().getEncoded());
+    } catch (CertificateEncodingException e) {
+      throw new AssertionError("both certificates were parsed from their encodings", e);
     }
   }
 
-  private Path scratch(String prefix) throws IOException {
-    Path scratch = Files.createTempDirectory(directory, prefix);
-    PrivateFiles.tryRestrict(scratch); // On Windows, a temporary directory isn't private yet.
-    return scratch;
-  }
-
-  private static void write(Path scratch, Path to, String name, String what, byte[] der)
-      throws IOException {
+  private static void writePem(Path file, String type, byte[] der) throws IOException {
     String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-    Path file = Files.createTempFile(scratch, name, "");
-    Files.writeString(
-        file, "-----BEGIN %1$s-----%n%2$s%n-----END %1$s-----%n".formatted(what, lines));
-    Files.move(file, to.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+    String pem = "-----BEGIN %1$s-----%n%2$s%n-----END %1$s-----%n".formatted(type, lines);
+    write(file, pem.getBytes(UTF_8), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private static void generate(
-      Path store, String alias, String subject, int days, String... options)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-genkeypair", "-alias", alias));
-    command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-dname", subject));
-    // The certificate is valid from yesterday, in case clocks differ.
-    command.addAll(List.of("-startdate", "-1d", "-validity", "" + (days + 1)));
-    command.addAll(List.of("-storetype", "PKCS12"));
-    command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
-    command.addAll(List.of(options));
-    Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(keytool.getInputStream().readAllBytes(), UTF_8);
-    if (keytool.waitFor() != 0) {
-      throw new IOException("keytool cannot create a certificate: " + output.strip());
+  /** Writes a draft first, so that a running process never reads half a file. */
+  private static void write(Path file, byte[] content, CopyOption... options) throws IOException {
+    Path directory = Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
+    Path draft = Files.createTempFile(directory, "draft", "");
+    try {
+      PrivateFiles.tryRestrict(draft); // On Windows, a temporary file isn't private yet.
+      Files.move(Files.write(draft, content), file, options);
+    } finally {
+      Files.deleteIfExists(draft);
     }
   }
 }

@@ -44,8 +44,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Credentials {
 
+  /** The name of the file with the authority's certificate. */
   public static final String AUTHORITY = "ca.crt";
+
+  /** The name of the file with this process's certificate. */
   public static final String CERTIFICATE = "tls.crt";
+
+  /** The name of the file with this process's private key, in PKCS #8 format. */
   public static final String KEY = "tls.key";
 
   /** TLS sessions expire quickly, so that a reconnecting peer must show its certificate again. */
@@ -58,6 +63,7 @@ public final class Credentials {
   /** The certificate in use, which may differ from the certificate in the file. */
   private volatile @Nullable X509Certificate used;
 
+  /** Doesn't read the directory yet; see {@link #current}. */
   public Credentials(Path directory) {
     this.directory = directory;
   }
@@ -72,6 +78,7 @@ public final class Credentials {
         .formatted(directory, CERTIFICATE, KEY, AUTHORITY, what);
   }
 
+  /** Returns the location of {@link #AUTHORITY}, {@link #CERTIFICATE} or {@link #KEY}. */
   public File file(String name) {
     return directory.resolve(name).toFile();
   }
@@ -127,6 +134,7 @@ public final class Credentials {
     }
   }
 
+  /** Returns settings that require each client to show a certificate from the authority. */
   public SslContext server() throws IOException {
     return common(
         SslContextBuilder.forServer(file(CERTIFICATE), file(KEY)).clientAuth(ClientAuth.REQUIRE));

@@ -13,10 +13,16 @@ public final class Frames {
 
   private static final int MAX_VARINT = 3;
 
+  /** Maximum size of a frame together with its length, in bytes. */
   public static final int MAX_SIZE = MAX_VARINT + Connection.MAX_FRAME;
 
   private Frames() {}
 
+  /**
+   * Returns how many bytes {@link #write} needs for all frames.
+   *
+   * @throws IllegalArgumentException if a frame is empty or too large
+   */
   public static int size(List<byte[]> frames) {
     int size = 0;
     for (byte[] frame : frames) {
@@ -29,11 +35,13 @@ public final class Frames {
     return size;
   }
 
+  /** Returns how many bytes {@link #write} needs for a frame. */
   public static int size(byte[] frame) {
     int length = frame.length;
     return (length < 1 << 7 ? 1 : length < 1 << 14 ? 2 : 3) + length;
   }
 
+  /** Appends a frame's length and content to a buffer. */
   public static void write(byte[] frame, ByteBuf out) {
     int rest = frame.length;
     while (rest > 0x7F) {

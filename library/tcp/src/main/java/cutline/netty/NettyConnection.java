@@ -61,6 +61,7 @@ public abstract class NettyConnection extends ChannelInboundHandlerAdapter imple
     maxUnread = bytes;
   }
 
+  /** Returns how many bytes the peer may leave unread. */
   protected final int maxUnread() {
     return maxUnread;
   }
@@ -72,10 +73,12 @@ public abstract class NettyConnection extends ChannelInboundHandlerAdapter imple
     }
   }
 
+  /** Returns whether the connection has started to close, or has closed. */
   public final boolean isClosing() {
     return closing.get();
   }
 
+  /** Closes the connection at once, because the peer has left this many bytes unread. */
   protected final void cutOff(long unread) {
     if (closing.compareAndSet(false, true)) {
       rejections.count(remote, Rejection.UNREAD, "it left " + unread + " bytes unread");
@@ -93,6 +96,7 @@ public abstract class NettyConnection extends ChannelInboundHandlerAdapter imple
     }
   }
 
+  /** Releases the queued frames, which can no longer be sent. May be called more than once. */
   protected abstract void discard();
 
   // The following methods run only on the channel's thread.
@@ -123,6 +127,7 @@ public abstract class NettyConnection extends ChannelInboundHandlerAdapter imple
     }
   }
 
+  /** Passes a frame to the receiver. Closes the connection if the receiver throws an exception. */
   public final void deliver(byte[] frame) {
     Transport.Receiver to = receiver;
     prove();
@@ -153,6 +158,7 @@ public abstract class NettyConnection extends ChannelInboundHandlerAdapter imple
     }
   }
 
+  /** Tells the receiver that the connection has ended, unless it already knows. */
   protected final void stopDelivering() {
     closing.set(true);
     prove();
@@ -185,6 +191,7 @@ public abstract class NettyConnection extends ChannelInboundHandlerAdapter imple
     failed(cause);
   }
 
+  /** Closes the connection at once. Logs the cause, unless it is an ordinary network error. */
   protected void failed(Throwable cause) {
     String unproven = Credentials.failure(cause);
     if (cause instanceof CorruptedFrameException) {

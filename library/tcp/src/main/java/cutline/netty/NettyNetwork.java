@@ -33,10 +33,13 @@ import org.jspecify.annotations.Nullable;
 /** A network that uses Netty. Each connection belongs to one of Netty's threads. */
 public abstract class NettyNetwork implements Network {
 
+  /** The limits for both dialed and accepted connections. */
   protected final ConnectionLimits limits;
 
+  /** Counts rejections of dialed connections. Each server has its own counts. */
   protected final Rejections rejections = new Rejections(OwnFault.LOG);
 
+  /** Subclasses add each dialed connection here, so that it closes with the network. */
   protected final ChannelGroup dialed;
 
   private final EventLoopGroup group;
@@ -45,6 +48,10 @@ public abstract class NettyNetwork implements Network {
   private final Set<NettyServer> servers = ConcurrentHashMap.newKeySet();
   private boolean isClosing;
 
+  /**
+   * {@code name} is the prefix of the threads' names. Without credentials, no certificates are
+   * checked.
+   */
   protected NettyNetwork(
       String name,
       int threads,
@@ -90,6 +97,7 @@ public abstract class NettyNetwork implements Network {
     return new DefaultChannelGroup(group.next(), true);
   }
 
+  /** Returns a handler that calls {@code prepare} once for each new channel. */
   public static <C extends Channel> ChannelInitializer<C> initializer(Consumer<C> prepare) {
     return new ChannelInitializer<>() {
       @Override
@@ -99,6 +107,7 @@ public abstract class NettyNetwork implements Network {
     };
   }
 
+  /** Opens a server's socket. Implementations must ask {@code admission} about each connection. */
   protected abstract ChannelFuture bind(
       EventLoopGroup by, InetSocketAddress address, Admission admission);
 
@@ -183,6 +192,7 @@ public abstract class NettyNetwork implements Network {
     return group.next();
   }
 
+  /** Returns how many dialed connections this network has closed for a reason. */
   public final long rejected(Rejection reason) {
     return rejections.of(reason);
   }

@@ -4,6 +4,7 @@ import cutline.runtime.Network;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 
+/** A server of a {@link NettyNetwork}, with counts of its connections. */
 public final class NettyServer implements Network.Server {
 
   private final Channel listening;
@@ -19,14 +20,17 @@ public final class NettyServer implements Network.Server {
     return (InetSocketAddress) listening.localAddress();
   }
 
+  /** Returns how many connections have arrived, including rejected ones. */
   public long accepted() {
     return admission.asked.sum();
   }
 
+  /** Returns how many connections are open now. */
   public int connections() {
     return admission.connections.size();
   }
 
+  /** Returns how many connections this server has closed for a reason. */
   public long rejected(Rejection reason) {
     return admission.rejections.of(reason);
   }

@@ -3,6 +3,7 @@ package cutline.netty;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 
+/** Logs errors that are bugs in this process, and not a peer's fault. */
 public final class OwnFault {
 
   static final System.Logger LOG = System.getLogger("cutline.netty");

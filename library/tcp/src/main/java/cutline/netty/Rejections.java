@@ -17,16 +17,19 @@ public final class Rejections {
   private long lastLine;
   private long unlogged;
 
+  /** Logs rejections as warnings. */
   public Rejections(System.Logger logger) {
     this(line -> logger.log(Level.WARNING, line), System::nanoTime);
   }
 
+  /** Passes the lines to {@code log}, and reads the monotonic time from {@code nanos}. */
   public Rejections(Consumer<String> log, LongSupplier nanos) {
     this.log = log;
     this.nanos = nanos;
     lastLine = nanos.getAsLong() - LOG_INTERVAL_NANOS;
   }
 
+  /** Counts a closed connection. {@code why} is a few words for the log. */
   public void count(String peer, Rejection reason, String why) {
     long others;
     synchronized (counts) {
@@ -44,6 +47,7 @@ public final class Rejections {
     log.accept("closed the connection with " + peer + ": " + why + more);
   }
 
+  /** Returns how many connections have been closed for a reason. */
   public long of(Rejection reason) {
     synchronized (counts) {
       return counts.getOrDefault(reason, 0L);

@@ -19,17 +19,24 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import jdk.net.ExtendedSocketOptions;
 
+/** The implementations of sockets that Netty can use. */
 public enum Sockets {
   /** Netty's native code, which works only on Linux. */
   EPOLL(EpollServerSocketChannel.class, EpollSocketChannel.class, EpollDatagramChannel.class),
+  /** The JDK's sockets, which work everywhere. */
   NIO(NioServerSocketChannel.class, NioSocketChannel.class, NioDatagramChannel.class);
 
   private static final int IDLE_SECONDS = 5;
   private static final int PROBE_SECONDS = 2;
   private static final int PROBES = 3;
 
+  /** The class of listening TCP sockets. */
   public final Class<? extends ServerChannel> server;
+
+  /** The class of TCP connections. */
   public final Class<? extends Channel> client;
+
+  /** The class of UDP sockets. */
   public final Class<? extends DatagramChannel> datagrams;
 
   Sockets(
@@ -41,10 +48,12 @@ public enum Sockets {
     this.datagrams = datagrams;
   }
 
+  /** Returns the fastest implementation that works on this machine. */
   public static Sockets best() {
     return Epoll.isAvailable() ? EPOLL : NIO;
   }
 
+  /** Returns what an event loop needs to serve these sockets. */
   public IoHandlerFactory handlers() {
     return this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
   }

@@ -24,6 +24,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/** A network over TCP, with FIFO channels. */
 public final class TcpNetwork extends NettyNetwork {
 
   private static final int BACKLOG = 1024;

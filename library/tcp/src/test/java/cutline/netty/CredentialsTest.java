@@ -48,8 +48,7 @@ class CredentialsTest {
    */
   @Test
   void anExpiredCertificateProvesNothing() throws Exception {
-    new CertificateAuthority(directory)
-        .issue(directory.resolve("old"), List.of("A"), Set.of(), 1, "-startdate", "-3d");
+    new CertificateAuthority(directory).issue(directory.resolve("old"), List.of("A"), Set.of(), 0);
     X509Certificate old = certificate("old", Credentials.CERTIFICATE);
     assertThatThrownBy(() -> Credentials.identity(old)).hasMessageContaining("is invalid");
     assertThat(Credentials.identity(certificate("A", Credentials.CERTIFICATE)).names())

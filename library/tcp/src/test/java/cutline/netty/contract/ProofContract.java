@@ -52,7 +52,7 @@ public abstract class ProofContract {
     authority.issue(directory.resolve("B"), List.of("B", "B, too"), Set.of(), 30);
     authority.issue(
         directory.resolve("controller"), List.of("controller"), Set.of("administer"), 30);
-    authority.issue(directory.resolve("old"), List.of("A"), Set.of(), 1, "-startdate", "-3d");
+    authority.issue(directory.resolve("old"), List.of("A"), Set.of(), 0);
     new CertificateAuthority(directory.resolve("other"))
         .issue(directory.resolve("stranger"), List.of("A"), Set.of(), 30);
     // The stranger trusts this bank's authority, but its own certificate was issued by a different
