@@ -245,7 +245,7 @@
         </dependency>
         <dependency>
           <groupId>dev.cutline</groupId>
-          <artifactId>cutline-node</artifactId>
+          <artifactId>cutline-api</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
         </dependency>

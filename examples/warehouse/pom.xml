@@ -28,7 +28,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-node</artifactId>
+      <artifactId>cutline-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.assertj</groupId>

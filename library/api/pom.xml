@@ -9,9 +9,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-node</artifactId>
+  <artifactId>cutline-api</artifactId>
 
-  <name>Cutline: node</name>
+  <name>Cutline: API</name>
   <description>The API for your own processes, with consistent snapshots of all of them</description>
 
   <properties>
@@ -19,6 +19,10 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.cutline</groupId>
+      <artifactId>cutline-quic</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
       <artifactId>cutline-rocksdb</artifactId>

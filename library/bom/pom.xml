@@ -46,7 +46,7 @@
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
-        <artifactId>cutline-node</artifactId>
+        <artifactId>cutline-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,10 +1,9 @@
-import cutline.node.Codecs;
-import cutline.node.Cutline;
-import cutline.node.GlobalSnapshot;
-import cutline.node.NodeBuilder;
-import cutline.runtime.Application;
-import cutline.runtime.MessageCodec;
-import cutline.runtime.Sender;
+import cutline.api.Application;
+import cutline.api.Codec;
+import cutline.api.Cutline;
+import cutline.api.GlobalSnapshot;
+import cutline.api.NodeBuilder;
+import cutline.api.Sender;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,7 +20,7 @@ public final class Warehouse implements Application<Warehouse.Status, Warehouse.
   /** The message that one warehouse sends to another. */
   public record Parcel(String article, int crates) {}
 
-  static final MessageCodec<Status, Parcel> CODEC = Codecs.json(Status.class, Parcel.class);
+  static final Codec<Status, Parcel> CODEC = Codec.json(Status.class, Parcel.class);
   static final Map<String, Integer> PORTS =
       Map.of("Basel", 7101, "Genoa", 7102, "Lyon", 7103, "Porto", 7104);
 
@@ -67,8 +66,7 @@ public final class Warehouse implements Application<Warehouse.Status, Warehouse.
   }
 
   static int count(GlobalSnapshot<Status, Parcel> snapshot) {
-    int crates =
-        snapshot.channels().values().stream().flatMap(List::stream).mapToInt(Parcel::crates).sum();
+    int crates = snapshot.inFlight().stream().mapToInt(parcel -> parcel.message().crates()).sum();
     for (String name : snapshot.states().keySet()) {
       for (int stored : snapshot.keyedState(name, "stock", Integer.class).values()) {
         crates += stored;

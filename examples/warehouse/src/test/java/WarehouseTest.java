@@ -1,7 +1,7 @@
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.node.GlobalSnapshot;
-import cutline.node.Cutline;
+import cutline.api.GlobalSnapshot;
+import cutline.api.Cutline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +62,7 @@ class WarehouseTest {
         ship("Lyon", "Basel");
       }
       first = snapshot("Lyon");
-    } while (first.channels().isEmpty());
+    } while (first.inFlight().isEmpty());
     nodes.get("Genoa").close();
     ship("Basel", "Genoa");
     start("Genoa");

@@ -1,12 +1,13 @@
 /** Runs your own program as a node that takes part in snapshots of the whole system. */
-module cutline.node {
-  requires transitive cutline.runtime;
+module cutline.api {
   requires com.fasterxml.jackson.annotation;
+  requires cutline.quic;
   requires cutline.rocksdb;
+  requires cutline.runtime;
   requires cutline.tcp;
   requires static micrometer.core;
   requires static org.jspecify;
   requires tools.jackson.databind;
 
-  exports cutline.node;
+  exports cutline.api;
 }

@@ -41,7 +41,7 @@ class ArchitectureTest {
   private static final String TCP = "cutline.tcp..";
   private static final String QUIC = "cutline.quic..";
   private static final String ROCKSDB = "cutline.rocksdb..";
-  private static final String NODE = "cutline.node..";
+  private static final String NODE = "cutline.api..";
   private static final String TRACE = "cutline.trace..";
   private static final String BANK = "cutline.bank..";
   private static final String SIMULATION = "cutline.simulation..";

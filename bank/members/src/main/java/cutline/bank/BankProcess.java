@@ -18,6 +18,7 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.ProcessObserver;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.Warning;
@@ -274,9 +275,11 @@ public final class BankProcess implements AutoCloseable {
       Duration timeout,
       Consumer<Optional<String>> whenEnded) {
     restoring.put(request, whenEnded);
-    access
-        .restore(request, snapshot, timeout)
-        .ifPresent(reason -> access.afterCommit(() -> ended(request, Optional.of(reason))));
+    try {
+      access.restore(request, snapshot, timeout);
+    } catch (RefusedException e) {
+      access.afterCommit(() -> ended(request, Optional.of(e.sentence())));
+    }
   }
 
   private void ended(String request, Optional<String> failure) {

@@ -2,6 +2,7 @@ package cutline.simulation;
 
 import cutline.core.Effects;
 import cutline.core.SnapshotId;
+import cutline.runtime.Arrival;
 import cutline.runtime.Store;
 import cutline.runtime.node.NodeAccess;
 import java.util.List;
@@ -35,12 +36,13 @@ public interface Mutation {
      * Returns the messages from {@code sender} that this process has not acknowledged, oldest
      * first.
      */
-    List<TracedTransfer> outboxOf(int sender);
+    List<Arrival<TracedTransfer>> outboxOf(int sender);
 
     List<SnapshotId> undecided();
   }
 
-  default Effects<TracedTransfer> effects(Site site, Effects<TracedTransfer> real) {
+  default Effects<Arrival<TracedTransfer>> effects(
+      Site site, Effects<Arrival<TracedTransfer>> real) {
     return real;
   }
 

@@ -2,6 +2,7 @@ package cutline.simulation;
 
 import cutline.core.Effects;
 import cutline.core.Marker;
+import cutline.runtime.Arrival;
 import cutline.runtime.Decided;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeListener;
@@ -35,7 +36,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   }
 
   @Override
-  public Effects<TracedTransfer> effects(Effects<TracedTransfer> actual) {
+  public Effects<Arrival<TracedTransfer>> effects(Effects<Arrival<TracedTransfer>> actual) {
     return world.mutation.effects(
         process,
         new ForwardingEffects<>(actual) {

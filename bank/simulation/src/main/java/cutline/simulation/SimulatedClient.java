@@ -3,6 +3,7 @@ package cutline.simulation;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
+import cutline.runtime.RefusedException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -185,7 +186,11 @@ final class SimulatedClient {
     String request = "restore " + ++restores + " of " + process.name();
     process.post(access -> {
       world.oracle.mayBeRestored(id);
-      access.restore(request, id, Duration.ofNanos(timeout));
+      try {
+        access.restore(request, id, Duration.ofNanos(timeout));
+      } catch (RefusedException e) {
+        // A plan may ask for a restore at any time, so a refusal breaks no law.
+      }
     });
   }
 

@@ -1,7 +1,9 @@
 package cutline.simulation;
 
+import com.google.protobuf.ByteString;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
+import cutline.runtime.Arrival;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.OpenSnapshot;
@@ -322,9 +324,15 @@ final class SimulatedProcess implements Mutation.Site {
   }
 
   @Override
-  public List<TracedTransfer> outboxOf(int sender) {
+  public List<Arrival<TracedTransfer>> outboxOf(int sender) {
     NodeAccess<TracedState, TracedTransfer> other = world.processes.get(sender).access;
-    return other == null ? List.of() : other.unacknowledgedMessages(name);
+    if (other == null) {
+      return List.of();
+    }
+    return other.unacknowledgedMessages(name).stream()
+        .map(message -> ByteString.copyFrom(world.codec.encodeMessage(message)))
+        .map(bytes -> Arrival.decode(world.oracle.name(sender), 0, List.of(), bytes, world.codec))
+        .toList();
   }
 
   @Override

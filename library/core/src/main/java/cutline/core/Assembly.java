@@ -26,10 +26,12 @@ public final class Assembly<S, M> {
     this.missing = new TreeSet<>(members);
   }
 
+  /** Returns the sorted names of the members that haven't reported yet. */
   public Collection<String> missing() {
     return new TreeSet<>(missing);
   }
 
+  /** Returns the reports so far, sorted by member. */
   public Collection<Report<S, M>> reports() {
     return List.copyOf(reports.values());
   }
@@ -67,10 +69,15 @@ public final class Assembly<S, M> {
     return decide(SnapshotStatus.INCOMPLETE, "no report from " + String.join(", ", missing));
   }
 
+  /** Ends the snapshot as {@link SnapshotStatus#ABORTED}. {@code reason} is a sentence. */
   public SnapshotResult<S, M> abort(String reason) {
     return decide(SnapshotStatus.ABORTED, reason);
   }
 
+  /**
+   * Ends the snapshot with the parts reported so far. {@code reason} must be {@code null} if, and
+   * only if, the status is {@link SnapshotStatus#COMPLETE}.
+   */
   public SnapshotResult<S, M> decide(SnapshotStatus status, @Nullable String reason) {
     SortedMap<String, S> states = new TreeMap<>();
     SortedMap<Channel, List<M>> channels = new TreeMap<>();

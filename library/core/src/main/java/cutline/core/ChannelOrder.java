@@ -1,5 +1,6 @@
 package cutline.core;
 
+/** Whether a channel keeps its messages in order. */
 public enum ChannelOrder {
   /** Messages arrive in the order in which they were sent (Chandy and Lamport 1985, section 2). */
   FIFO,

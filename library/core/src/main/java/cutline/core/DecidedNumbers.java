@@ -1,7 +1,6 @@
 package cutline.core;
 
-import java.util.Collection;
-import java.util.SortedSet;
+import java.util.List;
 import java.util.TreeSet;
 
 /**
@@ -14,8 +13,10 @@ final class DecidedNumbers {
   private long floor;
   private final TreeSet<Long> above = new TreeSet<>();
 
-  DecidedNumbers(int span) {
+  DecidedNumbers(int span, MachineState.Decisions state) {
     this.span = span;
+    floor = state.upTo();
+    above.addAll(state.above());
   }
 
   boolean contains(long number) {
@@ -51,12 +52,7 @@ final class DecidedNumbers {
     return floor;
   }
 
-  SortedSet<Long> above() {
-    return new TreeSet<>(above);
-  }
-
-  void restore(long floor, Collection<Long> above) {
-    this.floor = floor;
-    this.above.addAll(above);
+  MachineState.Decisions state() {
+    return new MachineState.Decisions(floor, List.copyOf(above));
   }
 }

@@ -22,6 +22,7 @@ public interface Effects<M> {
   /** Records a message as in flight on the channel from the process with the index {@code from}. */
   void recordMessage(SnapshotId id, int from, M message);
 
+  /** Passes a message from the process with the index {@code from} to the application. */
   void deliver(int from, M message);
 
   /**

@@ -9,6 +9,7 @@ package cutline.core;
  */
 public record Marker(SnapshotId id, long messagesBefore) {
 
+  /** Throws an {@link IllegalArgumentException} if the count is negative. */
   public Marker {
     if (messagesBefore < 0) {
       throw new IllegalArgumentException(

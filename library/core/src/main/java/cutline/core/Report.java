@@ -6,7 +6,9 @@ package cutline.core;
  */
 public sealed interface Report<S, M> permits LocalSnapshot, FailedReport {
 
+  /** Returns the snapshot that this report belongs to. */
   SnapshotId id();
 
+  /** Returns the name of the member that sent this report. */
   String process();
 }

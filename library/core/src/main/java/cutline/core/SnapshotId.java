@@ -19,6 +19,7 @@ public record SnapshotId(String initiator, long incarnation, long number)
           .thenComparingLong(SnapshotId::incarnation)
           .thenComparingLong(SnapshotId::number);
 
+  /** Throws an {@link IllegalArgumentException} if the name is empty or a number is less than 1. */
   public SnapshotId {
     if (initiator.isEmpty() || incarnation < 1 || number < 1) {
       throw new IllegalArgumentException(

@@ -1,9 +1,8 @@
 package cutline.core;
 
-import java.util.Collection;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,17 @@ public final class SnapshotMachine<M> {
   /** The ids of all {@link #recordings}. Messages on non-FIFO channels carry these ids. */
   private List<SnapshotId> recordedIds = List.of();
 
+  /** Creates the machine for a process that has never run. {@code self} is the process's index. */
   public SnapshotMachine(Topology topology, int self, Limits limits, Effects<M> effects) {
+    this(topology, self, limits, effects, MachineState.initial(topology));
+  }
+
+  /**
+   * Resumes from the {@link #state} of an earlier machine with the same topology and index. Causes
+   * no effects.
+   */
+  public SnapshotMachine(
+      Topology topology, int self, Limits limits, Effects<M> effects, MachineState state) {
     this.topology = topology;
     this.self = self;
     this.limits = limits;
@@ -53,8 +62,13 @@ public final class SnapshotMachine<M> {
     this.fifoTo = new boolean[topology.size()];
     this.decided = new DecidedNumbers[topology.size()];
     for (int process = 0; process < topology.size(); process++) {
-      decided[process] = new DecidedNumbers(limits.maxUndecidedSpan());
+      sent[process] = state.counts().get(process).sent();
+      received[process] = state.counts().get(process).received();
+      decided[process] =
+          new DecidedNumbers(limits.maxUndecidedSpan(), state.decisions().get(process));
     }
+    lastNumber = state.lastNumber();
+    setRecordings(state.recordings().stream().map(saved -> new Recording(saved, incoming)));
     for (int from : incoming) {
       fifoFrom[from] = topology.order(from, self) == ChannelOrder.FIFO;
     }
@@ -63,6 +77,13 @@ public final class SnapshotMachine<M> {
     }
   }
 
+  /**
+   * Starts a snapshot, unless that would exceed the {@link Limits}: records the state, and sends a
+   * marker on every outgoing channel.
+   *
+   * @param incarnation at least 1, and higher after each restart or restore, so that no id is
+   *     reused
+   */
   public Initiation initiate(long incarnation) {
     if (recordings.length >= limits.maxSnapshots()) {
       return new Initiation.Busy(
@@ -289,10 +310,26 @@ public final class SnapshotMachine<M> {
     recordedIds = Stream.of(recordings).map(Recording::id).toList();
   }
 
+  /**
+   * Returns a copy of everything that must survive a restart. To save only what has changed, use
+   * {@link #sentTo}, {@link #receivedFrom}, {@link #decisions} and {@link #recording} instead.
+   */
+  public MachineState state() {
+    return new MachineState(
+        lastNumber,
+        IntStream.range(0, topology.size())
+            .mapToObj(peer -> new MachineState.Counts(sent[peer], received[peer]))
+            .toList(),
+        Stream.of(decided).map(DecidedNumbers::state).toList(),
+        Stream.of(recordings).map(Recording::state).toList());
+  }
+
+  /** Returns how many application messages this process has sent to another. */
   public long sentTo(int to) {
     return sent[to];
   }
 
+  /** Returns how many application messages this process has received from another. */
   public long receivedFrom(int from) {
     return received[from];
   }
@@ -307,6 +344,9 @@ public final class SnapshotMachine<M> {
     return recordedIds;
   }
 
+  /**
+   * Returns a copy of a recording's progress; {@code null} if the snapshot is decided or unknown.
+   */
   public @Nullable RecordingState recording(SnapshotId id) {
     Recording recording = find(id);
     return recording == null ? null : recording.state();
@@ -324,36 +364,8 @@ public final class SnapshotMachine<M> {
     return recording != null && recording.isFinal() && !recording.isFailed();
   }
 
-  /**
-   * Returns the highest number up to which all of {@code initiator}'s snapshots have been decided
-   * or declined.
-   */
-  public long decidedUpTo(int initiator) {
-    return decided[initiator].floor();
-  }
-
-  /**
-   * Returns the numbers of {@code initiator}'s decided or declined snapshots above {@link
-   * #decidedUpTo(int)}.
-   */
-  public SortedSet<Long> decidedAbove(int initiator) {
-    return decided[initiator].above();
-  }
-
-  public void restoreCounts(int peer, long sentTo, long receivedFrom) {
-    sent[peer] = sentTo;
-    received[peer] = receivedFrom;
-  }
-
-  public void restoreLastNumber(long number) {
-    lastNumber = number;
-  }
-
-  public void restoreDecided(int initiator, long upTo, Collection<Long> above) {
-    decided[initiator].restore(upTo, above);
-  }
-
-  public void restoreRecording(RecordingState state) {
-    setRecordings(Stream.concat(Stream.of(recordings), Stream.of(new Recording(state, incoming))));
+  /** Returns the numbers of {@code initiator}'s decided or declined snapshots. */
+  public MachineState.Decisions decisions(int initiator) {
+    return decided[initiator].state();
   }
 }

@@ -25,6 +25,10 @@ public record SnapshotResult<S, M>(
     SortedMap<Channel, List<M>> channels,
     int markers) {
 
+  /**
+   * Throws an {@link IllegalArgumentException} if a complete snapshot has a reason, or another one
+   * has none.
+   */
   public SnapshotResult {
     if ((status == SnapshotStatus.COMPLETE) != (reason == null)) {
       throw new IllegalArgumentException(
@@ -35,6 +39,7 @@ public record SnapshotResult<S, M>(
     }
   }
 
+  /** Returns whether every member has delivered its part, so that the snapshot is consistent. */
   public boolean isComplete() {
     return status == SnapshotStatus.COMPLETE;
   }

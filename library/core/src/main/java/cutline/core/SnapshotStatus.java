@@ -1,5 +1,6 @@
 package cutline.core;
 
+/** How a snapshot ended. */
 public enum SnapshotStatus {
   /** Every member has delivered its part. */
   COMPLETE,

@@ -54,6 +54,13 @@ public final class Topology {
     unordered[from].set(to, order == ChannelOrder.NON_FIFO);
   }
 
+  /**
+   * Returns a topology with exactly these channels. A name has 1 to 64 characters, without spaces
+   * or control characters.
+   *
+   * @throws IllegalArgumentException if a name or channel is invalid, or a process can't reach
+   *     another
+   */
   public static Topology of(
       Collection<String> processes, SortedMap<Channel, ChannelOrder> channels) {
     Topology topology = new Topology(processes);
@@ -79,6 +86,7 @@ public final class Topology {
     return process;
   }
 
+  /** Like {@link #of}, with a channel from every process to every other. */
   public static Topology complete(Collection<String> processes, ChannelOrder order) {
     Topology topology = new Topology(processes);
     for (int from = 0; from < topology.size(); from++) {
@@ -136,14 +144,17 @@ public final class Topology {
             .formatted(name(from), name(to), name(from)));
   }
 
+  /** Returns the number of processes. */
   public int size() {
     return names.size();
   }
 
+  /** Returns the names of all processes, in the order of their indexes. */
   public List<String> names() {
     return names;
   }
 
+  /** Returns the name of the process with this index. */
   public String name(int process) {
     return names.get(process);
   }
@@ -153,14 +164,17 @@ public final class Topology {
     return indexes.getOrDefault(name, -1);
   }
 
+  /** Returns the indexes of the processes that a process can send to, in ascending order. */
   public int[] outgoing(int process) {
     return outgoing[process].stream().toArray();
   }
 
+  /** Returns the indexes of the processes that can send to a process, in ascending order. */
   public int[] incoming(int process) {
     return incoming[process].stream().toArray();
   }
 
+  /** Returns a new map with all channels. */
   public SortedMap<Channel, ChannelOrder> channels() {
     SortedMap<Channel, ChannelOrder> channels = new TreeMap<>();
     for (int from = 0; from < size(); from++) {
@@ -178,10 +192,16 @@ public final class Topology {
         : ChannelOrder.NON_FIFO;
   }
 
+  /** Returns whether there is a channel in this direction. */
   public boolean connects(int from, int to) {
     return outgoing[from].get(to);
   }
 
+  /**
+   * Returns whether one channel is FIFO.
+   *
+   * @throws IllegalArgumentException if there is no such channel
+   */
   public ChannelOrder order(int from, int to) {
     if (!connects(from, to)) {
       throw new IllegalArgumentException(

@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 
 class DecidedNumbersTest {
 
-  private final DecidedNumbers decided = new DecidedNumbers(4);
+  private DecidedNumbers decided = new DecidedNumbers(4, new MachineState.Decisions(0, List.of()));
 
   @Test
   void nothingIsDecidedAtFirst() {
     assertThat(decided.contains(1)).isFalse();
     assertThat(decided.floor()).isZero();
-    assertThat(decided.above()).isEmpty();
+    assertThat(decided.state().above()).isEmpty();
   }
 
   @Test
@@ -22,7 +22,7 @@ class DecidedNumbersTest {
     decided.add(2);
 
     assertThat(decided.floor()).isEqualTo(2);
-    assertThat(decided.above()).isEmpty();
+    assertThat(decided.state().above()).isEmpty();
     assertThat(decided.contains(2)).isTrue();
     assertThat(decided.contains(3)).isFalse();
   }
@@ -35,7 +35,7 @@ class DecidedNumbersTest {
     assertThat(decided.contains(1)).isFalse();
     assertThat(decided.contains(2)).isTrue();
     assertThat(decided.floor()).isZero();
-    assertThat(decided.above()).containsExactly(2L, 3L);
+    assertThat(decided.state().above()).containsExactly(2L, 3L);
   }
 
   @Test
@@ -46,7 +46,7 @@ class DecidedNumbersTest {
     decided.add(1);
 
     assertThat(decided.floor()).isEqualTo(3);
-    assertThat(decided.above()).containsExactly(5L);
+    assertThat(decided.state().above()).containsExactly(5L);
   }
 
   @Test
@@ -57,7 +57,7 @@ class DecidedNumbersTest {
     decided.add(3);
 
     assertThat(decided.floor()).isEqualTo(1);
-    assertThat(decided.above()).containsExactly(3L);
+    assertThat(decided.state().above()).containsExactly(3L);
   }
 
   @Test
@@ -80,14 +80,6 @@ class DecidedNumbersTest {
   }
 
   @Test
-  void returnedNumbersAreACopy() {
-    decided.add(3);
-    decided.above().clear();
-
-    assertThat(decided.contains(3)).isTrue();
-  }
-
-  @Test
   void allNumbersUpToOneCanBeDecidedTogether() {
     List.of(2L, 4L, 5L, 7L).forEach(decided::add);
 
@@ -95,15 +87,15 @@ class DecidedNumbersTest {
     assertThat(decided.floor()).isEqualTo(5);
     decided.addUpTo(4);
     assertThat(decided.floor()).isEqualTo(5);
-    assertThat(decided.above()).containsExactly(7L);
+    assertThat(decided.state().above()).containsExactly(7L);
     decided.addUpTo(7);
     assertThat(decided.floor()).isEqualTo(7);
-    assertThat(decided.above()).isEmpty();
+    assertThat(decided.state().above()).isEmpty();
   }
 
   @Test
   void numbersAreRestored() {
-    decided.restore(7, List.of(9L, 10L));
+    decided = new DecidedNumbers(4, new MachineState.Decisions(7, List.of(9L, 10L)));
 
     assertThat(decided.contains(7)).isTrue();
     assertThat(decided.contains(8)).isFalse();

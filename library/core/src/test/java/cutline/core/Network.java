@@ -289,8 +289,8 @@ final class Network {
         branch.machine().undecided().isEmpty(),
         NOTHING_REMAINS,
         branch.name + " still remembers " + branch.machine().undecided());
-    long upTo = branch.machine().decidedUpTo(initiator.self);
-    Set<Long> above = branch.machine().decidedAbove(initiator.self);
+    long upTo = branch.machine().decisions(initiator.self).upTo();
+    List<Long> above = branch.machine().decisions(initiator.self).above();
     long last = initiator.machine().lastNumber();
     witness.require(
         upTo == last && above.isEmpty(),

@@ -1,6 +1,5 @@
 package cutline.core;
 
-import java.util.Objects;
 import java.util.Set;
 
 enum SavedPart {
@@ -20,23 +19,17 @@ enum SavedPart {
       Limits limits,
       Effects<M> effects,
       Set<SavedPart> parts) {
-    SnapshotMachine<M> rebuilt = new SnapshotMachine<>(topology, self, limits, effects);
-    for (int peer = 0; peer < topology.size(); peer++) {
-      if (parts.contains(COUNTS)) {
-        rebuilt.restoreCounts(peer, machine.sentTo(peer), machine.receivedFrom(peer));
-      }
-      if (parts.contains(DECIDED)) {
-        rebuilt.restoreDecided(peer, machine.decidedUpTo(peer), machine.decidedAbove(peer));
-      }
-    }
-    if (parts.contains(LAST_NUMBER)) {
-      rebuilt.restoreLastNumber(machine.lastNumber());
-    }
-    if (parts.contains(RECORDINGS)) {
-      for (SnapshotId id : machine.undecided()) {
-        rebuilt.restoreRecording(Objects.requireNonNull(machine.recording(id)));
-      }
-    }
-    return rebuilt;
+    MachineState saved = machine.state();
+    MachineState lost = MachineState.initial(topology);
+    return new SnapshotMachine<>(
+        topology,
+        self,
+        limits,
+        effects,
+        new MachineState(
+            (parts.contains(LAST_NUMBER) ? saved : lost).lastNumber(),
+            (parts.contains(COUNTS) ? saved : lost).counts(),
+            (parts.contains(DECIDED) ? saved : lost).decisions(),
+            (parts.contains(RECORDINGS) ? saved : lost).recordings()));
   }
 }

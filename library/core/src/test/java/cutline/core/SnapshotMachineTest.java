@@ -270,8 +270,8 @@ class SnapshotMachineTest {
     assertThat(b.marker("C", "A.1.2", 0)).contains("A.1.2: state");
     assertThat(b.marker("C", "A.1.3", 0)).isEmpty();
     assertThat(b.marker("C", "A.1.4", 0)).isEmpty();
-    assertThat(b.machine().decidedUpTo(0)).isZero();
-    assertThat(b.machine().decidedAbove(0)).containsExactly(3L, 4L);
+    assertThat(b.machine().decisions(0).upTo()).isZero();
+    assertThat(b.machine().decisions(0).above()).containsExactly(3L, 4L);
   }
 
   @Test
@@ -282,7 +282,7 @@ class SnapshotMachineTest {
     }
 
     assertThat(b.marker("C", "A.1.9", 0)).isEmpty();
-    assertThat(b.machine().decidedUpTo(0)).isEqualTo(9);
+    assertThat(b.machine().decisions(0).upTo()).isEqualTo(9);
   }
 
   @Test

@@ -19,6 +19,19 @@ import java.util.stream.Stream;
 /**
  * Finds damage that RocksDB would silently ignore, such as missing files, a damaged log that seems
  * to end early, or files from a different directory.
+ *
+ * <p>RocksDB's own checks can't replace this class and its parsers. Even with {@code
+ * AbsoluteConsistency}, {@code track_and_verify_wals} and {@code
+ * track_and_verify_wals_in_manifest}, RocksDB 11.8 fails our tests in two ways:
+ *
+ * <ul>
+ *   <li>It opens a store with wrong contents if the manifest is truncated, or if the manifest or a
+ *       log is an older one or comes from another store. {@link Manifest} and {@link
+ *       WriteAheadLogs} detect this ({@code RandomDamageTest}).
+ *   <li>It refuses a store whose last commit was interrupted by a power cut. The tolerant mode
+ *       still refuses some of these stores, and drops the end of a truncated log without a warning.
+ *       {@link WriteAheadLog} tells an interrupted commit from damage ({@code PowerLossTest}).
+ * </ul>
  */
 final class Integrity {
 

@@ -147,11 +147,10 @@ final class StoreDirectory implements AutoCloseable {
     if (!version.matches()) {
       throw DiskErrors.damaged(format + " is not a valid format file");
     }
-    int difference = Integer.compare(Integer.parseInt(version.group(1)), VERSION);
-    if (difference != 0) {
+    if (Integer.parseInt(version.group(1)) != VERSION) {
       throw new StoreException(
-          "%s was written by %s version of Cutline (%s); open it with that version"
-              .formatted(path, difference > 0 ? "a later" : "an earlier", line.strip()));
+          "%s was written by another version of Cutline (%s); open it with that version"
+              .formatted(path, line.strip()));
     }
   }
 

@@ -141,23 +141,13 @@ class DirectoryTest {
   }
 
   @Test
-  void aLaterFormatIsRejected() throws Exception {
+  void anotherFormatIsRejected() throws Exception {
     create();
     Files.writeString(directory.resolve("CUTLINE"), "cutline.store/12\n");
     assertThat(Opening.error(directory))
         .isEqualTo(
             directory
-                + " was written by a later version of Cutline (cutline.store/12); open it with that version");
-  }
-
-  @Test
-  void anEarlierFormatIsRejected() throws Exception {
-    create();
-    Files.writeString(directory.resolve("CUTLINE"), "cutline.store/1\n");
-    assertThat(Opening.error(directory))
-        .isEqualTo(
-            directory
-                + " was written by an earlier version of Cutline (cutline.store/1); open it with that version");
+                + " was written by another version of Cutline (cutline.store/12); open it with that version");
   }
 
   @ParameterizedTest

@@ -15,12 +15,15 @@ public final class Batch {
   private final List<String> deletedPrefixes = new ArrayList<>();
   private final Map<String, byte @Nullable []> changes = new LinkedHashMap<>();
 
+  /** Creates an empty batch. */
   public Batch() {}
 
+  /** Sets a key's value. The array isn't copied, so don't change it afterwards. */
   public void put(String key, byte[] value) {
     changes.put(key, value);
   }
 
+  /** Deletes a key, if it exists. */
   public void delete(String key) {
     changes.put(key, null);
   }
@@ -31,6 +34,7 @@ public final class Batch {
     deletedPrefixes.add(prefix);
   }
 
+  /** Returns whether there is nothing to commit. */
   public boolean isEmpty() {
     return changes.isEmpty() && deletedPrefixes.isEmpty();
   }

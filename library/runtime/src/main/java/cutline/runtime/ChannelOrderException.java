@@ -10,6 +10,7 @@ public final class ChannelOrderException extends Store.StoreException {
 
   private final ChannelOrder stored;
 
+  /** Creates an exception for a store that was created with this order. */
   public ChannelOrderException(ChannelOrder stored) {
     super(
         switch (stored) {
@@ -19,6 +20,7 @@ public final class ChannelOrderException extends Store.StoreException {
     this.stored = stored;
   }
 
+  /** Returns the order that the store was created with. */
   public ChannelOrder stored() {
     return stored;
   }

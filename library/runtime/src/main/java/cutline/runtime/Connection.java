@@ -29,11 +29,13 @@ public interface Connection {
    */
   void pauseReading();
 
+  /** Undoes {@link #pauseReading}. */
   void resumeReading();
 
   /** Sends all queued frames, then ends the connection. No more frames are received. */
   void close();
 
+  /** Returns the other end's address or name, for log messages. */
   String remote();
 
   /** Returns the identity that the other end has proved; {@code null} if no proof is required. */

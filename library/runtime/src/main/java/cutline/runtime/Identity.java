@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Identity(Set<String> names, Set<String> roles) {
 
+  /** Makes sorted copies of both sets. */
   public Identity {
     names = Collections.unmodifiableSet(new TreeSet<>(names));
     roles = Collections.unmodifiableSet(new TreeSet<>(roles));

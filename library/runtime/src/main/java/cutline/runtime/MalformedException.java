@@ -11,6 +11,7 @@ public final class MalformedException extends Exception {
     super(Untrusted.line(what));
   }
 
+  /** Like {@link #MalformedException(String)}, with the decoder's own exception. */
   public MalformedException(String what, Throwable cause) {
     super(Untrusted.line(what), cause);
   }

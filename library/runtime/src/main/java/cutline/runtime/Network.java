@@ -14,6 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public interface Network extends AutoCloseable {
 
+  /** Returns whether this network's connections keep frames in order. */
   ChannelOrder order();
 
   /**
@@ -59,6 +60,7 @@ public interface Network extends AutoCloseable {
   @Override
   void close();
 
+  /** A listening socket and the connections that it has accepted. */
   interface Server extends AutoCloseable {
 
     /**

@@ -25,15 +25,18 @@ public record NodeConfig(
     LongSupplier messageDelay,
     Supplier<Duration> largestDelay) {
 
+  /** Returns a configuration with the default limits, secure random numbers, and no delays. */
   public static NodeConfig of(String system, String name, Topology topology) {
     return of(system, name, topology, new SecureRandom()::nextLong);
   }
 
+  /** Returns a configuration with the default limits and no delays. */
   public static NodeConfig of(String system, String name, Topology topology, LongSupplier random) {
     return new NodeConfig(
         system, name, topology, random, Limits.DEFAULT, () -> 0, () -> Duration.ZERO);
   }
 
+  /** Throws an {@link IllegalArgumentException} if the topology doesn't contain the name. */
   public NodeConfig {
     if (topology.index(name) < 0) {
       throw new IllegalArgumentException(name + " is not one of " + topology.names());

@@ -20,7 +20,7 @@ public interface NodeListener<S, M> {
    * Returns the {@link Effects} that the snapshot algorithm calls. A simulation can wrap {@code
    * actual} to watch or break the algorithm.
    */
-  default Effects<M> effects(Effects<M> actual) {
+  default Effects<Arrival<M>> effects(Effects<Arrival<M>> actual) {
     return actual;
   }
 
@@ -44,8 +44,10 @@ public interface NodeListener<S, M> {
   /** Called after this process and its application have been restored to a snapshot. */
   default void restored(SnapshotId snapshot) {}
 
+  /** Called when the handshake with a peer has succeeded. */
   default void connected(String peer) {}
 
+  /** Called when the connection to a peer has ended. Messages wait for the next one. */
   default void disconnected(String peer) {}
 
   /**

@@ -19,8 +19,10 @@ public final class Parts {
   private int present;
   private long total;
 
+  /** Starts to collect the parts of one piece of data. */
   public Parts() {}
 
+  /** Returns one or more parts of at most 48 KiB each. */
   public static List<byte[]> split(byte[] whole) {
     List<byte[]> parts = new ArrayList<>();
     int from = 0;

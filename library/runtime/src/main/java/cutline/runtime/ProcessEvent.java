@@ -21,6 +21,7 @@ public sealed interface ProcessEvent<S, M> {
    */
   record Resumed<S, M>(S state, @Nullable SnapshotId restored) implements ProcessEvent<S, M> {}
 
+  /** The application has sent a message. */
   record Sent<S, M>(String to, String id, M message) implements ProcessEvent<S, M> {}
 
   /**
@@ -43,15 +44,18 @@ public sealed interface ProcessEvent<S, M> {
   /** A message from the process {@code from}. Its id is unique in its channel. */
   record Cause(String from, String id) {}
 
+  /** The process has appended a marker to an outgoing channel. */
   record MarkerSent<S, M>(String to, String id, SnapshotId snapshot)
       implements ProcessEvent<S, M> {}
 
+  /** A marker has arrived. Its consequences follow as separate events. */
   record MarkerReceived<S, M>(String from, String id, SnapshotId snapshot)
       implements ProcessEvent<S, M> {}
 
   /** The process has recorded all messages in flight on one incoming channel for a snapshot. */
   record ChannelClosed<S, M>(String from, SnapshotId snapshot) implements ProcessEvent<S, M> {}
 
+  /** The process has closed all incoming channels, and has reported its part. */
   record PartComplete<S, M>(SnapshotId snapshot) implements ProcessEvent<S, M> {}
 
   /** The process can't complete its part of a snapshot, or has learned that the snapshot failed. */

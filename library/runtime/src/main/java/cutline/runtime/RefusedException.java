@@ -6,9 +6,38 @@ package cutline.runtime;
  */
 public final class RefusedException extends RuntimeException {
 
-  /** Creates an exception whose message says why the request was refused. */
-  public RefusedException(String reason) {
+  /** Why a request was refused. */
+  public enum Kind {
+    /** Other snapshots or a restore must end first, or a peer must catch up. */
+    BUSY,
+    /** The receiver must acknowledge earlier messages first. */
+    CHANNEL_FULL,
+    /** Some processes didn't answer in time. */
+    TIMED_OUT,
+    /** The snapshot can't be restored, or the message isn't set aside. */
+    NOT_FOUND,
+    /** The work started, but had to be abandoned. */
+    FAILED,
+    /** This process was started from an old copy of its state. */
+    OUTDATED_STATE
+  }
+
+  private final Kind kind;
+
+  /** Creates an exception with {@code sentence} as its message. */
+  public RefusedException(Kind kind, String sentence) {
     // Omits the stack trace, because creating one is slow and channels may often be full.
-    super(reason, null, false, false);
+    super(sentence, null, false, false);
+    this.kind = kind;
+  }
+
+  /** Returns why the request was refused, for programs. */
+  public Kind kind() {
+    return kind;
+  }
+
+  /** Returns why the request was refused, for people. */
+  public String sentence() {
+    return String.valueOf(getMessage());
   }
 }

@@ -19,6 +19,7 @@ public interface Sender<M> {
    */
   void send(String to, M message);
 
+  /** Returns whether there is a connection to a peer now. You can send messages without one. */
   boolean isConnected(String to);
 
   /**
@@ -28,21 +29,7 @@ public interface Sender<M> {
    */
   int unacknowledged(String to);
 
-  /**
-   * Returns a durable map, which is empty until you put something into it. Only the entries that
-   * change are written, so the map can be large. Changes are committed or undone together with the
-   * rest of the call, and snapshots include the map.
-   *
-   * <p>Use the map and its values only during the current call. If you modify a value that you have
-   * read or put during this call, the modification is saved, too. The map iterates in the order of
-   * its keys, and can't hold {@code null}. The name and a key together can have up to 511
-   * characters, and an encoded value up to 56 KiB. Otherwise, the call fails with an {@link
-   * IllegalArgumentException}.
-   *
-   * @param name distinguishes this map from the process's other maps; 1 to 64 ASCII characters
-   *     without spaces
-   * @param type the class of the values, as passed to {@link MessageCodec#decodeValue}
-   */
+  /** Returns a durable map that is part of snapshots. The API's {@code Sender} has the rules. */
   <V> Map<String, V> keyedState(String name, Class<V> type);
 
   /**

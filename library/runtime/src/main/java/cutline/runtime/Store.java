@@ -21,10 +21,12 @@ public interface Store extends AutoCloseable {
   /** Thrown if the stored state is unavailable or can't be trusted. The message says why. */
   class StoreException extends Exception {
 
+    /** Creates an exception whose message is {@code what}, on one line. */
     public StoreException(String what) {
       super(line(what));
     }
 
+    /** Creates an exception with the error that the disk or decoder reported. */
     public StoreException(String what, Throwable cause) {
       super(line(what), cause);
     }

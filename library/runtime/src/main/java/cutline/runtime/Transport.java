@@ -14,17 +14,21 @@ public interface Transport {
    */
   void dial(String peer, Dialer dialer);
 
+  /** Learns how an attempt to connect has ended. */
   interface Dialer {
 
+    /** Called before any frame arrives. Returns the receiver for the new connection. */
     Receiver connected(Connection connection);
 
     /** Called if no connection could be established. {@code reason} says why, in a few words. */
     void failed(String reason);
   }
 
+  /** Takes the connections that a server accepts. */
   @FunctionalInterface
   interface Acceptor {
 
+    /** Called before any frame arrives. Returns the receiver for the new connection. */
     Receiver accepted(Connection connection);
   }
 

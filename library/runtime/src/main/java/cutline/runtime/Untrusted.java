@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnknownFieldSet;
 
+/** Safe handling of bytes and text from other programs. */
 public final class Untrusted {
 
   private static final int MAX_NESTING = 20;
@@ -16,6 +17,8 @@ public final class Untrusted {
   /**
    * Parses bytes that may come from an attacker. Unknown fields are accepted, because later
    * versions may add fields. Unknown groups are rejected, because proto3 has no groups.
+   *
+   * @throws MalformedException if the bytes are invalid or nested too deeply
    */
   public static <T extends Message> T parse(Parser<T> parser, byte[] bytes)
       throws MalformedException {

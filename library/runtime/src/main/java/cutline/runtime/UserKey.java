@@ -36,6 +36,7 @@ public final class UserKey {
   /** The key file, or {@code null} if the key is kept in the temporary directory. */
   private final @Nullable Path chosen;
 
+  /** Uses the key in this file, which is created when it is first needed. */
   public UserKey(Path file) {
     this.chosen = file;
   }

@@ -29,7 +29,7 @@ final class RecordingSender implements Sender<Transfer> {
   @Override
   public void send(String to, Transfer transfer) {
     if (full.contains(to)) {
-      throw new RefusedException("the channel is full");
+      throw new RefusedException(RefusedException.Kind.CHANNEL_FULL, "the channel is full");
     }
     sent.add(new Sent(to, transfer.amount(), transfer.fromAccount(), transfer.toAccount()));
     numbers.add(transfer.number());

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import cutline.core.Effects;
 import cutline.core.SnapshotId;
+import cutline.runtime.Arrival;
 import cutline.runtime.Store;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -23,28 +24,30 @@ final class PlantedBug implements Mutation {
   private final Bug bug;
 
   /** The original {@link Effects} of each process, by process number. */
-  private final Map<Integer, Effects<TracedTransfer>> effects = new HashMap<>();
+  private final Map<Integer, Effects<Arrival<TracedTransfer>>> effects = new HashMap<>();
 
   PlantedBug(Bug bug) {
     this.bug = bug;
   }
 
   @Override
-  public Effects<TracedTransfer> effects(Site site, Effects<TracedTransfer> real) {
+  public Effects<Arrival<TracedTransfer>> effects(
+      Site site, Effects<Arrival<TracedTransfer>> real) {
     effects.put(site.process(), real);
     return bug == Bug.OUTBOX_COUNTED
         ? outboxCounted(site, real)
         : EffectsBugs.plant(bug, real, site::undecided);
   }
 
-  private static Effects<TracedTransfer> outboxCounted(Site site, Effects<TracedTransfer> real) {
+  private static Effects<Arrival<TracedTransfer>> outboxCounted(
+      Site site, Effects<Arrival<TracedTransfer>> real) {
     return new ForwardingEffects<>(real) {
       @Override
       public void recordState(SnapshotId id) {
         real.recordState(id);
         for (int from = 0; from < site.processes(); from++) {
           if (from != site.process()) {
-            for (TracedTransfer message : site.outboxOf(from)) {
+            for (Arrival<TracedTransfer> message : site.outboxOf(from)) {
               real.recordMessage(id, from, message);
             }
           }
@@ -52,7 +55,7 @@ final class PlantedBug implements Mutation {
       }
 
       @Override
-      public void recordMessage(SnapshotId id, int from, TracedTransfer message) {}
+      public void recordMessage(SnapshotId id, int from, Arrival<TracedTransfer> message) {}
     };
   }
 
@@ -168,7 +171,7 @@ final class PlantedBug implements Mutation {
   }
 
   private void recordAgain(Site site, SnapshotId id) {
-    Effects<TracedTransfer> real = effects.get(site.process());
+    Effects<Arrival<TracedTransfer>> real = effects.get(site.process());
     if (real != null && site.undecided().contains(id)) {
       real.recordState(id);
     }

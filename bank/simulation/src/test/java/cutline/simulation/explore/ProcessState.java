@@ -9,6 +9,7 @@ import cutline.core.FailedReport;
 import cutline.core.Initiation;
 import cutline.core.Limits;
 import cutline.core.LocalSnapshot;
+import cutline.core.MachineState;
 import cutline.core.Marker;
 import cutline.core.RecordingState;
 import cutline.core.Report;
@@ -56,15 +57,16 @@ final class ProcessState implements Effects<Money> {
   private int hash;
 
   ProcessState(SmallWorld world, int self) {
-    this(world, world.topology(), self, 0);
+    this(world, world.topology(), self, 0, MachineState.initial(world.topology()));
   }
 
-  private ProcessState(SmallWorld world, Topology topology, int self, int crashes) {
+  private ProcessState(
+      SmallWorld world, Topology topology, int self, int crashes, MachineState state) {
     this.world = world;
     this.topology = topology;
     this.self = self;
     this.crashes = crashes;
-    this.machine = new SnapshotMachine<>(topology, self, Limits.DEFAULT, this);
+    this.machine = new SnapshotMachine<>(topology, self, Limits.DEFAULT, this, state);
   }
 
   ProcessState restarted() {
@@ -72,19 +74,11 @@ final class ProcessState implements Effects<Money> {
   }
 
   private ProcessState copy(int afterCrashes) {
-    ProcessState copy = new ProcessState(world, topology, self, afterCrashes);
+    ProcessState copy = new ProcessState(world, topology, self, afterCrashes, machine.state());
     copy.sent.addAll(sent);
     copy.received.addAll(received);
     copy.initiated = initiated;
     copy.givenUp = givenUp;
-    copy.machine.restoreLastNumber(machine.lastNumber());
-    for (int peer = 0; peer < topology.size(); peer++) {
-      copy.machine.restoreCounts(peer, machine.sentTo(peer), machine.receivedFrom(peer));
-      copy.machine.restoreDecided(peer, machine.decidedUpTo(peer), machine.decidedAbove(peer));
-    }
-    for (SnapshotId id : machine.undecided()) {
-      copy.machine.restoreRecording(requireNonNull(machine.recording(id)));
-    }
     parts.forEach((id, part) -> {
       SortedMap<String, List<Money>> channels = new TreeMap<>(part.channels());
       channels.replaceAll((_, recorded) -> new ArrayList<>(recorded));
@@ -282,7 +276,7 @@ final class ProcessState implements Effects<Money> {
       all.addAll(List.of(sent, received, parts));
       for (int peer = 0; peer < topology.size(); peer++) {
         all.addAll(List.of(machine.sentTo(peer), machine.receivedFrom(peer)));
-        all.addAll(List.of(machine.decidedUpTo(peer), machine.decidedAbove(peer)));
+        all.add(machine.decisions(peer));
       }
       for (SnapshotId id : machine.undecided()) {
         RecordingState state = requireNonNull(machine.recording(id));

@@ -43,7 +43,6 @@ public final class LocalProcess {
     journal.read(TOPOLOGY, SavedTopology.parser(), (key, saved) -> topology.add(saved));
     SavedTopology now = topology(context);
     if (topology.isEmpty()) {
-      journal.scan(Peer.PEER, (key, value) -> local.requirePeer(key.substring(Peer.PEER.length())));
       journal.put(TOPOLOGY, now);
     } else if (!topology.getFirst().equals(now)) {
       throw otherTopology(topology.getFirst(), context.topology());
@@ -66,15 +65,6 @@ public final class LocalProcess {
     ChannelOrder stored = before.getNonFifo() ? ChannelOrder.NON_FIFO : ChannelOrder.FIFO;
     if (stored != config.topology().order()) {
       throw new ChannelOrderException(stored);
-    }
-  }
-
-  /** Used only for stores created by early versions, which saved peers' names but no topology. */
-  private void requirePeer(String name) throws MalformedException {
-    if (context.topology().index(name) < 0) {
-      throw new MalformedException(
-          "%s is not a process in this system (%s)"
-              .formatted(name, String.join(", ", context.topology().names())));
     }
   }
 

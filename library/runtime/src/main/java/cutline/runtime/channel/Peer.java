@@ -113,8 +113,7 @@ public final class Peer {
     outbox.release();
   }
 
-  public void load(Context<?, ?> context, SnapshotMachine<?> machine, long now)
-      throws Store.StoreException {
+  public void load(Context<?, ?> context, long now) throws Store.StoreException {
     Journal journal = context.journal();
     SavedPeer.Builder found = SavedPeer.newBuilder();
     journal.read(
@@ -134,7 +133,6 @@ public final class Peer {
     if (found.getIncarnation() > 0) {
       incarnation = new Incarnation(found.getIncarnation(), found.getNonce());
     }
-    machine.restoreCounts(index, found.getMessagesSent(), found.getMessagesReceived());
     outbox.load(
         journal,
         found.getAcknowledged(),

@@ -165,9 +165,9 @@ public final class PeerSet implements Iterable<Peer> {
     peers.forEach(Peer::committed);
   }
 
-  public void load(SnapshotMachine<?> machine, long now) throws Store.StoreException {
+  public void load(long now) throws Store.StoreException {
     for (Peer peer : peers) {
-      peer.load(context, machine, now);
+      peer.load(context, now);
       setOutdatedReason(peer, peer.outdatedReason());
     }
   }

@@ -17,6 +17,7 @@ public final class MemoryNetwork {
   private final Map<String, Transport.Acceptor> acceptors = new ConcurrentHashMap<>();
   private final List<MemoryConnection> ends = new CopyOnWriteArrayList<>();
 
+  /** Creates a network in which nobody is listening yet. */
   public MemoryNetwork() {}
 
   /**
@@ -38,6 +39,7 @@ public final class MemoryNetwork {
     ends.stream().filter(end -> end.isOf(a) && end.isOf(b)).forEach(MemoryConnection::cut);
   }
 
+  /** Returns the transport with which the process {@code from} dials others. */
   public Transport transport(String from) {
     return (to, dialer) -> {
       Transport.Acceptor acceptor = acceptors.get(to);

@@ -11,6 +11,7 @@ public final class MemoryStore implements Store {
 
   private final TreeMap<String, byte[]> values = new TreeMap<>();
 
+  /** Creates an empty store. */
   public MemoryStore() {}
 
   @Override

@@ -2,7 +2,6 @@ package cutline.runtime.node;
 
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
-import cutline.runtime.snapshot.Immutable;
 import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +17,6 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
   private final boolean isProven;
   private final Format<S> states;
   private final Format<M> messages;
-
-  /** The state that was encoded last, if it is immutable; otherwise {@code null}. */
-  private @Nullable S lastState;
-
-  private byte[] lastEncoded = {};
 
   CheckedCodec(MessageCodec<S, M> codec) {
     this.codec = codec;
@@ -48,14 +42,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public byte[] encodeState(S state) {
-    if (isProven) {
-      return states.encoder.apply(state);
-    }
-    if (lastState == null || !Immutable.isSame(lastState, state)) {
-      lastEncoded = states.encode(state);
-      lastState = Immutable.is(state) ? state : null;
-    }
-    return lastEncoded;
+    return isProven ? states.encoder.apply(state) : states.encode(state);
   }
 
   @Override
@@ -119,7 +106,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
           return encoded;
         }
         T copy = decode(decoder, encoded);
-        if (!isSame(value, encoded, copy)) {
+        if (!hasSameEncoding(value, encoded, copy) || !hasSameContent(value, encoded, copy)) {
           throw new MalformedException("it comes back as " + copy + ", which is different");
         }
         tried = value;
@@ -136,25 +123,20 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
       }
     }
 
+    /** Ignores a difference that even two copies show, because it says nothing about the codec. */
+    private boolean hasSameContent(T value, byte[] encoded, T copy) throws MalformedException {
+      return SameContent.of(value, copy) || !SameContent.of(copy, decoder.decode(encoded));
+    }
+
     /**
-     * Compares a decoded copy with the original, both by their encodings and with {@code equals}. A
-     * comparison is ignored if it fails even for identical values: an encoding may contain random
-     * bytes, and a class may lack {@code equals}.
+     * Finds losses that a class's {@code equals} overlooks. The copy may have another encoding than
+     * the original only if the codec adds random bytes, or if a set or map has changed its order.
      */
-    private boolean isSame(T value, byte[] encoded, T copy) throws MalformedException {
-      return (isSame(encoded, encoder.apply(copy)) || !isSame(encoded, encoder.apply(value)))
-          && (SameContent.of(value, copy) || !SameContent.of(copy, decoder.decode(encoded)));
-    }
-
-    /** Ignores the order of the bytes, because a set may be encoded in any order. */
-    private static boolean isSame(byte[] one, byte[] other) {
-      return Arrays.equals(one, other) || Arrays.equals(sorted(one), sorted(other));
-    }
-
-    private static byte[] sorted(byte[] bytes) {
-      byte[] sorted = bytes.clone();
-      Arrays.sort(sorted);
-      return sorted;
+    private boolean hasSameEncoding(T value, byte[] encoded, T copy) {
+      byte[] again = encoder.apply(copy);
+      return Arrays.equals(encoded, again)
+          || !Arrays.equals(encoded, encoder.apply(value))
+          || (encoded.length == again.length && SameContent.inEveryField(value, copy));
     }
   }
 }

@@ -63,6 +63,7 @@ public final class Client {
         .toByteArray();
   }
 
+  /** Returns the message in a {@link #frame}, and rejects all other kinds of frames. */
   public static byte[] message(byte[] frame) throws MalformedException {
     Frame parsed = Wire.parse(frame);
     if (parsed.getKindCase() != Frame.KindCase.CLIENT) {
@@ -71,6 +72,7 @@ public final class Client {
     return parsed.getClient().toByteArray();
   }
 
+  /** Queues messages for this client. Each must fit into a frame. */
   public void send(List<byte[]> messages) {
     connection.send(messages.stream().map(Client::frame).toList());
   }
@@ -134,6 +136,7 @@ public final class Client {
     }
   }
 
+  /** Disconnects this client, and drops its waiting requests. */
   public void close() {
     forget();
     connection.close();
@@ -147,6 +150,7 @@ public final class Client {
     }
   }
 
+  /** Returns the client's address, for log messages. */
   public String remote() {
     return connection.remote();
   }
@@ -156,6 +160,7 @@ public final class Client {
     return connection.identity();
   }
 
+  /** Serves clients. Its methods run on the network's threads, and must not block. */
   public interface Handler {
 
     /**
@@ -164,6 +169,7 @@ public final class Client {
      */
     void received(Client client, byte[] message) throws MalformedException;
 
+    /** Called once, when a client's connection has ended. */
     default void closed(Client client) {}
   }
 }

@@ -56,6 +56,7 @@ public final class Endpoint implements Transport.Acceptor {
     return endpoint;
   }
 
+  /** Passes connections from other processes to this node from now on. */
   public void attach(Node<?, ?> node) {
     mailbox = node.mailbox();
   }

@@ -49,17 +49,16 @@ final class Epoch<S, M> {
     local = LocalProcess.load(context);
     peers = new PeerSet(context);
     events = new EventReporter<>(context, local);
-    snapshots = new Snapshots<>(context, peers, events);
+    snapshots = new Snapshots<>(context, local, peers, events);
     initiator = new Initiator<>(context, local, peers, snapshots);
     restores = new Restores(context, local, peers, snapshots, initiator);
     transfers = new KeyedTransfers(context, peers, snapshots);
     handshakes = new Handshakes(context, local, nonce, peers, restores, halt, !isFirst);
     events.load();
-    peers.load(snapshots.machine(), now);
+    peers.load(now);
     snapshots.load(now);
     initiator.load(now);
     restores.load();
-    snapshots.machine().restoreLastNumber(local.lastSnapshot());
     local.save(local.lastSnapshot());
   }
 

@@ -106,6 +106,7 @@ public final class Node<S, M> {
     return answer;
   }
 
+  /** Returns whether the caller is on the thread that ran the latest {@link #step}. */
   public boolean isNodeThread() {
     return Thread.currentThread().equals(thread);
   }
@@ -118,6 +119,7 @@ public final class Node<S, M> {
     return epoch;
   }
 
+  /** Returns whether this node has stopped for good. */
   public boolean isHalted() {
     return mailbox.isClosed();
   }

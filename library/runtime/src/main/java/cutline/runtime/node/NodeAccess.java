@@ -16,6 +16,7 @@ import cutline.runtime.SetAsideMessage;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Wire;
+import cutline.runtime.snapshot.Calls;
 import cutline.runtime.snapshot.Undelivered;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,13 +74,13 @@ public final class NodeAccess<S, M> implements Sender<M> {
    *     has failed
    * @param timeout how long to wait for all processes to be ready, from zero to one day; three
    *     times the largest message delay is added
-   * @return the reason why the restore was not started, in a sentence; empty if it was started
+   * @throws RefusedException if the restore can't start
    */
-  public Optional<String> restore(String request, SnapshotId snapshot, Duration timeout) {
+  public void restore(String request, SnapshotId snapshot, Duration timeout) {
     if (request.isEmpty()) {
       throw new IllegalArgumentException("a restore needs a request id");
     }
-    return epoch.get().restores.begin(request, snapshot, timeout, settle(timeout));
+    epoch.get().restores.begin(request, snapshot, timeout, settle(timeout));
   }
 
   private long settle(Duration timeout) {
@@ -87,8 +88,8 @@ public final class NodeAccess<S, M> implements Sender<M> {
       throw new IllegalArgumentException(
           "the timeout must be between zero and one day, not " + timeout);
     }
-    epoch.get().snapshots.calls().settle();
-    return epoch.get().snapshots.calls().now();
+    calls().settle();
+    return calls().now();
   }
 
   /** Returns how long a snapshot or restore with this timeout may take if messages are delayed. */
@@ -96,6 +97,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return epoch.get().context.totalTimeout(timeout);
   }
 
+  /** Returns the snapshot that this process has agreed to restore; empty if none is pending. */
   public Optional<SnapshotId> restoring() {
     return Optional.ofNullable(epoch.get().peers.restoring());
   }
@@ -105,6 +107,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return epoch.get().local.epoch();
   }
 
+  /** Returns the snapshot that the current epoch started from; empty in epoch 0. */
   public Optional<SnapshotId> restored() {
     return Optional.ofNullable(epoch.get().local.restored());
   }
@@ -172,7 +175,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   /** Returns the snapshots whose results this process doesn't know yet. */
   public List<OpenSnapshot> openSnapshots() {
     Epoch<S, M> now = epoch.get();
-    SnapshotMachine<M> machine = now.snapshots.machine();
+    SnapshotMachine<?> machine = now.snapshots.machine();
     return machine.undecided().stream()
         .map(id -> new OpenSnapshot(id, machine.closedChannels(id), now.initiator.reported(id)))
         .toList();
@@ -200,7 +203,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   /** Returns the other processes, sorted by name. */
   public List<PeerStatus> peers() {
     Epoch<S, M> now = epoch.get();
-    SnapshotMachine<M> counts = now.snapshots.machine();
+    SnapshotMachine<?> counts = now.snapshots.machine();
     return now.peers.list().stream()
         .map(peer ->
             new PeerStatus(
@@ -213,6 +216,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
         .toList();
   }
 
+  /** Returns copies of the messages that a peer hasn't acknowledged, oldest first. */
   public List<M> unacknowledgedMessages(String to) {
     List<M> messages = new ArrayList<>();
     try {
@@ -226,13 +230,17 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return messages;
   }
 
+  private Calls<S, M> calls() {
+    return epoch.get().snapshots.calls();
+  }
+
   Outbox outbox(String peer) {
     return epoch.get().peers.get(peer).outbox;
   }
 
   @Override
   public void send(String to, M message) {
-    epoch.get().snapshots.calls().send(to, message);
+    calls().send(to, message);
   }
 
   @Override
@@ -244,12 +252,12 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   @Override
   public int unacknowledged(String to) {
-    return epoch.get().snapshots.calls().underWay(to);
+    return calls().unacknowledged(to);
   }
 
   @Override
   public <V> Map<String, V> keyedState(String name, Class<V> type) {
-    return epoch.get().snapshots.calls().keyedState(name, type);
+    return calls().keyedState(name, type);
   }
 
   @Override

@@ -4,7 +4,10 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -20,10 +23,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class SameContent {
 
-  private SameContent() {}
+  private final boolean trustsEquals;
+
+  /**
+   * The objects whose fields are being compared, so that a reference to a parent ends the search.
+   */
+  private final Set<Object> parents = Collections.newSetFromMap(new IdentityHashMap<>(4));
+
+  private SameContent(boolean trustsEquals) {
+    this.trustsEquals = trustsEquals;
+  }
+
+  /** Relies on {@code equals} for classes that define it, except for records and collections. */
+  static boolean of(Object one, Object other) {
+    return new SameContent(true).isSame(one, other);
+  }
+
+  /** Relies on {@code equals} only for classes whose fields aren't accessible. */
+  static boolean inEveryField(Object one, Object other) {
+    return new SameContent(false).isSame(one, other);
+  }
 
   @SuppressWarnings("ReferenceEquality") // Comparing references is only a shortcut.
-  static boolean of(@Nullable Object one, @Nullable Object other) {
+  private boolean isSame(@Nullable Object one, @Nullable Object other) {
     if (one == other) {
       return true;
     }
@@ -38,18 +60,18 @@ final class SameContent {
     }
     if (one instanceof Map<?, ?> map && other instanceof Map<?, ?> copy) {
       return map.keySet().equals(copy.keySet())
+          && (trustsEquals || haveSameElements(map.keySet(), copy.keySet()))
           && map.entrySet().stream()
-              .allMatch(entry -> of(entry.getValue(), copy.get(entry.getKey())));
+              .allMatch(entry -> isSame(entry.getValue(), copy.get(entry.getKey())));
     }
     if (one instanceof Map.Entry<?, ?> entry && other instanceof Map.Entry<?, ?> copy) {
-      return of(entry.getKey(), copy.getKey()) && of(entry.getValue(), copy.getValue());
+      return isSame(entry.getKey(), copy.getKey()) && isSame(entry.getValue(), copy.getValue());
     }
     if (one instanceof Optional<?> value && other instanceof Optional<?> copy) {
-      return of(value.orElse(null), copy.orElse(null));
+      return isSame(value.orElse(null), copy.orElse(null));
     }
     if (one instanceof Set<?> values && other instanceof Set<?> copies) {
-      return values.equals(copies)
-          || values.stream().allMatch(value -> copies.stream().anyMatch(copy -> of(value, copy)));
+      return (trustsEquals && values.equals(copies)) || haveSameElements(values, copies);
     }
     if (one instanceof Collection<?> values && other instanceof Collection<?> copies) {
       return areSame(values.iterator(), copies.iterator());
@@ -61,16 +83,40 @@ final class SameContent {
       int length = Array.getLength(one);
       boolean isSame = length == Array.getLength(other);
       for (int i = 0; i < length && isSame; i++) {
-        isSame = of(Array.get(one, i), Array.get(other, i));
+        isSame = isSame(Array.get(one, i), Array.get(other, i));
       }
       return isSame;
     }
-    boolean comparesFields = one instanceof Record || !hasEquals(one.getClass());
-    return comparesFields ? haveSameFields(one, other, Object.class) : one.equals(other);
+    if (trustsEquals) {
+      boolean comparesFields = one instanceof Record || !hasEquals(one.getClass());
+      return comparesFields ? haveSameFields(one, other, Object.class) : one.equals(other);
+    }
+    if (!one.getClass()
+        .getModule()
+        .isOpen(one.getClass().getPackageName(), getClass().getModule())) {
+      // Some of the JDK's classes, such as AtomicInteger, show their content only as text.
+      return one.equals(other) || one.toString().equals(other.toString());
+    }
+    if (!parents.add(one)) {
+      return true;
+    }
+    boolean isSame = haveSameFields(one, other, Object.class);
+    parents.remove(one);
+    return isSame;
+  }
+
+  private boolean haveSameElements(Set<?> values, Set<?> copies) {
+    Map<Object, Object> equal = new HashMap<>(); // Saves the search for most elements.
+    copies.forEach(copy -> equal.put(copy, copy));
+    return values.size() == copies.size()
+        && values.stream()
+            .allMatch(value ->
+                isSame(value, equal.get(value))
+                    || copies.stream().anyMatch(copy -> isSame(value, copy)));
   }
 
   /** Compares the fields that a class adds to a collection of the JDK, such as ArrayList. */
-  private static boolean haveSameAddedFields(Object one, Object other) {
+  private boolean haveSameAddedFields(Object one, Object other) {
     Class<?> type = one.getClass();
     while (!type.getName().startsWith("java.")) {
       type = type.getSuperclass();
@@ -92,9 +138,9 @@ final class SameContent {
     return comparator != null && !comparator.equals(Comparator.naturalOrder());
   }
 
-  private static boolean areSame(Iterator<?> values, Iterator<?> copies) {
+  private boolean areSame(Iterator<?> values, Iterator<?> copies) {
     while (values.hasNext() && copies.hasNext()) {
-      if (!of(values.next(), copies.next())) {
+      if (!isSame(values.next(), copies.next())) {
         return false;
       }
     }
@@ -102,7 +148,7 @@ final class SameContent {
   }
 
   /** Compares two objects of the same class, except for fields that aren't accessible. */
-  private static boolean haveSameFields(Object one, Object other, Class<?> end) {
+  private boolean haveSameFields(Object one, Object other, Class<?> end) {
     for (Class<?> type = one.getClass(); !type.equals(end); type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
         if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0) {
@@ -112,7 +158,7 @@ final class SameContent {
           return !hasEquals(one.getClass()) || one.equals(other);
         }
         try {
-          if (!of(field.get(one), field.get(other))) {
+          if (!isSame(field.get(one), field.get(other))) {
             return false;
           }
         } catch (IllegalAccessException e) {

@@ -15,6 +15,7 @@ public final class SharedAddress implements Transport.Acceptor {
 
   private final SequencedMap<String, Transport.Acceptor> acceptors;
 
+  /** Takes the acceptors of one or more processes, by name. */
   public SharedAddress(SequencedMap<String, ? extends Transport.Acceptor> acceptors) {
     this.acceptors = new LinkedHashMap<>(acceptors);
   }

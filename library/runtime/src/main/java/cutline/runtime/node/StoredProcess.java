@@ -2,6 +2,7 @@ package cutline.runtime.node;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
 import cutline.runtime.channel.Journal;
@@ -18,7 +19,7 @@ import cutline.runtime.snapshot.Calls;
 import cutline.runtime.snapshot.KeyedState;
 import cutline.runtime.snapshot.Recorder;
 import cutline.runtime.snapshot.Restores;
-import cutline.runtime.snapshot.Snapshots;
+import cutline.runtime.snapshot.SavedMachine;
 import cutline.runtime.snapshot.Undelivered;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.KeyedEntries;
@@ -34,8 +35,7 @@ import java.util.TreeMap;
  * Information about a process, read from its store while no {@link Node} is using the store.
  *
  * @param epoch the number of restores so far
- * @param processes the names of all processes in the system; empty if an early version wrote the
- *     store
+ * @param processes the names of all processes in the system
  * @param incarnations the newest known incarnation of each process, including this one
  */
 public record StoredProcess(
@@ -54,8 +54,8 @@ public record StoredProcess(
       List.of(
           Peer.PEER,
           Outbox.ENTRIES,
-          Snapshots.RECORDING,
-          Snapshots.DECISIONS,
+          SavedMachine.RECORDING,
+          SavedMachine.DECISIONS,
           Undelivered.REPLAY,
           Restores.RESTORE);
 
@@ -136,11 +136,11 @@ public record StoredProcess(
 
   /**
    * Fills a new store with a process's part of a snapshot, in one commit. When the process starts,
-   * it delivers the messages that were in flight. All channels in the system must be FIFO.
+   * it delivers the messages that were in flight.
    *
    * @param part has no {@code local} field if the process wasn't in the snapshot
    */
-  public static void create(Store store, String system, ProcessPart part)
+  public static void create(Store store, String system, ChannelOrder order, ProcessPart part)
       throws Store.StoreException {
     Journal journal = new Journal(store);
     journal.put(
@@ -149,6 +149,7 @@ public record StoredProcess(
             .setSystem(system)
             .setName(part.getProcess())
             .setIncarnation(1)
+            .setNonFifo(order == ChannelOrder.NON_FIFO)
             .build());
     if (part.hasLocal()) {
       journal.put(Calls.STATE, part.getLocal().getState().toByteArray());
@@ -200,9 +201,9 @@ public record StoredProcess(
       throws Store.StoreException {
     // Deletes the recordings of undecided snapshots, because these snapshots will never be decided.
     journal.scan(
-        Snapshots.RECORDING,
+        SavedMachine.RECORDING,
         (key, value) -> {
-          SnapshotId id = SnapshotId.parse(key.substring(Snapshots.RECORDING.length()));
+          SnapshotId id = SnapshotId.parse(key.substring(SavedMachine.RECORDING.length()));
           if (!id.equals(snapshot)) {
             journal.deletePrefix(Recorder.key(id, ""));
           }

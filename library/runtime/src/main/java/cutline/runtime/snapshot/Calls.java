@@ -4,9 +4,11 @@ import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.Application;
+import cutline.runtime.Arrival;
 import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.RefusedException;
+import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Journal;
@@ -35,7 +37,7 @@ public final class Calls<S, M> {
   private final Journal journal;
   private final Application<S, M> application;
   private final PeerSet peers;
-  private final SnapshotMachine<M> machine;
+  private final SnapshotMachine<?> machine;
   private final EventReporter<S, M> events;
   private final KeyedState keyed;
   private final KeyedMaps maps;
@@ -67,7 +69,7 @@ public final class Calls<S, M> {
   Calls(
       Context<S, M> context,
       PeerSet peers,
-      SnapshotMachine<M> machine,
+      SnapshotMachine<?> machine,
       EventReporter<S, M> events,
       KeyedState keyed) {
     this.context = context;
@@ -95,10 +97,16 @@ public final class Calls<S, M> {
    * Passes a message to the application. If the application throws an exception, this method undoes
    * the call and returns the exception.
    */
-  public @Nullable Exception deliver(String from, M message) {
+  public @Nullable Exception deliver(Arrival<M> arrival) {
     delivers = true;
     try {
       return attempt(() -> {
+        String from = arrival.from();
+        M message = arrival.message();
+        if (message == null) {
+          // Throws the exception that says why the message can't be decoded.
+          message = context.codec().decodeMessage(arrival.bytes().toByteArray());
+        }
         Optional<String> rejectionReason = application.rejectionReason(from, message);
         if (rejectionReason.isPresent()) {
           throw new MalformedException(rejectionReason.get());
@@ -208,9 +216,8 @@ public final class Calls<S, M> {
   public void send(String to, M message) {
     Peer peer = receiver(to);
     // A reply is never refused, because the message that it answers has already been accepted.
-    String refusal = delivers ? null : refusal(peer);
-    if (refusal != null) {
-      throw new RefusedException(refusal);
+    if (!delivers) {
+      requireCanSend(peer);
     }
     byte[] encoded = Wire.requireFit(context.codec().encodeMessage(message));
     List<SnapshotId> carried = machine.messageSent(peer.index);
@@ -224,20 +231,24 @@ public final class Calls<S, M> {
     }
   }
 
-  private @Nullable String refusal(Peer peer) {
+  private void requireCanSend(Peer peer) {
     if (peers.outdatedReason() != null) {
-      return "this process was started from an old copy of its state: " + peers.outdatedReason();
+      throw new RefusedException(
+          Kind.OUTDATED_STATE,
+          "this process was started from an old copy of its state: " + peers.outdatedReason());
     }
     if (peers.restoring() != null) {
-      return Restores.inProgress(peers.restoring());
+      throw new RefusedException(Kind.BUSY, Restores.inProgress(peers.restoring()));
     }
-    return peer.outbox.hasRoomForMessage()
-        ? null
-        : "channel %s is full: %s has not acknowledged %d messages"
-            .formatted(
-                new Channel(context.name(), peer.name),
-                peer.name,
-                peer.outbox.count(Outbox.Kind.MESSAGE));
+    if (!peer.outbox.hasRoomForMessage()) {
+      throw new RefusedException(
+          Kind.CHANNEL_FULL,
+          "channel %s is full: %s has not acknowledged %d messages"
+              .formatted(
+                  new Channel(context.name(), peer.name),
+                  peer.name,
+                  peer.outbox.count(Outbox.Kind.MESSAGE)));
+    }
   }
 
   private Peer receiver(String to) {
@@ -248,7 +259,7 @@ public final class Calls<S, M> {
     return peer;
   }
 
-  public int underWay(String to) {
+  public int unacknowledged(String to) {
     return receiver(to).outbox.unacknowledged();
   }
 

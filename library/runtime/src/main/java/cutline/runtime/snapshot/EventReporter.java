@@ -1,6 +1,7 @@
 package cutline.runtime.snapshot;
 
 import cutline.core.SnapshotId;
+import cutline.runtime.Arrival;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.ProcessObserver;
 import cutline.runtime.Store;
@@ -29,7 +30,8 @@ public final class EventReporter<S, M> {
   private boolean changed = true;
   private long reportedEpoch;
 
-  private boolean arriving;
+  /** The message that the process is handling, if any. */
+  private @Nullable Arrival<M> arriving;
 
   /** Events caused by the arriving message, to be reported after its receipt. */
   private final List<ProcessEvent<S, M>> following = new ArrayList<>();
@@ -116,24 +118,36 @@ public final class EventReporter<S, M> {
 
   /** Reports an event, but never before the receipt of the message that caused it. */
   void reportAfterReceipt(ProcessEvent<S, M> event) {
-    if (arriving) {
+    if (arriving != null) {
       following.add(event);
     } else {
       report(event);
     }
   }
 
-  void startReceipt() {
-    arriving = true;
+  void startReceipt(Arrival<M> arrival) {
+    arriving = arrival;
   }
 
-  public void received(String from, long entry, M message, List<SnapshotId> inFlight) {
-    report(new ProcessEvent.Received<>(from, id(entry), message, List.copyOf(inFlight)));
-    endReceipt();
+  void stateRecorded(SnapshotId snapshot, S state) {
+    ProcessEvent.Cause cause =
+        arriving != null && arriving.carried().contains(snapshot)
+            ? new ProcessEvent.Cause(arriving.from(), id(arriving.entry()))
+            : null;
+    report(new ProcessEvent.StateRecorded<>(snapshot, state, cause));
+  }
+
+  void received(Arrival<M> arrival) {
+    M message = arrival.message();
+    if (message != null && hasListeners()) {
+      report(
+          new ProcessEvent.Received<>(
+              arrival.from(), id(arrival.entry()), message, List.copyOf(arrival.inFlight())));
+    }
   }
 
   void endReceipt() {
-    arriving = false;
+    arriving = null;
     following.forEach(this::report);
     following.clear();
   }

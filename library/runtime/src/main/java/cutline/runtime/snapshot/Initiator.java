@@ -272,7 +272,7 @@ public final class Initiator<S, M> {
     long missed = peer.missedDecision();
     if (missed > 0
         && !peer.isLagging()
-        && snapshots.machine().decidedUpTo(context.self()) >= missed) {
+        && snapshots.machine().decisions(context.self()).upTo() >= missed) {
       peer.missesDecision(0);
       SnapshotId last = new SnapshotId(context.name(), local.incarnation(), missed);
       peer.outbox.append(

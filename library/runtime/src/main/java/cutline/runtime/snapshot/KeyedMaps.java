@@ -138,7 +138,7 @@ final class KeyedMaps {
       }
       try {
         V value = codec.decodeValue(bytes, type);
-        if (type.isArray() || !Immutable.is(value)) {
+        if (!Immutable.is(value)) {
           byte[] asRead = codec.isProven() ? null : codec.encodeValue(value, type);
           touched.put(key, new Value<>(value, type, asRead));
         }

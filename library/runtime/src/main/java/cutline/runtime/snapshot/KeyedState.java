@@ -357,11 +357,6 @@ public final class KeyedState {
   }
 
   public KeyedState load() throws Store.StoreException {
-    if (journal.contains("page 000000000")) {
-      throw new Store.StoreException(
-          "it was written by an earlier version of Cutline that kept large states in pages, so only"
-              + " that version can open it");
-    }
     journal.scan(
         ENTRY,
         (stored, value) -> {

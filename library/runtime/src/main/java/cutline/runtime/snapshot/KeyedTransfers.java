@@ -5,6 +5,7 @@ import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Parts;
 import cutline.runtime.RefusedException;
+import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Context;
@@ -57,7 +58,8 @@ public final class KeyedTransfers {
       long now,
       CompletableFuture<SortedMap<String, ByteString>> result) {
     if (transfers.containsKey(id) || transfers.size() >= context.config().limits().maxSnapshots()) {
-      throw new RefusedException("the keyed state of earlier snapshots is still in flight");
+      throw new RefusedException(
+          Kind.BUSY, "the keyed state of earlier snapshots is still in flight");
     }
     long deadline = now + context.totalTimeout(timeout).toNanos();
     Transfer transfer = new Transfer(deadline, new TreeMap<>(), new TreeMap<>(), result);
@@ -114,9 +116,12 @@ public final class KeyedTransfers {
     // Two encoded lists of entries, one after the other, are the encoding of the joined list.
     ByteString all = transfer.entries().merge(process, piece.getEntries(), ByteString::concat);
     if (!piece.getFailed().isEmpty()) {
-      fail(id, process + " can't send its keyed state: " + Untrusted.line(piece.getFailed()));
+      fail(
+          id,
+          Kind.FAILED,
+          process + " can't send its keyed state: " + Untrusted.line(piece.getFailed()));
     } else if (all.size() > Parts.MAX_TOTAL) {
-      fail(id, "the keyed state of %s is larger than 256 MiB".formatted(process));
+      fail(id, Kind.FAILED, "the keyed state of %s is larger than 256 MiB".formatted(process));
     } else if (!piece.getContinuesAfter().isEmpty()) {
       request(id, transfer, process, piece.getContinuesAfter());
     } else if (transfer.awaited().isEmpty()) {
@@ -139,6 +144,7 @@ public final class KeyedTransfers {
           if (transfer.deadline() <= now) {
             fail(
                 id,
+                Kind.TIMED_OUT,
                 "the keyed state of %s didn't arrive in time"
                     .formatted(String.join(", ", transfer.awaited().keySet())));
           }
@@ -155,14 +161,14 @@ public final class KeyedTransfers {
   }
 
   public void failAll(String reason) {
-    List.copyOf(transfers.keySet()).forEach(id -> fail(id, reason));
+    List.copyOf(transfers.keySet()).forEach(id -> fail(id, Kind.FAILED, reason));
   }
 
-  private void fail(SnapshotId id, String reason) {
+  private void fail(SnapshotId id, Kind kind, String reason) {
     Transfer transfer = transfers.remove(id);
     if (transfer != null) {
       context.afterCommit(
-          () -> transfer.result().completeExceptionally(new RefusedException(reason)));
+          () -> transfer.result().completeExceptionally(new RefusedException(kind, reason)));
     }
   }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
+import cutline.runtime.Arrival;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
@@ -138,9 +139,11 @@ public final class Recorder<S, M> {
     return new Part<>(new LocalSnapshot<>(id, context.name(), state, channels));
   }
 
-  public void record(SnapshotId id, @Nullable M message, SavedMessage saved) {
-    recording(id).add(saved.getFrom(), message, saved.getMessage());
-    unsaved.computeIfAbsent(id, unused -> SavedInFlight.newBuilder()).addMessages(saved);
+  void record(SnapshotId id, Arrival<M> arrival) {
+    recording(id).add(arrival.from(), arrival.message(), arrival.bytes());
+    unsaved
+        .computeIfAbsent(id, unused -> SavedInFlight.newBuilder())
+        .addMessages(SavedMessage.newBuilder().setFrom(arrival.from()).setMessage(arrival.bytes()));
   }
 
   private Part<S, M> recording(SnapshotId id) {
@@ -243,7 +246,7 @@ public final class Recorder<S, M> {
   }
 
   /** Loads all parts. Load {@code machine} first, because it knows which parts are undecided. */
-  public void load(SnapshotMachine<M> machine) throws Store.StoreException {
+  public void load(SnapshotMachine<?> machine) throws Store.StoreException {
     SortedMap<SnapshotId, Part<S, M>> found = new TreeMap<>();
     journal.scan(
         PART,

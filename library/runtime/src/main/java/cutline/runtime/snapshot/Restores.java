@@ -2,6 +2,8 @@ package cutline.runtime.snapshot;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
+import cutline.runtime.RefusedException;
+import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Context;
@@ -22,7 +24,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -164,43 +165,47 @@ public final class Restores {
     }
   }
 
-  public Optional<String> begin(String request, SnapshotId snapshot, Duration timeout, long now) {
+  public void begin(String request, SnapshotId snapshot, Duration timeout, long now) {
     long deadline = now + context.totalTimeout(timeout).toNanos();
     if (local.hasRestored(request, snapshot)) {
       successes.put(request, deadline);
-      return Optional.empty();
+      return;
     }
     if (successes.containsKey(request)) {
-      return Optional.of("an earlier restore for request %s is in progress".formatted(request));
+      throw new RefusedException(
+          Kind.BUSY, "an earlier restore for request %s is in progress".formatted(request));
     }
     if (state instanceof State.Wanted wanted) {
-      return wanted.request().equals(request) && wanted.snapshot().equals(snapshot)
-          ? Optional.empty()
-          : Optional.of("a restore of snapshot %s is already planned".formatted(wanted.snapshot()));
+      if (wanted.request().equals(request) && wanted.snapshot().equals(snapshot)) {
+        return;
+      }
+      throw new RefusedException(
+          Kind.BUSY, "a restore of snapshot %s is already planned".formatted(wanted.snapshot()));
     }
     Attempt running = attempt(state);
     if (running != null) {
-      return running.snapshot().equals(snapshot)
-              && ((state instanceof State.Coordinating mine && mine.request().equals(request))
-                  || (state instanceof State.Decided decided && decided.request().equals(request)))
-          ? Optional.empty()
-          : Optional.of(inProgress(running.snapshot()));
+      if (running.snapshot().equals(snapshot)
+          && ((state instanceof State.Coordinating mine && mine.request().equals(request))
+              || (state instanceof State.Decided decided && decided.request().equals(request)))) {
+        return;
+      }
+      throw new RefusedException(Kind.BUSY, inProgress(running.snapshot()));
     }
     if (snapshots.isUndecided(snapshot)) {
       become(new State.Wanted(request, snapshot, timeout, deadline));
-      return Optional.empty();
+      return;
     }
     for (Peer peer : peers) {
       if (peer.isLagging()) {
-        return Optional.of(peer.name + " was offline for a long time and hasn't caught up yet");
+        throw new RefusedException(
+            Kind.BUSY, peer.name + " was offline for a long time and hasn't caught up yet");
       }
     }
     String reason = refusalReason(snapshot, snapshots.isResult(snapshot));
     if (reason != null) {
-      return Optional.of(reason);
+      throw new RefusedException(Kind.NOT_FOUND, reason);
     }
     coordinate(request, snapshot, deadline, now);
-    return Optional.empty();
   }
 
   private void coordinate(String request, SnapshotId snapshot, long deadline, long now) {
@@ -314,8 +319,11 @@ public final class Restores {
   private void resume(State.Wanted wanted, long now) {
     if (!snapshots.isUndecided(wanted.snapshot())) {
       become(new State.Idle());
-      begin(wanted.request(), wanted.snapshot(), wanted.timeout(), now)
-          .ifPresent(refusal -> ended(wanted.request(), refusal));
+      try {
+        begin(wanted.request(), wanted.snapshot(), wanted.timeout(), now);
+      } catch (RefusedException e) {
+        ended(wanted.request(), e.getMessage());
+      }
     } else if (wanted.deadline() <= now) {
       become(new State.Idle());
       ended(

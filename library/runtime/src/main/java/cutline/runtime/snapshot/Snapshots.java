@@ -1,6 +1,5 @@
 package cutline.runtime.snapshot;
 
-import com.google.protobuf.ByteString;
 import cutline.core.Effects;
 import cutline.core.LocalSnapshot;
 import cutline.core.Marker;
@@ -8,20 +7,18 @@ import cutline.core.RecordingState;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.core.SnapshotStatus;
+import cutline.runtime.Arrival;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Parts;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.Store;
 import cutline.runtime.Warning;
 import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Wire;
-import cutline.runtime.saved.SavedDecisions;
-import cutline.runtime.saved.SavedMessage;
-import cutline.runtime.saved.SavedRecording;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.KeyedPiece;
@@ -29,7 +26,6 @@ import cutline.runtime.wire.Report;
 import cutline.runtime.wire.ReportPart;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -39,12 +35,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the effects of the {@link SnapshotMachine}: records states and messages, and sends
- * markers and reports.
+ * markers and reports. The methods are in the order of a snapshot: arrivals, effects, the decision,
+ * and then queries and storage.
  */
-public final class Snapshots<S, M> implements Effects<M> {
-
-  public static final String RECORDING = "recording ";
-  public static final String DECISIONS = "decisions ";
+public final class Snapshots<S, M> implements Effects<Arrival<M>> {
 
   /**
    * If the unacknowledged reports to an initiator take up more than this many bytes, this process
@@ -53,11 +47,11 @@ public final class Snapshots<S, M> implements Effects<M> {
   private static final long MAX_REPORT_BYTES = Parts.MAX_TOTAL;
 
   private final Context<S, M> context;
-  private final Journal journal;
+  private final SavedMachine saved;
   private final PeerSet peers;
   private final EventReporter<S, M> events;
   private final KeyedState keyed;
-  private final SnapshotMachine<M> machine;
+  private final SnapshotMachine<Arrival<M>> machine;
   private final Calls<S, M> calls;
   private final Recorder<S, M> recorder;
   private final Undelivered<M> undelivered;
@@ -66,24 +60,11 @@ public final class Snapshots<S, M> implements Effects<M> {
   /** When to give up on each unfinished snapshot that another process initiated, earliest first. */
   private final SequencedMap<SnapshotId, Long> givesUpAt = new LinkedHashMap<>();
 
-  private final Set<SnapshotId> changedRecordings = new LinkedHashSet<>();
-  private final Set<Integer> changedDecisions = new LinkedHashSet<>();
-
-  // The message being handled. If the message can't be decoded, `malformed` is set instead.
-  private String sender = "";
-  private List<SnapshotId> carried = List.of();
-  private @Nullable M arriving;
-  private @Nullable MalformedException malformed;
-
-  private Entry entry = Entry.getDefaultInstance();
-  private @Nullable SavedMessage saved;
-  private final List<SnapshotId> inFlight = new ArrayList<>();
-
-  private boolean taken;
-
-  public Snapshots(Context<S, M> context, PeerSet peers, EventReporter<S, M> events) {
+  public Snapshots(
+      Context<S, M> context, LocalProcess local, PeerSet peers, EventReporter<S, M> events)
+      throws Store.StoreException {
     this.context = context;
-    this.journal = context.journal();
+    this.saved = new SavedMachine(context.journal(), context.topology());
     this.peers = peers;
     this.events = events;
     this.keyed = new KeyedState(context.journal());
@@ -92,13 +73,14 @@ public final class Snapshots<S, M> implements Effects<M> {
             context.topology(),
             context.self(),
             context.config().limits(),
-            context.listener().effects(this));
+            context.listener().effects(this),
+            saved.load(local.lastSnapshot()));
     this.calls = new Calls<>(context, peers, machine, events, keyed);
     this.recorder = new Recorder<>(context);
     this.undelivered = new Undelivered<>(context, calls, events);
   }
 
-  public SnapshotMachine<M> machine() {
+  public SnapshotMachine<Arrival<M>> machine() {
     return machine;
   }
 
@@ -114,31 +96,16 @@ public final class Snapshots<S, M> implements Effects<M> {
     undelivered.deliver();
   }
 
-  @SuppressWarnings("NullAway")
-  public void messageArrived(Peer peer, Entry arrived, List<SnapshotId> ids) {
-    sender = peer.name;
-    carried = ids;
-    arriving = null;
-    malformed = null;
-    try {
-      arriving = context.codec().decodeMessage(arrived.getMessage().toByteArray());
-    } catch (MalformedException e) {
-      malformed = e;
+  public void messageArrived(Peer peer, Entry entry, List<SnapshotId> carried) {
+    Arrival<M> arrival =
+        Arrival.decode(peer.name, entry.getNumber(), carried, entry.getMessage(), context.codec());
+    int setAside = undelivered.count(peer.name);
+    events.startReceipt(arrival);
+    machine.messageArrived(peer.index, carried, arrival);
+    if (undelivered.count(peer.name) == setAside) {
+      events.received(arrival);
     }
-    entry = arrived;
-    saved = null;
-    inFlight.clear();
-    taken = true;
-    events.startReceipt();
-    M message = arriving;
-    machine.messageArrived(peer.index, ids, message);
-    carried = List.of();
-    arriving = null;
-    if (taken && events.hasListeners()) {
-      events.received(peer.name, entry.getNumber(), message, inFlight);
-    } else {
-      events.endReceipt();
-    }
+    events.endReceipt();
   }
 
   public void markerArrived(Peer peer, long number, Marker marker) {
@@ -156,7 +123,82 @@ public final class Snapshots<S, M> implements Effects<M> {
     }
     machine.markerArrived(peer.index, marker);
     if (machine.undecided().contains(id)) {
-      changedRecordings.add(id);
+      saved.recordingChanged(id);
+    }
+  }
+
+  @Override
+  public void recordState(SnapshotId id) {
+    S state = context.application().capture();
+    recorder.begin(id, state, keyed.cut(id));
+    saved.recordingChanged(id);
+    events.stateRecorded(id, state);
+    undelivered.record(id, recorder);
+    expectDecision(id);
+  }
+
+  @Override
+  public void sendMarker(int to, Marker marker) {
+    Peer peer = peers.get(to);
+    if (peer.isLagging()) {
+      // The peer has too much to catch up on, so the snapshot will be INCOMPLETE.
+      return;
+    }
+    peer.outbox.append(Wire.marker(marker));
+    String number = events.id(peer.outbox.last());
+    events.report(new ProcessEvent.MarkerSent<>(peer.name, number, marker.id()));
+  }
+
+  @Override
+  public void recordMessage(SnapshotId id, int from, Arrival<M> arrival) {
+    recorder.record(id, arrival);
+    saved.recordingChanged(id);
+    arrival.inFlight().add(id);
+  }
+
+  @Override
+  public void deliver(int from, Arrival<M> arrival) {
+    Exception failure = calls.deliver(arrival);
+    if (failure != null) {
+      undelivered.add(arrival, failure);
+    }
+  }
+
+  @Override
+  public void closeChannel(SnapshotId id, int from) {
+    events.reportAfterReceipt(new ProcessEvent.ChannelClosed<>(context.topology().name(from), id));
+  }
+
+  @Override
+  public void complete(SnapshotId id) {
+    givesUpAt.remove(id);
+    report(id, recorder.complete(id));
+    events.reportAfterReceipt(new ProcessEvent.PartComplete<>(id));
+    recorder
+        .find(id)
+        .ifPresent(part -> context.afterCommit(() -> context.listener().recorded(part)));
+  }
+
+  @Override
+  public void fail(SnapshotId id, String reason) {
+    context.warn(
+        new Warning(
+            Warning.Kind.SNAPSHOT_FAILED,
+            "%s has given up on snapshot %s: %s".formatted(context.name(), id, reason),
+            id));
+    recorder.drop(id);
+    saved.recordingEnded(id);
+    report(id, Wire.failed(reason));
+    events.reportAfterReceipt(new ProcessEvent.SnapshotFailed<>(id, reason));
+  }
+
+  private void report(SnapshotId id, Report report) {
+    List<ReportPart> parts = Wire.parts(id, context.name(), report);
+    if (id.initiator().equals(context.name())) {
+      ownReports.addAll(parts);
+    } else {
+      Outbox outbox = peers.get(id.initiator()).outbox;
+      parts.forEach(part -> outbox.append(Entry.newBuilder().setReport(part)));
     }
   }
 
@@ -210,16 +252,8 @@ public final class Snapshots<S, M> implements Effects<M> {
 
   private void forget(SnapshotId id) {
     givesUpAt.remove(id);
-    changedRecordings.add(id);
-    decisionsChanged(id);
+    saved.recordingEnded(id);
     recorder.decided(id);
-  }
-
-  private void decisionsChanged(SnapshotId id) {
-    int initiator = context.topology().index(id.initiator());
-    if (initiator >= 0) {
-      changedDecisions.add(initiator);
-    }
   }
 
   public Undelivered<M> undelivered() {
@@ -274,153 +308,14 @@ public final class Snapshots<S, M> implements Effects<M> {
     return taken;
   }
 
-  @Override
-  public void recordState(SnapshotId id) {
-    S state = context.application().capture();
-    recorder.begin(id, state, keyed.cut(id));
-    changedRecordings.add(id);
-    ProcessEvent.Cause cause =
-        carried.contains(id) ? new ProcessEvent.Cause(sender, events.id(entry.getNumber())) : null;
-    events.report(new ProcessEvent.StateRecorded<>(id, state, cause));
-    undelivered.record(id, recorder);
-    expectDecision(id);
-  }
-
-  @Override
-  public void sendMarker(int to, Marker marker) {
-    Peer peer = peers.get(to);
-    if (peer.isLagging()) {
-      // The peer has too much to catch up on, so the snapshot will be INCOMPLETE.
-      return;
-    }
-    peer.outbox.append(Wire.marker(marker));
-    String number = events.id(peer.outbox.last());
-    events.report(new ProcessEvent.MarkerSent<>(peer.name, number, marker.id()));
-  }
-
-  @Override
-  public void recordMessage(SnapshotId id, int from, M message) {
-    recorder.record(id, message, saved(context.topology().name(from), message));
-    changedRecordings.add(id);
-    inFlight.add(id);
-  }
-
-  @SuppressWarnings("ReferenceEquality") // Needed because two different messages can be equal.
-  private SavedMessage saved(String from, M message) {
-    SavedMessage known = message == arriving ? saved : null;
-    if (known == null) {
-      ByteString bytes =
-          message == arriving
-              ? entry.getMessage()
-              : ByteString.copyFrom(context.codec().encodeMessage(message));
-      known = SavedMessage.newBuilder().setFrom(from).setMessage(bytes).build();
-      saved = message == arriving ? known : saved;
-    }
-    return known;
-  }
-
-  @Override
-  public void deliver(int from, M message) {
-    String sender = context.topology().name(from);
-    Exception failure = malformed == null ? calls.deliver(sender, message) : malformed;
-    if (failure != null) {
-      taken = false;
-      undelivered.add(
-          new Undelivered.Letter<>(
-              message, saved(sender, message), entry.getNumber(), new ArrayList<>(inFlight)),
-          failure);
-    }
-  }
-
-  @Override
-  public void closeChannel(SnapshotId id, int from) {
-    events.reportAfterReceipt(new ProcessEvent.ChannelClosed<>(context.topology().name(from), id));
-  }
-
-  @Override
-  public void complete(SnapshotId id) {
-    givesUpAt.remove(id);
-    report(id, recorder.complete(id));
-    events.reportAfterReceipt(new ProcessEvent.PartComplete<>(id));
-    recorder
-        .find(id)
-        .ifPresent(part -> context.afterCommit(() -> context.listener().recorded(part)));
-  }
-
-  @Override
-  public void fail(SnapshotId id, String reason) {
-    context.warn(
-        new Warning(
-            Warning.Kind.SNAPSHOT_FAILED,
-            "%s has given up on snapshot %s: %s".formatted(context.name(), id, reason),
-            id));
-    recorder.drop(id);
-    changedRecordings.add(id);
-    decisionsChanged(id);
-    report(id, Wire.failed(reason));
-    events.reportAfterReceipt(new ProcessEvent.SnapshotFailed<>(id, reason));
-  }
-
-  private void report(SnapshotId id, Report report) {
-    List<ReportPart> parts = Wire.parts(id, context.name(), report);
-    if (id.initiator().equals(context.name())) {
-      ownReports.addAll(parts);
-    } else {
-      Outbox outbox = peers.get(id.initiator()).outbox;
-      parts.forEach(part -> outbox.append(Entry.newBuilder().setReport(part)));
-    }
-  }
-
   public void save() {
     recorder.save();
-    changedRecordings.forEach(this::saveRecording);
-    changedRecordings.clear();
-    for (int initiator : changedDecisions) {
-      journal.put(
-          DECISIONS + context.topology().name(initiator),
-          SavedDecisions.newBuilder()
-              .setUpTo(machine.decidedUpTo(initiator))
-              .addAllAbove(machine.decidedAbove(initiator))
-              .build());
-    }
-    changedDecisions.clear();
-  }
-
-  private void saveRecording(SnapshotId id) {
-    RecordingState state = machine.recording(id);
-    if (state == null) {
-      journal.delete(RECORDING + id);
-      return;
-    }
-    SavedRecording.Builder recording =
-        SavedRecording.newBuilder().setRecorded(state.recorded()).setFailed(state.failed());
-    for (int from = 0; from < context.topology().size(); from++) {
-      recording.addAnnounced(state.announced()[from]).addArrived(state.arrived()[from]);
-    }
-    journal.put(RECORDING + id, recording.build());
+    saved.save(machine);
   }
 
   public void load(long now) throws Store.StoreException {
     calls.at(now);
-    for (int initiator = 0; initiator < context.topology().size(); initiator++) {
-      int index = initiator;
-      journal.read(
-          DECISIONS + context.topology().name(index),
-          SavedDecisions.parser(),
-          (key, decisions) ->
-              machine.restoreDecided(index, decisions.getUpTo(), decisions.getAboveList()));
-    }
-    journal.scan(
-        RECORDING,
-        SavedRecording.parser(),
-        (key, recording) ->
-            machine.restoreRecording(
-                new RecordingState(
-                    SnapshotId.parse(key.substring(RECORDING.length())),
-                    recording.getAnnouncedList().stream().mapToLong(Long::longValue).toArray(),
-                    recording.getArrivedList().stream().mapToLong(Long::longValue).toArray(),
-                    recording.getRecorded(),
-                    recording.getFailed())));
+
     machine.undecided().stream()
         .filter(id -> !machine.isComplete(id))
         .forEach(this::expectDecision);

@@ -1,8 +1,10 @@
 package cutline.runtime.snapshot;
 
 import cutline.core.SnapshotId;
+import cutline.runtime.Arrival;
 import cutline.runtime.MalformedException;
 import cutline.runtime.RefusedException;
+import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.SetAsideMessage;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
@@ -34,21 +36,10 @@ public final class Undelivered<M> {
    */
   public static final int MAX_PER_PEER = 1_000;
 
-  /** Maximum length of {@link Letter#inFlight}. Older snapshots are dropped from the list. */
+  /** Maximum length of {@link Arrival#inFlight}. Older snapshots are dropped from the list. */
   private static final int MAX_IN_FLIGHT = 16;
 
-  /**
-   * A message that has been set aside.
-   *
-   * @param message {@code null} if the message can't be decoded
-   * @param entry the message's number in the channel's log, or 0 if the message is from an earlier
-   *     epoch
-   * @param inFlight the newest snapshots that have recorded the message
-   */
-  record Letter<M>(
-      @Nullable M message, SavedMessage saved, long entry, List<SnapshotId> inFlight) {}
-
-  private record Held<M>(long place, Letter<M> letter, String reason) {}
+  private record Held<M>(long place, Arrival<M> arrival, String reason) {}
 
   private final Context<?, M> context;
   private final Journal journal;
@@ -56,7 +47,7 @@ public final class Undelivered<M> {
   private final EventReporter<?, M> events;
 
   /** The messages found in the store, until {@link #deliver} has tried to deliver them. */
-  private final List<Letter<M>> loaded = new ArrayList<>();
+  private final List<Arrival<M>> loaded = new ArrayList<>();
 
   /** The messages that are set aside, by id and oldest first. */
   private final Map<String, Held<M>> held = new LinkedHashMap<>();
@@ -75,11 +66,11 @@ public final class Undelivered<M> {
    * Sets a message aside. If {@code reason} is a {@link MalformedException}, the sender is at
    * fault; otherwise, the application is.
    */
-  void add(Letter<M> letter, Exception reason) {
+  void add(Arrival<M> arrival, Exception reason) {
     long place = ++lastPlace;
-    held.put(events.incarnation() + "." + place, new Held<>(place, letter, text(reason)));
-    save(place, letter);
-    String from = letter.saved().getFrom();
+    held.put(events.incarnation() + "." + place, new Held<>(place, arrival, text(reason)));
+    save(place, arrival);
+    String from = arrival.from();
     String sentence = "a message from %s is set aside".formatted(from);
     if (reason instanceof MalformedException) {
       context.warn(new Warning(Warning.Kind.SET_ASIDE, sentence + ": " + reason.getMessage()));
@@ -116,11 +107,13 @@ public final class Undelivered<M> {
         .formatted(context.name(), peer, count(peer));
   }
 
-  private void save(long place, Letter<M> letter) {
+  private void save(long place, Arrival<M> arrival) {
     SavedMessage saved =
-        letter.saved().toBuilder()
-            .setEntry(letter.entry())
-            .addAllInFlight(letter.inFlight().stream().map(Wire::id).toList())
+        SavedMessage.newBuilder()
+            .setFrom(arrival.from())
+            .setMessage(arrival.bytes())
+            .setEntry(arrival.entry())
+            .addAllInFlight(arrival.inFlight().stream().map(Wire::id).toList())
             .build();
     journal.put(key(place), SavedInFlight.newBuilder().addMessages(saved).build());
   }
@@ -136,10 +129,12 @@ public final class Undelivered<M> {
               inFlight.add(Wire.id(id));
             }
             loaded.add(
-                new Letter<>(
-                    null,
-                    saved.toBuilder().clearEntry().clearInFlight().build(),
+                new Arrival<>(
+                    saved.getFrom(),
                     saved.getEntry(),
+                    List.of(),
+                    saved.getMessage(),
+                    null,
                     inFlight));
           }
         });
@@ -150,27 +145,20 @@ public final class Undelivered<M> {
     if (!loaded.isEmpty()) {
       journal.deletePrefix(REPLAY);
     }
-    for (Letter<M> letter : loaded) {
-      try {
-        M message = context.codec().decodeMessage(letter.saved().getMessage().toByteArray());
-        Letter<M> decoded =
-            new Letter<>(message, letter.saved(), letter.entry(), letter.inFlight());
-        Exception failure = deliver(decoded, message);
-        if (failure != null) {
-          add(decoded, failure);
-        }
-      } catch (MalformedException e) {
-        add(letter, e);
+    for (Arrival<M> arrival : loaded) {
+      Arrival<M> decoded = decoded(arrival);
+      Exception failure = deliver(decoded);
+      if (failure != null) {
+        add(decoded, failure);
       }
     }
     loaded.clear();
   }
 
-  private @Nullable Exception deliver(Letter<M> letter, M message) {
-    String from = letter.saved().getFrom();
-    Exception failure = calls.deliver(from, message);
-    if (failure == null && letter.entry() > 0) {
-      events.received(from, letter.entry(), message, letter.inFlight());
+  private @Nullable Exception deliver(Arrival<M> arrival) {
+    Exception failure = calls.deliver(arrival);
+    if (failure == null && arrival.entry() > 0) {
+      events.received(arrival);
     }
     return failure;
   }
@@ -180,28 +168,28 @@ public final class Undelivered<M> {
     held.forEach((id, each) ->
         all.add(
             new SetAsideMessage<>(
-                id, each.letter().saved().getFrom(), decoded(each.letter()), each.reason())));
+                id, each.arrival().from(), decoded(each.arrival()).message(), each.reason())));
     return all;
   }
 
-  /** Returns a new copy of the message; {@code null} if the message can't be decoded. */
-  private @Nullable M decoded(Letter<M> letter) {
-    try {
-      return context.codec().decodeMessage(letter.saved().getMessage().toByteArray());
-    } catch (MalformedException e) {
-      return null;
-    }
+  /** Decodes the message anew, because the application may have changed the earlier object. */
+  private Arrival<M> decoded(Arrival<M> arrival) {
+    Arrival<M> copy =
+        Arrival.decode(
+            arrival.from(), arrival.entry(), List.of(), arrival.bytes(), context.codec());
+    copy.inFlight().addAll(arrival.inFlight());
+    return copy;
   }
 
   /** Delivers a message that is set aside, and returns its sender. */
   public String retry(String id) {
     Held<M> found = find(id);
-    M message = decoded(found.letter());
-    Exception failure = message == null ? null : deliver(found.letter(), message);
-    if (message == null || failure != null) {
-      String reason = failure == null ? found.reason() : text(failure);
-      held.put(id, new Held<>(found.place(), found.letter(), reason));
-      throw new RefusedException("message %s stays set aside: %s".formatted(id, reason));
+    Exception failure = deliver(decoded(found.arrival()));
+    if (failure != null) {
+      String reason = text(failure);
+      held.put(id, new Held<>(found.place(), found.arrival(), reason));
+      throw new RefusedException(
+          Kind.FAILED, "message %s stays set aside: %s".formatted(id, reason));
     }
     return drop(id);
   }
@@ -211,7 +199,7 @@ public final class Undelivered<M> {
     Held<M> found = find(id);
     held.remove(id);
     journal.delete(key(found.place()));
-    String from = found.letter().saved().getFrom();
+    String from = found.arrival().from();
     counts.merge(from, -1, Integer::sum);
     return from;
   }
@@ -219,7 +207,8 @@ public final class Undelivered<M> {
   private Held<M> find(String id) {
     Held<M> found = held.get(id);
     if (found == null) {
-      throw new RefusedException("no message with the id %s is set aside".formatted(id));
+      throw new RefusedException(
+          Kind.NOT_FOUND, "no message with the id %s is set aside".formatted(id));
     }
     return found;
   }
@@ -235,13 +224,13 @@ public final class Undelivered<M> {
 
   public void record(SnapshotId id, Recorder<?, M> recorder) {
     for (Held<M> each : held.values()) {
-      Letter<M> letter = each.letter();
-      letter.inFlight().add(id);
-      if (letter.inFlight().size() > MAX_IN_FLIGHT) {
-        letter.inFlight().removeFirst();
+      Arrival<M> arrival = each.arrival();
+      arrival.inFlight().add(id);
+      if (arrival.inFlight().size() > MAX_IN_FLIGHT) {
+        arrival.inFlight().removeFirst();
       }
-      save(each.place(), letter);
-      recorder.record(id, letter.message(), letter.saved());
+      save(each.place(), arrival);
+      recorder.record(id, arrival);
     }
   }
 }

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +85,38 @@ class CheckedCodecTest {
   void aSetMayChangeItsOrder() {
     Set<String> set = new LinkedHashSet<>(List.of("b", "a"));
     encode(set, each -> String.join(",", each), text -> new TreeSet<>(Set.of(text.split(","))));
+  }
+
+  /** Its {@code equals} ignores a field, as that of an entity often does. */
+  private static final class Order {
+    final String pieces;
+
+    Order(String pieces) {
+      this.pieces = pieces;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Order;
+    }
+
+    @Override
+    public int hashCode() {
+      return 0;
+    }
+  }
+
+  @Test
+  void swappedBytesAreALossEvenIfEqualsOverlooksThem() {
+    assertThatThrownBy(() ->
+            encode(
+                Set.of(new Order("12")),
+                all -> all.iterator().next().pieces,
+                _ -> Set.of(new Order("21"))))
+        .hasMessageContaining("which is different");
+    assertThatThrownBy(
+            () -> encode(new AtomicInteger(12), Object::toString, _ -> new AtomicInteger(21)))
+        .hasMessageContaining("which is different");
   }
 
   @Test

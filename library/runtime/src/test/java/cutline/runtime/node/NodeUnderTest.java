@@ -8,6 +8,7 @@ import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessObserver;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.channel.Peer;
@@ -134,7 +135,14 @@ final class NodeUnderTest {
 
   Optional<String> restore(String request, SnapshotId snapshot, Duration timeout) {
     List<Optional<String>> result = new ArrayList<>();
-    act(() -> result.add(access().restore(request, snapshot, timeout)));
+    act(() -> {
+      try {
+        access().restore(request, snapshot, timeout);
+        result.add(Optional.empty());
+      } catch (RefusedException e) {
+        result.add(Optional.of(e.sentence()));
+      }
+    });
     return result.getFirst();
   }
 

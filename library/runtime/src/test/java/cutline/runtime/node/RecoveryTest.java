@@ -153,16 +153,4 @@ class RecoveryTest {
                   + String.join(", ", other.names()));
     }
   }
-
-  @Test
-  void aStoreOfAnEarlyVersionBelongsToItsPeers() throws Exception {
-    NodeUnderTest a = NodeUnderTest.named("A");
-    PlayedPeer.connected(a, "C");
-    Batch batch = new Batch();
-    batch.delete("topology");
-    a.store.commit(batch);
-    NodeConfig other = NodeConfig.of("bank", "A", World.complete("A", "B"), () -> 2);
-    assertThatThrownBy(() -> a.restarted(other))
-        .hasRootCauseMessage("C is not a process in this system (A, B)");
-  }
 }

@@ -10,6 +10,7 @@ import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
@@ -154,10 +155,13 @@ final class World {
 
     /** If the process refuses the request, the reason is recorded as the outcome of the restore. */
     void restore(String request, SnapshotId snapshot, Duration timeout) {
-      post(access ->
-          access
-              .restore(request, snapshot, timeout)
-              .ifPresent(reason -> told.restoreEnded(request, reason)));
+      post(access -> {
+        try {
+          access.restore(request, snapshot, timeout);
+        } catch (RefusedException e) {
+          told.restoreEnded(request, e.sentence());
+        }
+      });
     }
   }
 

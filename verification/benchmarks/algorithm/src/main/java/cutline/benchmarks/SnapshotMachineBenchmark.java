@@ -3,10 +3,12 @@ package cutline.benchmarks;
 import cutline.core.ChannelOrder;
 import cutline.core.Effects;
 import cutline.core.Limits;
+import cutline.core.MachineState;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.core.Topology;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -83,11 +85,14 @@ public class SnapshotMachineBenchmark {
   public void setUp() {
     Topology topology = Topology.complete(List.of("A", "B", "C", "D"), situation.order);
     effects = new Counter();
-    machine = new SnapshotMachine<>(topology, SELF, LIMITS, effects);
-    for (int process = 0; process < topology.size(); process++) {
-      machine.restoreDecided(process, SNAPSHOTS_BEFORE, List.of(SNAPSHOTS_BEFORE + 9));
-    }
-    machine.restoreLastNumber(SNAPSHOTS_BEFORE);
+    var decisions = new MachineState.Decisions(SNAPSHOTS_BEFORE, List.of(SNAPSHOTS_BEFORE + 9));
+    var state =
+        new MachineState(
+            SNAPSHOTS_BEFORE,
+            MachineState.initial(topology).counts(),
+            Collections.nCopies(topology.size(), decisions),
+            List.of());
+    machine = new SnapshotMachine<>(topology, SELF, LIMITS, effects, state);
     for (int i = 1; i <= situation.snapshots; i++) {
       if (i % 2 == 0) {
         machine.initiate(1);

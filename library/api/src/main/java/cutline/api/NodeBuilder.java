@@ -1,12 +1,12 @@
-package cutline.node;
+package cutline.api;
 
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
+import cutline.netty.NettyNetwork;
+import cutline.quic.QuicNetwork;
 import cutline.rocksdb.RocksDbStore;
-import cutline.runtime.Application;
-import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
 import cutline.runtime.UserKey;
@@ -33,11 +33,12 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   private final Map<String, InetSocketAddress> peers = new TreeMap<>();
   private String system = "cutline";
   private int port = -1;
+  private ChannelOrder order = ChannelOrder.FIFO;
   private @Nullable String host;
   private @Nullable Path directory;
   private @Nullable Path snapshot;
   private @Nullable Credentials credentials;
-  private @Nullable MessageCodec<S, M> codec;
+  private @Nullable Codec<S, M> codec;
 
   NodeBuilder(String name, A application) {
     this.name = name;
@@ -48,14 +49,14 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * Sets the name of the system that the node belongs to. Nodes in different systems can't connect
    * to each other. The default name is {@code cutline}.
    */
-  public NodeBuilder<S, M, A> system(String of) {
-    system = of;
+  public NodeBuilder<S, M, A> system(String system) {
+    this.system = system;
     return this;
   }
 
   /** Sets the port to listen on. Without {@link #tls}, only nodes on this machine can connect. */
-  public NodeBuilder<S, M, A> listen(int at) {
-    port = at;
+  public NodeBuilder<S, M, A> listen(int port) {
+    this.port = port;
     return this;
   }
 
@@ -64,9 +65,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * 0.0.0.0} stands for all addresses. Without {@link #tls}, anyone who can reach the port from a
    * different machine can pretend to be one of the other nodes.
    */
-  public NodeBuilder<S, M, A> listen(String address, int at) {
+  public NodeBuilder<S, M, A> listen(String address, int port) {
     host = address;
-    port = at;
+    this.port = port;
     return this;
   }
 
@@ -97,8 +98,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * restart. Without a directory, the state is kept in memory, and you must not restart this node
    * while other nodes are running.
    */
-  public NodeBuilder<S, M, A> store(Path of) {
-    directory = of;
+  public NodeBuilder<S, M, A> store(Path directory) {
+    this.directory = directory;
     return this;
   }
 
@@ -133,23 +134,40 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Sets the codec that converts states and messages to bytes, such as {@link Codecs#json}. This
+   * Connects the nodes over UDP (QUIC) instead of TCP. Messages still arrive exactly once, but may
+   * overtake each other, so a lost packet doesn't hold up later messages. All nodes in the system
+   * need this setting. To change it later, start a new system {@link #from} a snapshot.
+   *
+   * <p>UDP is available on Linux, and on macOS with Apple processors. Elsewhere, {@link #start}
+   * fails.
+   */
+  public NodeBuilder<S, M, A> udp() {
+    order = ChannelOrder.NON_FIFO;
+    return this;
+  }
+
+  /**
+   * Sets the codec that converts states and messages to bytes, such as {@link Codec#json}. This
    * setting is required.
    */
-  public NodeBuilder<S, M, A> codec(MessageCodec<S, M> by) {
-    codec = by;
+  public NodeBuilder<S, M, A> codec(Codec<S, M> codec) {
+    this.codec = codec;
     return this;
   }
 
   /**
    * Starts the node, or resumes it if it has run before.
    *
+   * <p>Without {@link #tls}, nodes on the same machine accept each other only if they run as the
+   * same user. They prove it with the secret in {@code ~/.cutline/key}, which this method creates
+   * if necessary. To use another file, set the environment variable {@code CUTLINE_KEY}.
+   *
    * @throws IOException if the stored state or the snapshot can't be used, or the port is taken;
    *     the message says why
    * @throws IllegalStateException if a required setting is missing; the message says which
    */
   public Cutline<S, M, A> start() throws IOException {
-    MessageCodec<S, M> chosen = codec;
+    Codec<S, M> chosen = codec;
     InetSocketAddress own = peers.get(name);
     if (port < 0 && own != null) {
       port = own.getPort();
@@ -165,10 +183,10 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     }
     TreeSet<String> names = new TreeSet<>(peers.keySet());
     names.add(name);
-    Topology topology = Topology.complete(names, ChannelOrder.FIFO);
+    Topology topology = Topology.complete(names, order);
     Origin origin = snapshot == null ? null : Origin.read(snapshot, chosen, system, name, names);
     InetSocketAddress address = address();
-    TcpNetwork network = network();
+    NettyNetwork network = network();
     try {
       if (credentials == null) {
         network.requireSameUser(UserKey.ofThisUser());
@@ -178,7 +196,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
               ? new MemoryStore()
               : RocksDbStore.open(directory, line -> Cutline.LOG.log(Level.WARNING, line));
       try {
-        String fullName = origin == null ? Origin.resume(store, system) : origin.applyOnce(store);
+        String fullName =
+            origin == null ? Origin.resume(store, system) : origin.applyOnce(store, order);
         NodeConfig config = NodeConfig.of(fullName, name, topology);
         return new Cutline<>(config, application, chosen, store, network, peers, address);
       } catch (Store.StoreException e) {
@@ -197,10 +216,12 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     }
   }
 
-  private TcpNetwork network() throws IOException {
+  private NettyNetwork network() throws IOException {
     try {
-      return new TcpNetwork(1, ConnectionLimits.DEFAULT, credentials);
-    } catch (UncheckedIOException e) {
+      return order == ChannelOrder.FIFO
+          ? new TcpNetwork(1, ConnectionLimits.DEFAULT, credentials)
+          : new QuicNetwork(1, ConnectionLimits.DEFAULT, credentials);
+    } catch (UncheckedIOException | UnsupportedOperationException e) {
       throw new IOException(e.getMessage(), e);
     }
   }

@@ -1,9 +1,8 @@
-package cutline.node;
+package cutline.api;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import cutline.runtime.MalformedException;
-import cutline.runtime.MessageCodec;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -24,26 +23,19 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
-/** Ready-made codecs for an application's states and messages. */
-public final class Codecs {
+/** The codec that {@link Codec#json} returns. */
+final class JsonCodec<S, M> implements Codec<S, M> {
 
-  private Codecs() {}
+  private final Class<S> state;
+  private final Class<M> message;
+  private final JsonMapper mapper;
 
-  /**
-   * Returns a codec that uses Jackson to encode values as JSON. Records and plain classes need no
-   * annotations, but a sealed interface needs {@code @JsonTypeInfo(use = Id.NAME)}. If a value
-   * can't be read back from its JSON (for example, a map whose keys are records), the call that
-   * sends or saves the value fails. JSON with a field that the type lacks can't be decoded, unless
-   * the type has a getter with this name.
-   *
-   * @throws IllegalArgumentException if {@code state} or {@code message} is an interface or an
-   *     abstract class without {@code @JsonTypeInfo}; collections and maps don't need this
-   *     annotation
-   */
-  public static <S, M> MessageCodec<S, M> json(Class<S> state, Class<M> message) {
+  JsonCodec(Class<S> state, Class<M> message) {
     requireConcrete(state);
     requireConcrete(message);
-    JsonMapper mapper =
+    this.state = state;
+    this.message = message;
+    this.mapper =
         JsonMapper.builder()
             // Values saved by an older version of the application may lack new fields.
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -59,37 +51,36 @@ public final class Codecs {
                     .addAbstractTypeMapping(Queue.class, ArrayDeque.class)
                     .addAbstractTypeMapping(Deque.class, ArrayDeque.class))
             .build();
-    return new MessageCodec<>() {
-      @Override
-      public byte[] encodeMessage(M value) {
-        return mapper.writeValueAsBytes(value);
-      }
+  }
 
-      @Override
-      public M decodeMessage(byte[] bytes) throws MalformedException {
-        return read(mapper, bytes, message);
-      }
+  @Override
+  public byte[] encodeMessage(M value) {
+    return mapper.writeValueAsBytes(value);
+  }
 
-      @Override
-      public byte[] encodeState(S value) {
-        return mapper.writeValueAsBytes(value);
-      }
+  @Override
+  public M decodeMessage(byte[] bytes) throws IOException {
+    return read(bytes, message);
+  }
 
-      @Override
-      public S decodeState(byte[] bytes) throws MalformedException {
-        return read(mapper, bytes, state);
-      }
+  @Override
+  public byte[] encodeState(S value) {
+    return mapper.writeValueAsBytes(value);
+  }
 
-      @Override
-      public <V> byte[] encodeValue(V value, Class<V> type) {
-        return mapper.writeValueAsBytes(value);
-      }
+  @Override
+  public S decodeState(byte[] bytes) throws IOException {
+    return read(bytes, state);
+  }
 
-      @Override
-      public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
-        return read(mapper, bytes, type);
-      }
-    };
+  @Override
+  public <V> byte[] encodeValue(V value, Class<V> type) {
+    return mapper.writeValueAsBytes(value);
+  }
+
+  @Override
+  public <V> V decodeValue(byte[] bytes, Class<V> type) throws IOException {
+    return read(bytes, type);
   }
 
   /** Skips what Jackson has written for a getter without a field, such as {@code isEmpty()}. */
@@ -129,16 +120,15 @@ public final class Codecs {
     }
   }
 
-  private static <T> T read(JsonMapper mapper, byte[] bytes, Class<T> type)
-      throws MalformedException {
+  private <T> T read(byte[] bytes, Class<T> type) throws IOException {
     try {
       T value = mapper.readValue(bytes, type);
       if (value == null) {
-        throw new MalformedException("null instead of a " + type.getSimpleName());
+        throw new IOException("null instead of a " + type.getSimpleName());
       }
       return value;
     } catch (JacksonException e) {
-      throw new MalformedException(
+      throw new IOException(
           "not a valid %s: %s".formatted(type.getSimpleName(), e.getOriginalMessage()), e);
     }
   }

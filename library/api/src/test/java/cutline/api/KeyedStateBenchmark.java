@@ -1,9 +1,7 @@
-package cutline.node;
+package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.Application;
-import cutline.runtime.Sender;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -93,7 +91,7 @@ class KeyedStateBenchmark {
         Cutline.node(name, new Shelves())
             .peers(peers)
             .store(data.resolve(name))
-            .codec(Codecs.json(Integer.class, Integer.class))
+            .codec(Codec.json(Integer.class, Integer.class))
             .start();
     node.run((_, sender) -> IntStream.range(0, ENTRIES).forEach(key -> put(key, 0, sender))).join();
     return node;

@@ -1,4 +1,4 @@
-package cutline.node;
+package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
-import cutline.runtime.Application;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
-import cutline.runtime.Sender;
 import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Node;
@@ -58,7 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * silently.
  */
 @SuppressWarnings({"ArrayRecordComponent", "UnusedVariable"}) // These types imitate users' types.
-class CodecsTest {
+class JsonCodecTest {
 
   record Place(String city, int dock) {}
 
@@ -390,8 +388,8 @@ class CodecsTest {
     Node<T, T> node =
         new Node<>(
             NodeConfig.of("system", "A", pair),
-            keeper,
-            Codecs.json(type, type),
+            Adapters.toRuntime(keeper),
+            Adapters.toRuntime(Codec.json(type, type)),
             store,
             (_, _) -> {},
             new NodeListener<>() {},

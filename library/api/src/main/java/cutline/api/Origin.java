@@ -1,6 +1,6 @@
-package cutline.node;
+package cutline.api;
 
-import cutline.runtime.MessageCodec;
+import cutline.core.ChannelOrder;
 import cutline.runtime.Store;
 import cutline.runtime.node.StoredProcess;
 import cutline.runtime.wire.ProcessPart;
@@ -24,7 +24,7 @@ record Origin(Path file, String system, ProcessPart part) {
   private static final String FROM = " from snapshot ";
 
   static Origin read(
-      Path file, MessageCodec<?, ?> codec, String system, String name, SortedSet<String> members)
+      Path file, Codec<?, ?> codec, String system, String name, SortedSet<String> members)
       throws IOException {
     SnapshotFile content = SnapshotFiles.read(file);
     GlobalSnapshot<?, ?> snapshot = GlobalSnapshot.decode(file, content, codec);
@@ -49,10 +49,10 @@ record Origin(Path file, String system, ProcessPart part) {
   }
 
   /** Fills the store if it is new, and returns the full name of the system. */
-  String applyOnce(Store store) throws Store.StoreException {
+  String applyOnce(Store store, ChannelOrder order) throws Store.StoreException {
     String stored = StoredProcess.systemOf(store).orElse(null);
     if (stored == null) {
-      StoredProcess.create(store, system, part);
+      StoredProcess.create(store, system, order, part);
     } else if (!stored.equals(system)) {
       throw new Store.StoreException(
           ("it belongs to the system '%s', but with %s and these peers, the system is '%s': use a"

@@ -1,11 +1,9 @@
-package cutline.node;
+package cutline.api;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
-import cutline.runtime.MalformedException;
-import cutline.runtime.MessageCodec;
 import cutline.runtime.Untrusted;
 import cutline.runtime.node.StoredProcess;
 import cutline.runtime.wire.ChannelState;
@@ -36,8 +34,11 @@ import java.util.function.Function;
  */
 public final class GlobalSnapshot<S, M> {
 
+  /** A message that had been sent, but not delivered yet, when the snapshot was taken. */
+  public record InFlight<M>(String from, String to, M message) {}
+
   private final SnapshotId id;
-  private final MessageCodec<S, M> codec;
+  private final Codec<S, M> codec;
   private final SortedMap<String, S> states;
   private final SortedMap<Channel, List<M>> channels;
 
@@ -49,7 +50,7 @@ public final class GlobalSnapshot<S, M> {
 
   GlobalSnapshot(
       SnapshotId id,
-      MessageCodec<S, M> codec,
+      Codec<S, M> codec,
       SortedMap<String, S> states,
       SortedMap<Channel, List<M>> channels,
       SortedMap<String, ByteString> entries) {
@@ -62,9 +63,9 @@ public final class GlobalSnapshot<S, M> {
     this.entries = entries;
   }
 
-  /** Returns the id that {@link Cutline#restore} needs. */
-  public SnapshotId id() {
-    return id;
+  /** Returns the id that {@link Cutline#restore} needs, such as {@code Basel.1.28}. */
+  public String id() {
+    return id.toString();
   }
 
   /** Returns the state of each process, by name. */
@@ -72,9 +73,14 @@ public final class GlobalSnapshot<S, M> {
     return states;
   }
 
-  /** Returns the messages in flight on each channel, in order. Empty channels are left out. */
-  public SortedMap<Channel, List<M>> channels() {
-    return channels;
+  /**
+   * Returns the messages in flight, sorted by sender and receiver, and then in order of arrival.
+   */
+  public List<InFlight<M>> inFlight() {
+    List<InFlight<M>> all = new ArrayList<>();
+    channels.forEach((channel, messages) ->
+        messages.forEach(each -> all.add(new InFlight<>(channel.from(), channel.to(), each))));
+    return Collections.unmodifiableList(all);
   }
 
   /**
@@ -88,7 +94,7 @@ public final class GlobalSnapshot<S, M> {
       try {
         V value = codec.decodeValue(entry.getValue().toByteArray(), type);
         values.put(entry.getKey().substring(name.length() + 1), value);
-      } catch (MalformedException e) {
+      } catch (IOException e) {
         throw new IllegalArgumentException(
             "the entry '%s' of %s can't be read: %s"
                 .formatted(Untrusted.line(entry.getKey()), process, e.getMessage()),
@@ -191,7 +197,7 @@ public final class GlobalSnapshot<S, M> {
    * converted values to the new snapshot's {@link #withKeyedState}.
    */
   public <T, N> GlobalSnapshot<T, N> convert(
-      MessageCodec<T, N> newCodec, Function<S, T> newState, Function<M, N> newMessage) {
+      Codec<T, N> newCodec, Function<S, T> newState, Function<M, N> newMessage) {
     SortedMap<String, T> newStates = new TreeMap<>();
     states.forEach((process, state) -> newStates.put(process, newState.apply(state)));
     SortedMap<Channel, List<N>> newChannels = new TreeMap<>();
@@ -229,13 +235,12 @@ public final class GlobalSnapshot<S, M> {
    * @throws IOException if the file is missing or damaged, or the codec can't decode its states and
    *     messages; the message says which
    */
-  public static <S, M> GlobalSnapshot<S, M> load(Path file, MessageCodec<S, M> codec)
-      throws IOException {
+  public static <S, M> GlobalSnapshot<S, M> load(Path file, Codec<S, M> codec) throws IOException {
     return decode(file, SnapshotFiles.read(file), codec);
   }
 
-  static <S, M> GlobalSnapshot<S, M> decode(
-      Path file, SnapshotFile content, MessageCodec<S, M> codec) throws IOException {
+  static <S, M> GlobalSnapshot<S, M> decode(Path file, SnapshotFile content, Codec<S, M> codec)
+      throws IOException {
     SortedMap<String, S> states = new TreeMap<>();
     SortedMap<Channel, List<M>> channels = new TreeMap<>();
     SortedMap<String, ByteString> entries = new TreeMap<>();
@@ -253,7 +258,7 @@ public final class GlobalSnapshot<S, M> {
       }
       SnapshotId id = SnapshotId.parse(content.getSnapshot());
       return new GlobalSnapshot<>(id, codec, states, channels, entries);
-    } catch (MalformedException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException e) {
       throw new IOException(
           ("%s can't be read with this codec (%s): load it with the codec that saved it, and use"
                   + " GlobalSnapshot.convert")

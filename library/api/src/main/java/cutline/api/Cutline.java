@@ -1,20 +1,16 @@
-package cutline.node;
+package cutline.api;
 
 import com.google.protobuf.ByteString;
+import cutline.api.RefusedException.Reason;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
-import cutline.runtime.Application;
+import cutline.core.SnapshotStatus;
 import cutline.runtime.Decided;
 import cutline.runtime.HaltCause;
-import cutline.runtime.MessageCodec;
 import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
-import cutline.runtime.PeerStatus;
-import cutline.runtime.RefusedException;
-import cutline.runtime.Sender;
-import cutline.runtime.SetAsideMessage;
 import cutline.runtime.Store;
 import cutline.runtime.Ticker;
 import cutline.runtime.Warning;
@@ -29,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -50,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * try (var node = Cutline.node("Basel", new Warehouse())
  *     .system("warehouses").listen(7101).peers(Map.of("Genoa", "localhost:7102"))
- *     .store(Path.of("basel")).codec(Codecs.json(Stock.class, Parcel.class)).start()) {
+ *     .store(Path.of("basel")).codec(Codec.json(Stock.class, Parcel.class)).start()) {
  *   node.run((warehouse, sender) -> warehouse.ship("Genoa", parcel, sender)).join();
  *   GlobalSnapshot<Stock, Parcel> snapshot = node.snapshot(Duration.ofSeconds(30)).join();
  * }
@@ -64,11 +59,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the type of the application's state
  * @param <M> the type of the application's messages
+ * @param <A> the class of the application
  */
 @SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
 public final class Cutline<S, M, A extends Application<S, M>> implements AutoCloseable {
 
-  static final System.Logger LOG = System.getLogger("cutline.node");
+  static final System.Logger LOG = System.getLogger("cutline.api");
 
   private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -78,7 +74,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private final Network network;
   private final Node<S, M> node;
   private final NodeDriver driver;
-  private final MessageCodec<S, M> codec;
+  private final Codec<S, M> codec;
   private final Set<String> others;
 
   private final Requests requests = new Requests(this::isNodeThread);
@@ -111,7 +107,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   Cutline(
       NodeConfig config,
       A application,
-      MessageCodec<S, M> codec,
+      Codec<S, M> codec,
       Store store,
       Network network,
       Map<String, InetSocketAddress> peers,
@@ -128,8 +124,8 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
     node =
         new Node<>(
             config,
-            application,
-            codec,
+            Adapters.toRuntime(application),
+            Adapters.toRuntime(codec),
             store,
             network.transport(peers),
             new Listener(),
@@ -161,12 +157,13 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    *     OutcomeUnknownException}
    */
   public <T> CompletableFuture<T> call(BiFunction<A, Sender<M>, T> action) {
-    return requests.change(() -> node.call(access -> action.apply(application, access)));
+    return requests.change(
+        () -> node.call(access -> action.apply(application, Adapters.toApi(access))));
   }
 
   /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Sender<M>> action) {
-    return apply(access -> action.accept(application, access));
+    return apply(access -> action.accept(application, Adapters.toApi(access)));
   }
 
   /**
@@ -189,11 +186,17 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
                 others.stream().filter(peer -> !connected.contains(peer)).toList();
             if (!missing.isEmpty()) {
               throw new RefusedException(
+                  Reason.PEER_OFFLINE,
                   "%s is not connected to %s".formatted(name, String.join(", ", missing)));
             }
             return null;
           });
     });
+  }
+
+  /** Returns the names of the nodes that this node is connected to now, sorted. */
+  public List<String> connectedPeers() {
+    return connected.stream().sorted().toList();
   }
 
   private void peersChanged() {
@@ -216,12 +219,13 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
       String request = UUID.randomUUID().toString();
       CompletableFuture<SnapshotResult<S, M>> taken = new CompletableFuture<>();
       snapshots.put(request, taken);
-      failWith(
+      start(
           taken,
-          node.call(access ->
-              access.initiate(request, timeout) instanceof Initiation.Busy busy
-                  ? Optional.of(busy.reason())
-                  : Optional.empty()));
+          access -> {
+            if (access.initiate(request, timeout) instanceof Initiation.Busy busy) {
+              throw new RefusedException(Reason.BUSY, busy.reason());
+            }
+          });
       return taken
           .whenComplete((result, failure) -> snapshots.remove(request))
           .thenCompose(result -> withKeyedState(result, timeout));
@@ -232,12 +236,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
       SnapshotResult<S, M> result, Duration timeout) {
     SnapshotId id = Objects.requireNonNull(result.id());
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
-    failWith(
-        fetched,
-        node.call(access -> {
-          access.fetchKeyedState(id, timeout, fetched);
-          return Optional.empty();
-        }));
+    start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
     return fetched.thenApply(keyed -> {
       lastSnapshot = System.nanoTime();
       return new GlobalSnapshot<>(id, codec, result.states(), result.channels(), keyed);
@@ -245,13 +244,14 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   }
 
   /**
-   * Returns the snapshots that this node can {@link #restore}, sorted by initiator and then from
-   * oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If it has
-   * keyed state, it keeps only the complete ones among the last 16 snapshots of all initiators
-   * together.
+   * Returns the ids of the snapshots that this node can {@link #restore}, sorted by initiator and
+   * then from oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If
+   * it has keyed state, it keeps only the complete ones among the last 16 snapshots of all
+   * initiators together.
    */
-  public CompletableFuture<List<SnapshotId>> restorable() {
-    return requests.query(() -> node.call(NodeAccess::restorable));
+  public CompletableFuture<List<String>> restorable() {
+    return requests.query(
+        () -> node.call(access -> access.restorable().stream().map(SnapshotId::toString).toList()));
   }
 
   /**
@@ -260,35 +260,34 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    * send messages only from {@link Application#deliver}. If this node stops in the meantime, the
    * other nodes wait until it is running again.
    *
-   * @param snapshot one of the snapshots that {@link #restorable} returns
+   * @param snapshot one of the ids that {@link #restorable} returns
    * @return a future that completes after the restore. If the snapshot can't be restored, nothing
    *     changes, and the future fails with a {@link RefusedException} that says why
    */
-  public CompletableFuture<@Nullable Void> restore(SnapshotId snapshot) {
+  public CompletableFuture<@Nullable Void> restore(String snapshot) {
     return requests.change(() -> {
       String request = UUID.randomUUID().toString();
       CompletableFuture<@Nullable Void> restored = new CompletableFuture<>();
       restores.put(request, restored);
-      failWith(
+      start(
           restored,
-          node.call(access ->
-              access.peers().stream()
-                  .filter(peer -> !peer.isConnected())
-                  .findFirst()
-                  .map(peer -> peer.name() + " is offline, but a restore needs all nodes")
-                  .or(() -> access.restore(request, snapshot, RESTORE_TIMEOUT))));
+          access -> {
+            for (String peer : others) {
+              if (!access.isConnected(peer)) {
+                throw new RefusedException(
+                    Reason.PEER_OFFLINE, peer + " is offline, but a restore needs all nodes");
+              }
+            }
+            access.restore(request, SnapshotId.parse(snapshot), RESTORE_TIMEOUT);
+          });
       return restored.whenComplete((result, failure) -> restores.remove(request));
     });
   }
 
-  /** Returns the other nodes, sorted by name, with their connections and message counts. */
-  public CompletableFuture<List<PeerStatus>> peers() {
-    return requests.query(() -> node.call(NodeAccess::peers));
-  }
-
   /** Returns the messages that the application hasn't accepted, oldest first. */
   public CompletableFuture<List<SetAsideMessage<M>>> setAside() {
-    return requests.query(() -> node.call(NodeAccess::setAside));
+    return requests.query(
+        () -> node.call(access -> access.setAside().stream().map(Adapters::toApi).toList()));
   }
 
   /**
@@ -316,35 +315,29 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private CompletableFuture<@Nullable Void> apply(Consumer<NodeAccess<S, M>> action) {
     return requests.change(() -> {
       CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-      failWith(
+      start(
           done,
-          node.call(access -> {
+          access -> {
             action.accept(access);
             access.afterCommit(() -> done.complete(null));
-            return Optional.empty();
-          }));
+          });
       return done;
     });
   }
 
+  /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
+  private void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
+    var unused =
+        node.call(
+                access -> {
+                  action.accept(access);
+                  return true;
+                })
+            .exceptionally(result::completeExceptionally);
+  }
+
   private boolean isNodeThread() {
     return node.isNodeThread();
-  }
-
-  private static void failWith(
-      CompletableFuture<?> future, CompletableFuture<Optional<String>> refusal) {
-    var unused =
-        refusal.whenComplete((reason, failure) -> {
-          if (failure != null) {
-            future.completeExceptionally(failure);
-          } else {
-            reason.ifPresent(each -> fail(future, each));
-          }
-        });
-  }
-
-  private static void fail(CompletableFuture<?> future, String reason) {
-    future.completeExceptionally(new RefusedException(reason));
   }
 
   /**
@@ -383,17 +376,23 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
       if (future != null && snapshot.isComplete()) {
         future.complete(snapshot);
       } else if (future != null) {
-        fail(future, "no snapshot: " + snapshot.reason());
+        Reason reason =
+            snapshot.status() == SnapshotStatus.INCOMPLETE ? Reason.TIMED_OUT : Reason.FAILED;
+        future.completeExceptionally(
+            new RefusedException(reason, "no snapshot: " + snapshot.reason()));
       }
     }
 
     @Override
     public void restoreEnded(String request, @Nullable String failure) {
       CompletableFuture<@Nullable Void> future = restores.get(request);
-      if (future != null && failure == null) {
+      if (future == null) {
+        return;
+      }
+      if (failure == null) {
         future.complete(null);
-      } else if (future != null) {
-        fail(future, "" + failure);
+      } else {
+        future.completeExceptionally(new RefusedException(Reason.FAILED, failure));
       }
     }
 

@@ -1,16 +1,17 @@
-package cutline.node;
+package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
-import cutline.core.Channel;
-import cutline.runtime.Application;
-import cutline.runtime.MessageCodec;
-import cutline.runtime.RefusedException;
-import cutline.runtime.Sender;
+import cutline.api.GlobalSnapshot.InFlight;
+import cutline.api.RefusedException.Reason;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test starts with a saved snapshot of A and B, in which $7 is in flight from A to B. */
@@ -30,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NewSystemTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final MessageCodec<Long, Long> CODEC = Codecs.json(Long.class, Long.class);
+  private static final Codec<Long, Long> CODEC = Codec.json(Long.class, Long.class);
 
   /** Holds cash in its state, and savings in keyed state. */
   static final class Till implements Application<Long, Long> {
@@ -105,7 +108,7 @@ class NewSystemTest {
             })
         .join();
     saved = b.snapshot(TIMEOUT).join();
-    assertThat(saved.channels()).isEqualTo(Map.of(new Channel("A", "B"), List.of(7L)));
+    assertThat(saved.inFlight()).containsExactly(new InFlight<>("A", "B", 7L));
     file = data.resolve("saved");
     saved.save(file);
   }
@@ -127,8 +130,22 @@ class NewSystemTest {
     start(fresh("B", "ABC").from(file));
     var now = start(fresh("A", "ABC")).snapshot(TIMEOUT).join();
     assertThat(now.states()).isEqualTo(Map.of("A", 110L, "B", 27L, "C", 0L));
-    assertThat(now.channels()).isEmpty();
+    assertThat(now.inFlight()).isEmpty();
     assertThat(now.keyedState("B", "savings", Long.class)).isEqualTo(Map.of("Ann", 1L, "Bob", 2L));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aNewSystemCanUseUdp() throws IOException {
+    stop();
+    start(fresh("B", "AB").udp().from(file));
+    var newA = start(fresh("A", "AB").udp().from(file));
+    newA.run((_, sender) -> sender.send("B", 100L)).join();
+    await().until(() -> newA.snapshot(TIMEOUT).join().states().equals(Map.of("A", 10L, "B", 127L)));
+    int port = URI.create("udp://" + addresses.get("A")).getPort();
+    assertThatThrownBy(() -> new DatagramSocket(port).close()).isInstanceOf(BindException.class);
+    stop();
+    assertThatThrownBy(() -> start(fresh("A", "AB"))).hasMessageContaining("non-FIFO");
   }
 
   @Test
@@ -150,7 +167,7 @@ class NewSystemTest {
     var heir = start(builder("A", closed, "A").from(file));
     var now = heir.snapshot(TIMEOUT).join();
     assertThat(now.states()).isEqualTo(Map.of("A", 30L));
-    assertThat(now.channels()).isEqualTo(Map.of(new Channel("A", "A"), List.of(7L)));
+    assertThat(now.inFlight()).containsExactly(new InFlight<>("A", "A", 7L));
     assertThat(now.keyedState("A", "savings", Long.class)).isEqualTo(Map.of("Ann", 5L, "Bob", 2L));
   }
 
@@ -192,14 +209,14 @@ class NewSystemTest {
 
   @Test
   void aSnapshotCanBeConvertedToANewFormat() throws IOException {
-    MessageCodec<Cash, Cash> newer = Codecs.json(Cash.class, Cash.class);
+    Codec<Cash, Cash> newer = Codec.json(Cash.class, Cash.class);
     assertThatThrownBy(() -> GlobalSnapshot.load(file, newer)).hasMessageContaining("convert");
     GlobalSnapshot.load(file, CODEC).convert(newer, Cash::new, Cash::new).save(file);
     var converted = GlobalSnapshot.load(file, newer);
     assertThat(converted.states()).containsEntry("B", new Cash(20));
-    assertThat(converted.channels().values()).containsExactly(List.of(new Cash(7)));
+    assertThat(converted.inFlight()).containsExactly(new InFlight<>("A", "B", new Cash(7)));
     assertThat(converted.keyedState("A", "savings", Long.class)).containsEntry("Ann", 4L);
-    assertThatThrownBy(() -> GlobalSnapshot.load(file, Codecs.json(Coins.class, Coins.class)))
+    assertThatThrownBy(() -> GlobalSnapshot.load(file, Codec.json(Coins.class, Coins.class)))
         .hasMessageContaining("dollars");
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length - 1]++;
@@ -214,16 +231,14 @@ class NewSystemTest {
     var aside = b.setAside().join();
     assertThat(aside).extracting(each -> each.from() + each.message()).containsExactly("A7", "A9");
     String first = aside.getFirst().id();
-    assertThatThrownBy(b.retry(first)::join)
-        .hasCauseInstanceOf(RefusedException.class)
-        .hasMessageContaining("the till is closed");
+    CutlineTest.assertRefused(b.retry(first), Reason.FAILED, "the till is closed");
     b.run((till, _) -> till.isClosed = false).join();
     b.retry(first).join();
     assertThatThrownBy(b.retry(first)::join).hasMessageContaining("no message with the id");
     b.drop(aside.getLast().id()).join();
     var now = b.snapshot(TIMEOUT).join();
     assertThat(now.states()).containsEntry("B", 27L);
-    assertThat(now.channels()).isEmpty();
+    assertThat(now.inFlight()).isEmpty();
     assertThat(b.restorable().join()).contains(saved.id(), now.id());
   }
 }

@@ -1,4 +1,4 @@
-package cutline.node;
+package cutline.api;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.runtime.files.Directories;

@@ -1,4 +1,4 @@
-package cutline.node;
+package cutline.api;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -14,6 +14,7 @@ public final class CutlineMetrics implements MeterBinder {
 
   private final Cutline<?, ?, ?> node;
 
+  /** Creates the metrics for a node. They replace those of an earlier node with the same name. */
   public CutlineMetrics(Cutline<?, ?, ?> node) {
     this.node = node;
   }

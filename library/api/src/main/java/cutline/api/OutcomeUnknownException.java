@@ -1,4 +1,4 @@
-package cutline.node;
+package cutline.api;
 
 /**
  * Thrown if a node stopped before it could confirm a change. The change has taken effect either

@@ -1,13 +1,9 @@
-package cutline.node;
+package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.core.SnapshotId;
-import cutline.runtime.Application;
-import cutline.runtime.MessageCodec;
-import cutline.runtime.RefusedException;
-import cutline.runtime.Sender;
+import cutline.api.RefusedException.Reason;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -25,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@link Cutline} with one process. Tests with several processes are in {@code examples}. */
+/** Tests {@link Cutline} with one process. {@link NewSystemTest} has several. */
 @Timeout(60)
 class CutlineTest {
 
@@ -89,7 +85,7 @@ class CutlineTest {
   private NodeBuilder<Counter.State, Integer, Counter> counter() {
     return Cutline.node("A", new Counter())
         .listen(port)
-        .codec(Codecs.json(Counter.State.class, Integer.class));
+        .codec(Codec.json(Counter.State.class, Integer.class));
   }
 
   @Test
@@ -119,7 +115,7 @@ class CutlineTest {
 
   /** An application whose state is a number. Zero is encoded as an empty array. */
   private record Tank(AtomicInteger content, AtomicBoolean drains)
-      implements Application<Integer, Integer>, MessageCodec<Integer, Integer> {
+      implements Application<Integer, Integer>, Codec<Integer, Integer> {
 
     @Override
     public long nextTick() {
@@ -184,7 +180,7 @@ class CutlineTest {
   void changesRightAfterARestoreAreSavedEvenIfTheStateIsEmpty() throws Exception {
     try (var node = tank(false)) {
       add(node, 20);
-      SnapshotId full = node.snapshot(TIMEOUT).join().id();
+      String full = node.snapshot(TIMEOUT).join().id();
       node.call((tank, _) -> tank.drains().getAndSet(true)).join();
       node.restore(full).join();
       while (add(node, 0) > 0) {}
@@ -197,8 +193,8 @@ class CutlineTest {
   @Test
   void aSnapshotWithoutAllProcessesFailsWithTheReason() throws Exception {
     try (var node = counter().peers(Map.of("B", "localhost:1")).start()) {
-      assertThatThrownBy(() -> node.snapshot(Duration.ofMillis(10)).join())
-          .hasRootCauseMessage("no snapshot: no report from B");
+      assertRefused(
+          node.snapshot(Duration.ofMillis(10)), Reason.TIMED_OUT, "no snapshot: no report from B");
     }
   }
 
@@ -215,8 +211,10 @@ class CutlineTest {
   @Test
   void aRestoreNeedsAllProcesses() throws Exception {
     try (var node = counter().peers(Map.of("B", "localhost:1")).start()) {
-      assertThatThrownBy(() -> node.restore(new SnapshotId("A", 1, 1)).join())
-          .hasRootCauseMessage("B is offline, but a restore needs all nodes");
+      assertRefused(
+          node.restore("A.1.1"),
+          Reason.PEER_OFFLINE,
+          "B is offline, but a restore needs all nodes");
     }
   }
 
@@ -227,7 +225,7 @@ class CutlineTest {
       waits = node.snapshot(TIMEOUT);
       node.call((counter, _) -> counter.add(1)).join();
     }
-    assertThatThrownBy(waits::join).hasRootCauseMessage("A is closed");
+    assertRefused(waits, Reason.STOPPED, "A is closed");
   }
 
   @Test
@@ -257,7 +255,7 @@ class CutlineTest {
 
   @Test
   void missingSettingsAreNamed() {
-    assertThatThrownBy(() -> Codecs.json(Counter.State.class, Comparable.class))
+    assertThatThrownBy(() -> Codec.json(Counter.State.class, Comparable.class))
         .hasMessageContaining("Comparable needs @JsonTypeInfo");
     assertThatThrownBy(() -> Cutline.node("A", new Counter()).start())
         .hasMessage("A needs a codec");
@@ -295,5 +293,38 @@ class CutlineTest {
       ended = node.ended();
     }
     assertThat(ended.join()).endsWith(" is closed");
+  }
+
+  @Test
+  void unknownIdsAreRefused() throws Exception {
+    try (var node = counter().start()) {
+      assertRefused(node.restore("A.1.1"), Reason.NOT_FOUND, "snapshot A.1.1");
+      assertRefused(node.drop("1.1"), Reason.NOT_FOUND, "no message with the id 1.1");
+    }
+  }
+
+  @Test
+  void anApplicationCanCatchTheRefusalOfAFullChannel() throws Exception {
+    try (var node = counter().peers(Map.of("B", "localhost:1")).start()) {
+      CompletableFuture<Reason> reason =
+          node.call((_, sender) -> {
+            try {
+              while (true) {
+                sender.send("B", 1);
+              }
+            } catch (RefusedException e) {
+              return e.reason();
+            }
+          });
+      assertThat(reason.join()).isEqualTo(Reason.CHANNEL_FULL);
+    }
+  }
+
+  static void assertRefused(CompletableFuture<?> future, Reason reason, String message) {
+    assertThatThrownBy(future::join)
+        .cause()
+        .hasMessageContaining(message)
+        .isInstanceOfSatisfying(
+            RefusedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
   }
 }

@@ -1,6 +1,6 @@
-package cutline.node;
+package cutline.api;
 
-import cutline.runtime.RefusedException;
+import cutline.api.RefusedException.Reason;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,7 +39,7 @@ final class Requests {
 
   /** Starts a request that changes nothing. */
   <T extends @Nullable Object> CompletableFuture<T> query(Supplier<CompletableFuture<T>> request) {
-    return start(request, RefusedException::new);
+    return start(request, why -> new RefusedException(Reason.STOPPED, why));
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> start(
@@ -50,7 +50,7 @@ final class Requests {
     }
     String earlier = end;
     if (earlier != null) {
-      return CompletableFuture.failedFuture(new RefusedException(earlier));
+      return CompletableFuture.failedFuture(new RefusedException(Reason.STOPPED, earlier));
     }
     CompletableFuture<T> promise = new CompletableFuture<>();
     pending.put(promise, ifStopped);
@@ -62,10 +62,7 @@ final class Requests {
               if (failure == null) {
                 promise.complete(value);
               } else {
-                promise.completeExceptionally(
-                    failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure);
+                promise.completeExceptionally(forUser(failure));
               }
             });
     String reason = end;
@@ -73,6 +70,16 @@ final class Requests {
       promise.completeExceptionally(ifStopped.apply(reason));
     }
     return promise;
+  }
+
+  private static Throwable forUser(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return cause instanceof cutline.runtime.RefusedException refused
+        ? Adapters.toApi(refused)
+        : cause;
   }
 
   /** Returns a future with the reason that is passed to {@link #end}. */

@@ -1,0 +1,145 @@
+package cutline.api;
+
+import cutline.api.RefusedException.Reason;
+import cutline.runtime.MalformedException;
+import cutline.runtime.MessageCodec;
+import java.io.IOException;
+import java.util.Map;
+
+/**
+ * Converts between the API's types and the runtime's, so that users never depend on the runtime.
+ */
+final class Adapters {
+
+  private Adapters() {}
+
+  static <S, M> cutline.runtime.Application<S, M> toRuntime(Application<S, M> application) {
+    return new cutline.runtime.Application<>() {
+      @Override
+      public void deliver(String from, M message, cutline.runtime.Sender<M> sender) {
+        application.deliver(from, message, toApi(sender));
+      }
+
+      @Override
+      public void tick(long now, cutline.runtime.Sender<M> sender) {
+        application.tick(now, toApi(sender));
+      }
+
+      @Override
+      public long nextTick() {
+        return application.nextTick();
+      }
+
+      @Override
+      public S capture() {
+        return application.capture();
+      }
+
+      @Override
+      public void restore(S state) {
+        application.restore(state);
+      }
+    };
+  }
+
+  static <S, M> MessageCodec<S, M> toRuntime(Codec<S, M> codec) {
+    return new MessageCodec<>() {
+      @Override
+      public boolean isProven() {
+        return codec.isProven();
+      }
+
+      @Override
+      public byte[] encodeMessage(M message) {
+        return codec.encodeMessage(message);
+      }
+
+      @Override
+      public M decodeMessage(byte[] bytes) throws MalformedException {
+        return decode(() -> codec.decodeMessage(bytes));
+      }
+
+      @Override
+      public byte[] encodeState(S state) {
+        return codec.encodeState(state);
+      }
+
+      @Override
+      public S decodeState(byte[] bytes) throws MalformedException {
+        return decode(() -> codec.decodeState(bytes));
+      }
+
+      @Override
+      public <V> byte[] encodeValue(V value, Class<V> type) {
+        return codec.encodeValue(value, type);
+      }
+
+      @Override
+      public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
+        return decode(() -> codec.decodeValue(bytes, type));
+      }
+    };
+  }
+
+  private interface Decoding<T> {
+    T run() throws IOException;
+  }
+
+  private static <T> T decode(Decoding<T> decoding) throws MalformedException {
+    try {
+      return decoding.run();
+    } catch (IOException e) {
+      throw new MalformedException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
+    }
+  }
+
+  static <M> Sender<M> toApi(cutline.runtime.Sender<M> sender) {
+    return new Sender<>() {
+      @Override
+      public void send(String to, M message) {
+        try {
+          sender.send(to, message);
+        } catch (cutline.runtime.RefusedException e) {
+          throw toApi(e);
+        }
+      }
+
+      @Override
+      public boolean isConnected(String to) {
+        return sender.isConnected(to);
+      }
+
+      @Override
+      public int unacknowledged(String to) {
+        return sender.unacknowledged(to);
+      }
+
+      @Override
+      public <V> Map<String, V> keyedState(String name, Class<V> type) {
+        return sender.keyedState(name, type);
+      }
+
+      @Override
+      public void afterCommit(Runnable action) {
+        sender.afterCommit(action);
+      }
+    };
+  }
+
+  static <M> SetAsideMessage<M> toApi(cutline.runtime.SetAsideMessage<M> aside) {
+    return new SetAsideMessage<>(aside.id(), aside.from(), aside.message(), aside.reason());
+  }
+
+  static RefusedException toApi(cutline.runtime.RefusedException refused) {
+    Reason reason =
+        switch (refused.kind()) {
+          case BUSY -> Reason.BUSY;
+          case CHANNEL_FULL -> Reason.CHANNEL_FULL;
+          case TIMED_OUT -> Reason.TIMED_OUT;
+          case NOT_FOUND -> Reason.NOT_FOUND;
+          case FAILED -> Reason.FAILED;
+          case OUTDATED_STATE -> Reason.OUTDATED_STATE;
+        };
+    return new RefusedException(reason, refused.sentence());
+  }
+}

@@ -1,0 +1,44 @@
+package cutline.api;
+
+/**
+ * Your part of a node: an object whose state changes when messages arrive. The node calls one
+ * method at a time, and the application may change its state only during these calls.
+ *
+ * @param <S> the type of the application's state, which must be immutable
+ * @param <M> the type of the application's messages
+ */
+public interface Application<S, M> {
+
+  /**
+   * Handles a message. All changes made in this call are committed together with the message's
+   * receipt. If this method throws an exception, its changes are undone and the message is set
+   * aside: snapshots record the message as in flight, and it is delivered again when you retry it
+   * or the node next starts.
+   */
+  void deliver(String from, M message, Sender<M> sender);
+
+  /**
+   * Called when the time returned by {@link #nextTick} has come, so that the application can act
+   * even if no message arrives.
+   *
+   * @param now the current time in nanoseconds since 1970; never decreases
+   */
+  default void tick(long now, Sender<M> sender) {}
+
+  /** Returns when {@link #tick} must be called next; {@code Long.MAX_VALUE} for never. */
+  default long nextTick() {
+    return Long.MAX_VALUE;
+  }
+
+  /**
+   * Returns the application's current state, except for its {@linkplain Sender#keyedState keyed
+   * state}. This method must be fast, because it is called for every message.
+   */
+  S capture();
+
+  /**
+   * Replaces the application's state with an earlier result of {@link #capture}. The node restores
+   * keyed state by itself.
+   */
+  void restore(S state);
+}

@@ -1,0 +1,42 @@
+package cutline.api;
+
+/** Thrown if a node can't carry out a request. Nothing has changed, so it's safe to try again. */
+public final class RefusedException extends RuntimeException {
+
+  /** Why a request was refused. */
+  public enum Reason {
+    /**
+     * A restore or too many snapshots are running, too many messages are set aside, or a peer is
+     * still catching up.
+     */
+    BUSY,
+    /** The receiver hasn't acknowledged 65,536 messages, or 64 MiB. Wait until it has caught up. */
+    CHANNEL_FULL,
+    /** The request needs all nodes, but some aren't connected. See {@link Cutline#awaitPeers}. */
+    PEER_OFFLINE,
+    /** Some nodes didn't deliver their part of a snapshot in time. */
+    TIMED_OUT,
+    /** No restorable snapshot, or no message that is set aside, has this id. */
+    NOT_FOUND,
+    /** The snapshot, restore or delivery started, but had to be abandoned. */
+    FAILED,
+    /** This node was started from an old copy of its directory. Start it from the current one. */
+    OUTDATED_STATE,
+    /** This node has stopped. See {@link Cutline#ended}. */
+    STOPPED
+  }
+
+  private final Reason reason;
+
+  /** Creates an exception, for example for a {@link Sender} in your tests. */
+  public RefusedException(Reason reason, String message) {
+    // Omits the stack trace, because creating one is slow and channels may often be full.
+    super(message, null, false, false);
+    this.reason = reason;
+  }
+
+  /** Returns the reason for your code to switch on. The message has the details for people. */
+  public Reason reason() {
+    return reason;
+  }
+}

@@ -1,0 +1,54 @@
+package cutline.api;
+
+import java.util.Map;
+
+/**
+ * Lets an application send messages and use its keyed state. Use a sender only during the call that
+ * it was passed to, and only on the same thread.
+ */
+public interface Sender<M> {
+
+  /**
+   * Sends a message, which arrives exactly once. The message leaves this node only after everything
+   * that the application has done so far is durable.
+   *
+   * @throws RefusedException if the message can't be sent now. If you don't catch the exception,
+   *     the current call to the application is undone. Messages sent from {@link
+   *     Application#deliver} are never refused
+   * @throws IllegalArgumentException if there is no channel to {@code to}
+   */
+  void send(String to, M message);
+
+  /** Returns whether there is a connection to a peer now. You can send messages without one. */
+  boolean isConnected(String to);
+
+  /**
+   * Returns how many messages and markers have been sent to another node but not acknowledged yet.
+   * Later messages and snapshots may have to wait for them, so an application that sends at full
+   * speed should keep this number low.
+   */
+  int unacknowledged(String to);
+
+  /**
+   * Returns a durable map, which is empty until you put something into it. Only the entries that
+   * change are written, so the map can be large. Changes are committed or undone together with the
+   * rest of the call, and snapshots include the map.
+   *
+   * <p>Use the map and its values only during the current call. If you modify a value that you have
+   * read or put during this call, the modification is saved, too. The map iterates in the order of
+   * its keys, and can't hold {@code null}. The name and a key together can have up to 511
+   * characters, and an encoded value up to 56 KiB. Otherwise, the call fails with an {@link
+   * IllegalArgumentException}.
+   *
+   * @param name distinguishes this map from the node's other maps; 1 to 64 ASCII characters without
+   *     spaces
+   * @param type the class of the values, as passed to {@link Codec#decodeValue}
+   */
+  <V> Map<String, V> keyedState(String name, Class<V> type);
+
+  /**
+   * Runs an action, such as sending a response, once everything that the application has done so
+   * far is durable.
+   */
+  void afterCommit(Runnable action);
+}

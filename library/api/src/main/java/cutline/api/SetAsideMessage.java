@@ -1,0 +1,14 @@
+package cutline.api;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message that has arrived but that the application hasn't accepted. Snapshots record it as in
+ * flight.
+ *
+ * @param id identifies the message until the node restarts or is restored; never reused
+ * @param from the name of the sender
+ * @param message {@code null} if the message can't be decoded
+ * @param reason why the last attempt to deliver the message failed
+ */
+public record SetAsideMessage<M>(String id, String from, @Nullable M message, String reason) {}

@@ -1,0 +1,41 @@
+package cutline.runtime;
+
+import com.google.protobuf.ByteString;
+import cutline.core.SnapshotId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message that has reached a process. It passes through the snapshot algorithm to the
+ * application, or is set aside.
+ *
+ * @param entry the message's number in the channel's log; 0 if it is from an earlier epoch
+ * @param carried the snapshots whose cut the sender had passed; empty on a FIFO channel
+ * @param message {@code null} if {@code bytes} can't be decoded
+ * @param inFlight the snapshots that have recorded the message so far; this list grows
+ */
+public record Arrival<M>(
+    String from,
+    long entry,
+    List<SnapshotId> carried,
+    ByteString bytes,
+    @Nullable M message,
+    List<SnapshotId> inFlight) {
+
+  /** Decodes a message that no snapshot has recorded yet. */
+  public static <M> Arrival<M> decode(
+      String from,
+      long entry,
+      List<SnapshotId> carried,
+      ByteString bytes,
+      MessageCodec<?, M> codec) {
+    M message;
+    try {
+      message = codec.decodeMessage(bytes.toByteArray());
+    } catch (MalformedException e) {
+      message = null; // The attempt to deliver the message reports the reason.
+    }
+    return new Arrival<>(from, entry, carried, bytes, message, new ArrayList<>());
+  }
+}

@@ -1,0 +1,107 @@
+package cutline.runtime.snapshot;
+
+import cutline.core.MachineState;
+import cutline.core.RecordingState;
+import cutline.core.SnapshotId;
+import cutline.core.SnapshotMachine;
+import cutline.core.Topology;
+import cutline.runtime.MalformedException;
+import cutline.runtime.Store;
+import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.Peer;
+import cutline.runtime.saved.SavedDecisions;
+import cutline.runtime.saved.SavedPeer;
+import cutline.runtime.saved.SavedRecording;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The {@link MachineState} in the store. A commit writes only the recordings and decisions that
+ * have changed. Each {@link Peer} saves its own message counts.
+ */
+public final class SavedMachine {
+
+  public static final String RECORDING = "recording ";
+  public static final String DECISIONS = "decisions ";
+
+  private final Journal journal;
+  private final Topology topology;
+  private final Set<SnapshotId> changedRecordings = new LinkedHashSet<>();
+  private final Set<Integer> changedDecisions = new LinkedHashSet<>();
+
+  SavedMachine(Journal journal, Topology topology) {
+    this.journal = journal;
+    this.topology = topology;
+  }
+
+  MachineState load(long lastNumber) throws Store.StoreException {
+    List<MachineState.Counts> counts = new ArrayList<>();
+    List<MachineState.Decisions> decisions = new ArrayList<>();
+    for (String name : topology.names()) {
+      SavedPeer.Builder peer = SavedPeer.newBuilder();
+      journal.read(Peer.PEER + name, SavedPeer.parser(), (key, saved) -> peer.mergeFrom(saved));
+      counts.add(new MachineState.Counts(peer.getMessagesSent(), peer.getMessagesReceived()));
+      SavedDecisions.Builder decided = SavedDecisions.newBuilder();
+      journal.read(
+          DECISIONS + name, SavedDecisions.parser(), (key, saved) -> decided.mergeFrom(saved));
+      decisions.add(new MachineState.Decisions(decided.getUpTo(), decided.getAboveList()));
+    }
+    List<RecordingState> recordings = new ArrayList<>();
+    journal.scan(
+        RECORDING, SavedRecording.parser(), (key, saved) -> recordings.add(recording(key, saved)));
+    return new MachineState(lastNumber, counts, decisions, recordings);
+  }
+
+  private RecordingState recording(String key, SavedRecording saved) throws MalformedException {
+    if (saved.getAnnouncedCount() != topology.size()
+        || saved.getArrivedCount() != topology.size()) {
+      throw new MalformedException("a recording for a different number of processes");
+    }
+    return new RecordingState(
+        SnapshotId.parse(key.substring(RECORDING.length())),
+        saved.getAnnouncedList().stream().mapToLong(Long::longValue).toArray(),
+        saved.getArrivedList().stream().mapToLong(Long::longValue).toArray(),
+        saved.getRecorded(),
+        saved.getFailed());
+  }
+
+  void recordingChanged(SnapshotId id) {
+    changedRecordings.add(id);
+  }
+
+  void recordingEnded(SnapshotId id) {
+    changedRecordings.add(id);
+    int initiator = topology.index(id.initiator());
+    if (initiator >= 0) {
+      changedDecisions.add(initiator);
+    }
+  }
+
+  void save(SnapshotMachine<?> machine) {
+    changedRecordings.forEach(id -> saveRecording(machine, id));
+    changedRecordings.clear();
+    for (int initiator : changedDecisions) {
+      MachineState.Decisions decided = machine.decisions(initiator);
+      journal.put(
+          DECISIONS + topology.name(initiator),
+          SavedDecisions.newBuilder().setUpTo(decided.upTo()).addAllAbove(decided.above()).build());
+    }
+    changedDecisions.clear();
+  }
+
+  private void saveRecording(SnapshotMachine<?> machine, SnapshotId id) {
+    RecordingState state = machine.recording(id);
+    if (state == null) {
+      journal.delete(RECORDING + id);
+      return;
+    }
+    SavedRecording.Builder recording =
+        SavedRecording.newBuilder().setRecorded(state.recorded()).setFailed(state.failed());
+    for (int from = 0; from < topology.size(); from++) {
+      recording.addAnnounced(state.announced()[from]).addArrived(state.arrived()[from]);
+    }
+    journal.put(RECORDING + id, recording.build());
+  }
+}
