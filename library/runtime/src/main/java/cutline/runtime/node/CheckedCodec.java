@@ -2,6 +2,7 @@ package cutline.runtime.node;
 
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
+import cutline.runtime.snapshot.Immutable;
 import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,11 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
   private final boolean isProven;
   private final Format<S> states;
   private final Format<M> messages;
+
+  /** The state that was encoded last, if it is immutable; otherwise {@code null}. */
+  private @Nullable S lastState;
+
+  private byte[] lastEncoded = {};
 
   CheckedCodec(MessageCodec<S, M> codec) {
     this.codec = codec;
@@ -42,7 +48,14 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public byte[] encodeState(S state) {
-    return isProven ? states.encoder.apply(state) : states.encode(state);
+    if (isProven) {
+      return states.encoder.apply(state);
+    }
+    if (lastState == null || !Immutable.isSame(lastState, state)) {
+      lastEncoded = states.encode(state);
+      lastState = Immutable.is(state) ? state : null;
+    }
+    return lastEncoded;
   }
 
   @Override

@@ -4,8 +4,11 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -13,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes values that can't change, so that they needn't be encoded again to find out whether
- * they have changed. If in doubt, a value counts as mutable, as all collections do.
+ * they have changed. If in doubt, a value counts as mutable.
  */
-final class Immutable {
+public final class Immutable {
 
   private static final Set<Class<?>> SCALARS =
       new HashSet<>(
@@ -46,18 +49,62 @@ final class Immutable {
   private Immutable() {}
 
   /** Returns whether neither the value nor anything that it refers to can change. */
-  static boolean is(@Nullable Object value) {
+  public static boolean is(@Nullable Object value) {
     return switch (value) {
       case null -> true;
       case Record record ->
           FIELDS.get(record.getClass()).stream()
               .allMatch(field -> field.trySetAccessible() && is(read(field, record)));
+      case Collection<?> all -> isFrozen(all) && all.stream().allMatch(Immutable::is);
+      case Map<?, ?> map ->
+          isFrozen(map)
+              && map.entrySet().stream().allMatch(each -> is(each.getKey()) && is(each.getValue()));
       case Enum<?> unused -> true;
       default ->
           SCALARS.contains(value.getClass())
               || value.getClass().getPackageName().equals("java.time");
     };
   }
+
+  /**
+   * Returns whether a value has the same content as an immutable value. Records are compared field
+   * by field, because a record's own {@code equals} may ignore some fields.
+   */
+  @SuppressWarnings("ReferenceEquality") // Comparing references is only a shortcut.
+  public static boolean isSame(@Nullable Object immutable, @Nullable Object value) {
+    if (immutable == value) {
+      return true;
+    }
+    if (immutable == null || value == null || !immutable.getClass().equals(value.getClass())) {
+      return false;
+    }
+    if (immutable instanceof Collection<?> one && value instanceof Collection<?> other) {
+      return isSameInOrder(one, other);
+    }
+    if (immutable instanceof Map<?, ?> one && value instanceof Map<?, ?> other) {
+      return isSameInOrder(one.keySet(), other.keySet())
+          && isSameInOrder(one.values(), other.values());
+    }
+    return immutable instanceof Record
+        ? FIELDS.get(value.getClass()).stream()
+            .allMatch(field -> isSame(read(field, immutable), read(field, value)))
+        : immutable.equals(value);
+  }
+
+  private static boolean isSameInOrder(Collection<?> immutable, Collection<?> values) {
+    Iterator<?> next = values.iterator();
+    return immutable.size() == values.size()
+        && immutable.stream().allMatch(each -> isSame(each, next.next()));
+  }
+
+  /** {@code copyOf} may return its argument only if nobody can modify it, not even through a view. */
+@SuppressWarnings("ReferenceEquality")
+private static boolean isFrozen(Object collection) {
+try {
+return switch (collection) { case List<?> list -> List.copyOf(list) == list; case Set<?> set -> Set.copyOf(set) == set; case Map<?, ?> map -> Map.copyOf(map) == map; default -> false; };
+} catch (NullPointerException | IllegalArgumentException e) {
+return false; // The result of copyOf never contains null or duplicate keys.
+} }
 
   private static @Nullable Object read(Field field, Object record) {
     try {

@@ -1,5 +1,8 @@
 package cutline.runtime.node;
 
+import java.util.Set;
+import java.util.Collections;
+import cutline.runtime.snapshot.Immutable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -269,4 +272,31 @@ class KeyedStateTest {
     restore(ids.getLast());
     assertThat(entries()).containsOnlyKeys("a");
   }
+
+  /** Its {@code equals} ignores a field, as that of an entity often does. */
+  private record Order(int id, boolean isPaid) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Order order && order.id == id;
+    }
+
+    @Override
+    public int hashCode() {
+      return id;
+    }
+  }
+
+  @Test
+  void aChangeThatEqualsIgnoresCountsAsAChange() {
+    Order open = new Order(1, false);
+    Order paid = new Order(1, true);
+    assertThat(Immutable.is(Collections.unmodifiableList(new ArrayList<>()))).isFalse();
+assertThat(Immutable.is(Collections.singletonList(null))).isFalse();
+assertThat(Immutable.is(Set.of(open))).isTrue();
+    assertThat(Immutable.isSame(Set.of(open), Set.of(paid))).isFalse();
+    assertThat(Immutable.isSame(Map.of(open, 1), Map.of(paid, 1))).isFalse();
+    assertThat(Immutable.isSame(Map.of(open, 1), Map.of(new Order(1, false), 1))).isTrue();
+  }
+
+
 }
