@@ -316,8 +316,8 @@ class ArchitectureTest {
             access ->
                 access.getTargetOwner().isEquivalentTo(owner)
                     && forbidden.contains(access.getName())
-// This method never iterates over its copies.
-&& !access.getOrigin().getFullName().contains(".Immutable.isFrozen(")));
+                    // This method never iterates over its copies.
+                    && !access.getOrigin().getFullName().contains(".Immutable.isFrozen(")));
   }
 
   private static void forbidAccess(String packages, DescribedPredicate<JavaAccess<?>> access) {

@@ -1,5 +1,6 @@
 /**
- * The interfaces between a process and its surroundings: its {@code Application}, codec, store and network. They are internal to Cutline; other programs use {@code cutline.api}.
+ * The interfaces between a process and its surroundings: its {@code Application}, codec, store and
+ * network. They are internal to Cutline; other programs use {@code cutline.api}.
  *
  * <p>The process itself is {@code cutline.runtime.node.Node}. It has no thread, clock or source of
  * randomness of its own. A driver supplies them, so the same code runs in production and in
@@ -12,8 +13,9 @@
  *       message.
  *   <li>{@code Epoch.commit} makes the message durable, together with the application's state and
  *       all other changes in this step. Then the message is sent.
- *   <li>At the receiver, {@code Snapshots} passes the message to the algorithm as an {@code Arrival}. The {@code Recorder} records the message for every snapshot in which the
- *       message is in flight. Then the application handles the message.
+ *   <li>At the receiver, {@code Snapshots} passes the message to the algorithm as an {@code
+ *       Arrival}. The {@code Recorder} records the message for every snapshot in which the message
+ *       is in flight. Then the application handles the message.
  *   <li>{@code Epoch.commit} makes the receiver's changes durable. Only then is the message
  *       acknowledged, and the sender's {@code Outbox} deletes it.
  * </ol>

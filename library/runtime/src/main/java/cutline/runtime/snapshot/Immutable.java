@@ -97,14 +97,22 @@ public final class Immutable {
         && immutable.stream().allMatch(each -> isSame(each, next.next()));
   }
 
-  /** {@code copyOf} may return its argument only if nobody can modify it, not even through a view. */
-@SuppressWarnings("ReferenceEquality")
-private static boolean isFrozen(Object collection) {
-try {
-return switch (collection) { case List<?> list -> List.copyOf(list) == list; case Set<?> set -> Set.copyOf(set) == set; case Map<?, ?> map -> Map.copyOf(map) == map; default -> false; };
-} catch (NullPointerException | IllegalArgumentException e) {
-return false; // The result of copyOf never contains null or duplicate keys.
-} }
+  /**
+   * {@code copyOf} may return its argument only if nobody can modify it, not even through a view.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean isFrozen(Object collection) {
+    try {
+      return switch (collection) {
+        case List<?> list -> List.copyOf(list) == list;
+        case Set<?> set -> Set.copyOf(set) == set;
+        case Map<?, ?> map -> Map.copyOf(map) == map;
+        default -> false;
+      };
+    } catch (NullPointerException | IllegalArgumentException e) {
+      return false; // The result of copyOf never contains null or duplicate keys.
+    }
+  }
 
   private static @Nullable Object read(Field field, Object record) {
     try {

@@ -1,8 +1,5 @@
 package cutline.runtime.node;
 
-import java.util.Set;
-import java.util.Collections;
-import cutline.runtime.snapshot.Immutable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,13 +13,16 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
+import cutline.runtime.snapshot.Immutable;
 import cutline.runtime.wire.KeyedEntries;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -291,12 +291,10 @@ class KeyedStateTest {
     Order open = new Order(1, false);
     Order paid = new Order(1, true);
     assertThat(Immutable.is(Collections.unmodifiableList(new ArrayList<>()))).isFalse();
-assertThat(Immutable.is(Collections.singletonList(null))).isFalse();
-assertThat(Immutable.is(Set.of(open))).isTrue();
+    assertThat(Immutable.is(Collections.singletonList(null))).isFalse();
+    assertThat(Immutable.is(Set.of(open))).isTrue();
     assertThat(Immutable.isSame(Set.of(open), Set.of(paid))).isFalse();
     assertThat(Immutable.isSame(Map.of(open, 1), Map.of(paid, 1))).isFalse();
     assertThat(Immutable.isSame(Map.of(open, 1), Map.of(new Order(1, false), 1))).isTrue();
   }
-
-
 }
