@@ -38,7 +38,11 @@ export async function takeKey() {
   const { key, ...query } = Object.fromEntries(new URLSearchParams(location.search));
   if (key) {
     history.replaceState(null, "", address(location.pathname, query) + location.hash);
-    const commands = () => get("/api/state").then((state) => state.commands.length, () => -1);
+    const commands = () =>
+      get("/api/state").then(
+        (state) => state.commands.length,
+        () => -1,
+      );
     const before = localStorage.getItem(KEY);
     const could = before === null ? -1 : await commands();
     localStorage.setItem(KEY, key);
@@ -77,7 +81,9 @@ function headers() {
  * @returns {Promise<any>}
  */
 export async function post(path, body) {
-  return exported ? site(path, body) : answer(await fetch(path, { method: "POST", headers: headers(), body: JSON.stringify(body) }));
+  return exported
+    ? site(path, body)
+    : answer(await fetch(path, { method: "POST", headers: headers(), body: JSON.stringify(body) }));
 }
 
 /** @param {Response} response */

@@ -38,7 +38,11 @@ export class App extends EventTarget {
       const text = `Restored snapshot ${snapshot}.`;
       // A restore restarts the stream, which may then miss the server's notice. The page therefore shows a notice
       // for the restore events, but only once, although every branch has such an event.
-      if (type === "restore" && player.following && document.getElementById("notices")?.lastElementChild?.textContent !== text) {
+      if (
+        type === "restore" &&
+        player.following &&
+        document.getElementById("notices")?.lastElementChild?.textContent !== text
+      ) {
         this.notify(text);
       }
     });
@@ -82,7 +86,8 @@ export class App extends EventTarget {
     const snapshots = await get("/api/snapshots", { log: player.log, limit: 60 }).catch(() => null);
     const done = snapshots !== null && this.player === player;
     if (done) {
-      const news = (/** @type {Snapshot[]} */ all) => all.map(({ id, status, last, durationMicros }) => `${id} ${status} ${last} ${durationMicros}`).join();
+      const news = (/** @type {Snapshot[]} */ all) =>
+        all.map(({ id, status, last, durationMicros }) => `${id} ${status} ${last} ${durationMicros}`).join();
       const isNew = snapshots.length === 0 || news(snapshots) !== news(this.snapshots);
       this.snapshots = snapshots;
       if (isNew) {

@@ -9,7 +9,10 @@ import { exported } from "./site.js";
 /** The elements that belong to a picture. */
 const PICTURES = "bank-stage, space-time, run-strip.veil, snapshot-gantt, .panels section";
 /** The styles that a picture needs, because an SVG file has no style sheet. */
-const STYLES = "fill stroke stroke-width stroke-dasharray stroke-linecap opacity font-family font-size font-weight text-anchor".split(" ");
+const STYLES =
+  "fill stroke stroke-width stroke-dasharray stroke-linecap opacity font-family font-size font-weight text-anchor".split(
+    " ",
+  );
 
 /** @param {App} app @returns {import("./actions-menu.js").Action[]} */
 export function exports(app) {
@@ -36,7 +39,10 @@ function picture() {
   };
   const boxes = shown.map(place);
   const [x, y] = [Math.min(...boxes.map((one) => one.x)), Math.min(...boxes.map((one) => one.y))];
-  const [width, height] = [Math.max(...boxes.map((one) => one.x + one.width)) - x, Math.max(...boxes.map((one) => one.y + one.height)) - y];
+  const [width, height] = [
+    Math.max(...boxes.map((one) => one.x + one.width)) - x,
+    Math.max(...boxes.map((one) => one.y + one.height)) - y,
+  ];
   const all = s("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `${x} ${y} ${width} ${height}` });
   all.append(s("rect", { x, y, width, height, fill: getComputedStyle(document.body).backgroundColor }));
   for (const one of shown.flatMap((each) => [...each.querySelectorAll(":not(svg *)")])) {
@@ -55,7 +61,9 @@ function picture() {
       all.append(styled(one, s("text", { x, y: y + height * 0.75 }, one.textContent)));
     }
   }
-  const url = URL.createObjectURL(new Blob([new XMLSerializer().serializeToString(all).replace("data-href=", "href=")], { type: "image/svg+xml" }));
+  const url = URL.createObjectURL(
+    new Blob([new XMLSerializer().serializeToString(all).replace("data-href=", "href=")], { type: "image/svg+xml" }),
+  );
   download(url, "cutline.svg");
   setTimeout(() => URL.revokeObjectURL(url), 10_000);
 }
@@ -116,14 +124,18 @@ export async function copyLink(app) {
 /** Opens the log or simulation that the page's address refers to. @param {App} app */
 export async function openLink(app) {
   const query = new URLSearchParams(location.search);
-  const number = (/** @type {string} */ name) => (/^\d{1,18}$/.test(query.get(name) ?? "") ? Number(query.get(name)) : null);
+  const number = (/** @type {string} */ name) =>
+    /^\d{1,18}$/.test(query.get(name) ?? "") ? Number(query.get(name)) : null;
   const lesson = query.get("lesson");
   const scenario = query.get("scenario");
   const t = number("t");
   if (lesson !== null || scenario !== null) {
     const seed = number("seed");
     try {
-      await app.simulate({ ...(lesson === null ? { scenario } : { lesson }), ...(seed === null ? {} : { seed }) }, t ?? 0);
+      await app.simulate(
+        { ...(lesson === null ? { scenario } : { lesson }), ...(seed === null ? {} : { seed }) },
+        t ?? 0,
+      );
       return;
     } catch {
       app.notify("This link no longer works.", "bad");

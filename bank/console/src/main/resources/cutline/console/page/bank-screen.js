@@ -32,7 +32,12 @@ class BankScreen extends HTMLElement {
 
   connectedCallback() {
     this.replaceChildren(
-      h("section", { class: "picture", "aria-label": "The bank" }, h("div", { class: "stage" }, this.#stage, this.#table, this.#paused), legend()),
+      h(
+        "section",
+        { class: "picture", "aria-label": "The bank" },
+        h("div", { class: "stage" }, this.#stage, this.#table, this.#paused),
+        legend(),
+      ),
       h("aside", { "aria-label": "Snapshot and events" }, this.#commands, this.#last, this.#events),
     );
     this.#stage.addEventListener("choose", (event) => {
@@ -50,7 +55,11 @@ class BankScreen extends HTMLElement {
       ...COMMANDS.map(([command, name, key]) =>
         h(
           "button",
-          { type: "button", disabled: !app.may(String(command)), onclick: () => app.dispatchEvent(new CustomEvent("act", { detail: command })) },
+          {
+            type: "button",
+            disabled: !app.may(String(command)),
+            onclick: () => app.dispatchEvent(new CustomEvent("act", { detail: command })),
+          },
           name,
           h("kbd", { "aria-hidden": true }, key),
         ),
@@ -71,7 +80,12 @@ class BankScreen extends HTMLElement {
         location.hash = "learn";
         await app.simulate({ lesson: first.id });
       };
-      this.#showResult("none", "New here? ", h("button", { type: "button", class: "link", onclick: begin }, "Lesson 1"), " takes two minutes.");
+      this.#showResult(
+        "none",
+        "New here? ",
+        h("button", { type: "button", class: "link", onclick: begin }, "Lesson 1"),
+        " takes two minutes.",
+      );
       return;
     }
     const title = h("h2", {}, `Snapshot ${last.id}`);
@@ -84,7 +98,13 @@ class BankScreen extends HTMLElement {
         title,
         h("p", { class: outcome(last)[1] }, summary(last)),
         ...(waits ? [h("button", { type: "button", onclick: () => app.command("cancel") }, "Cancel")] : []),
-        ...(last.status === "COMPLETE" ? [h("a", { href: "#space-time" }, "See its cut"), " · ", h("a", { href: "#compare" }, "Compare with a naive sum")] : []),
+        ...(last.status === "COMPLETE"
+          ? [
+              h("a", { href: "#space-time" }, "See its cut"),
+              " · ",
+              h("a", { href: "#compare" }, "Compare with a naive sum"),
+            ]
+          : []),
       );
     }
   }

@@ -227,7 +227,10 @@ export class BankStage extends HTMLElement {
       text,
       amount,
       note,
-      s("path", { class: "cross", d: `M${-r * 0.5} ${-r * 0.5}L${r * 0.5} ${r * 0.5}M${r * 0.5} ${-r * 0.5}L${-r * 0.5} ${r * 0.5}` }),
+      s("path", {
+        class: "cross",
+        d: `M${-r * 0.5} ${-r * 0.5}L${r * 0.5} ${r * 0.5}M${r * 0.5} ${-r * 0.5}L${-r * 0.5} ${r * 0.5}`,
+      }),
     );
     group.dataset.process = name;
     this.#nodes.set(name, { group, ring, name: text, amount, note });
@@ -265,7 +268,13 @@ export class BankStage extends HTMLElement {
       const said = this.said?.[name];
       setText(
         node.note,
-        part && part.balance !== null ? `recorded ${dollars(part.balance)}` : phase === "down" ? "killed" : said === undefined ? "" : `answered ${dollars(said)}`,
+        part && part.balance !== null
+          ? `recorded ${dollars(part.balance)}`
+          : phase === "down"
+            ? "killed"
+            : said === undefined
+              ? ""
+              : `answered ${dollars(said)}`,
       );
       const label = `${name}: ${balance}${phase === "up" ? "" : `, ${phase}`}`;
       if (node.group.getAttribute("aria-label") !== label) {
@@ -413,7 +422,12 @@ export class BankStage extends HTMLElement {
     const hit = this.#hit(state, within(this, event));
     if (hit) {
       const { lane, flight } = hit;
-      const detail = { from: lane.from, to: lane.to, message: flight.id, amount: flight.snapshot === null ? flight.amount : null };
+      const detail = {
+        from: lane.from,
+        to: lane.to,
+        message: flight.id,
+        amount: flight.snapshot === null ? flight.amount : null,
+      };
       this.dispatchEvent(new CustomEvent("message", { detail, bubbles: true }));
     } else {
       const node = /** @type {SVGElement|null} */ (/** @type {Element} */ (event.target).closest(".node"));
@@ -434,9 +448,7 @@ function arc(r, part) {
   if (part === 0) {
     return "";
   }
-  return part === 1
-    ? `M0 ${-r}A${r} ${r} 0 1 1 0 ${r}A${r} ${r} 0 1 1 0 ${-r}Z`
-    : `M0 ${-r}A${r} ${r} 0 0 1 0 ${r}`;
+  return part === 1 ? `M0 ${-r}A${r} ${r} 0 1 1 0 ${r}A${r} ${r} 0 1 1 0 ${-r}Z` : `M0 ${-r}A${r} ${r} 0 0 1 0 ${r}`;
 }
 
 customElements.define("bank-stage", BankStage);

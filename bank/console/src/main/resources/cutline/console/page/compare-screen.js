@@ -105,7 +105,9 @@ class CompareScreen extends HTMLElement {
     /** @type {import("./types.js").TraceEvent[]} */
     let events = [];
     try {
-      events = (await get("/api/log", { log: player.log, after, limit: Math.min(2_000, until - after), types: "send,receive" })).events;
+      events = (
+        await get("/api/log", { log: player.log, after, limit: Math.min(2_000, until - after), types: "send,receive" })
+      ).events;
     } catch {
       // If the events can't be fetched, draw the picture without messages.
     }
@@ -113,7 +115,10 @@ class CompareScreen extends HTMLElement {
       return;
     }
     const asked = snapshot.naive?.asked ?? [];
-    const times = [...snapshot.members.flatMap((one) => [one.recorded, one.complete]), ...asked.map((one) => one.at)].filter((at) => at !== null);
+    const times = [
+      ...snapshot.members.flatMap((one) => [one.recorded, one.complete]),
+      ...asked.map((one) => one.at),
+    ].filter((at) => at !== null);
     const pad = (Math.max(...times) - Math.min(...times)) * 0.06 || 500;
     const stretch = {
       processes: snapshot.members.map((one) => one.process),
@@ -127,9 +132,17 @@ class CompareScreen extends HTMLElement {
       counts: true,
       readings: snapshot.members
         .filter((one) => one.recorded !== null)
-        .map((one) => ({ process: one.process, at: Number(one.recorded), balance: one.balance, before: (event) => event.seq < Number(one.recordedSeq) })),
+        .map((one) => ({
+          process: one.process,
+          at: Number(one.recorded),
+          balance: one.balance,
+          before: (event) => event.seq < Number(one.recordedSeq),
+        })),
     });
-    setText(this.#left.story, `${dollars(snapshot.balanceTotal)} recorded and ${dollars(snapshot.inFlightTotal)} in flight, each counted once`);
+    setText(
+      this.#left.story,
+      `${dollars(snapshot.balanceTotal)} recorded and ${dollars(snapshot.inFlightTotal)} in flight, each counted once`,
+    );
     const { lost, twice } = this.#right.strip.show({
       ...stretch,
       counts: false,
@@ -144,7 +157,10 @@ class CompareScreen extends HTMLElement {
     this.#right.strip.cursor(at);
     const members = snapshot.members.filter((one) => one.recorded !== null && one.recorded <= at);
     const balances = members.reduce((sum, one) => sum + (one.balance ?? 0), 0);
-    const flight = members.flatMap((one) => one.closed).filter((one) => one.at <= at).reduce((sum, one) => sum + one.sum, 0);
+    const flight = members
+      .flatMap((one) => one.closed)
+      .filter((one) => one.at <= at)
+      .reduce((sum, one) => sum + one.sum, 0);
     const done = snapshot.members.every((one) => one.complete !== null && one.complete <= at);
     setText(this.#left.sum, dollars(done ? snapshot.total : balances + flight));
     verdict(this.#left, done ? Number(snapshot.total) - Number(snapshot.expected) : null, snapshot.expected);
@@ -158,7 +174,10 @@ class CompareScreen extends HTMLElement {
 /** @param {Panel} panel @param {number|null} off the error, or null while still counting @param {number|null} expected */
 function verdict({ verdict, story, right }, off, expected) {
   verdict.className = off === null || expected === null ? "verdict" : off === 0 ? "verdict good" : "verdict bad";
-  setText(verdict, off === null ? "counting" : expected === null ? "" : off === 0 ? `✓ ${right}` : `✗ ${difference(off)}`);
+  setText(
+    verdict,
+    off === null ? "counting" : expected === null ? "" : off === 0 ? `✓ ${right}` : `✗ ${difference(off)}`,
+  );
   story.classList.toggle("ahead", off === null);
 }
 
@@ -175,7 +194,15 @@ function panel(name, right, legend) {
   const verdict = h("span", { class: "verdict" });
   const story = h("p", { class: "story" });
   const strip = /** @type {RunStrip} */ (h(/** @type {any} */ ("run-strip")));
-  const section = h("section", { "aria-label": name }, h("h2", {}, name), h("div", { class: "sum" }, sum, verdict), story, strip, h("p", { class: "hint" }, legend));
+  const section = h(
+    "section",
+    { "aria-label": name },
+    h("h2", {}, name),
+    h("div", { class: "sum" }, sum, verdict),
+    story,
+    strip,
+    h("p", { class: "hint" }, legend),
+  );
   return { section, sum, verdict, story, strip, right };
 }
 

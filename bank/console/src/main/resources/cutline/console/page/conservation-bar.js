@@ -40,7 +40,12 @@ export class ConservationBar extends HTMLElement {
     const { total, expected, uncertain, balanceTotal: held, inFlightTotal: moving } = state;
     setText(this.#balances.sum, dollars(held));
     setText(this.#flight.sum, dollars(moving));
-    judge(this.#total, total, expected, total === null ? "unknown" : total === expected ? "" : uncertain ? "not certain" : null);
+    judge(
+      this.#total,
+      total,
+      expected,
+      total === null ? "unknown" : total === expected ? "" : uncertain ? "not certain" : null,
+    );
     this.#total.verdict.title = uncertain ?? "";
     const all = Math.max(expected ?? 0, (held ?? 0) + moving, 1);
     this.#held.style.flexGrow = String((held ?? 0) / all);
@@ -50,12 +55,23 @@ export class ConservationBar extends HTMLElement {
     if (latest) {
       setText(this.#snapshot.name, `snapshot ${latest.id}`);
       const [sign, tone, words] = outcome(latest);
-      judge(this.#snapshot, latest.total, latest.expected, latest.consistent === false ? null : tone ? `${sign} ${words}` : words, tone);
+      judge(
+        this.#snapshot,
+        latest.total,
+        latest.expected,
+        latest.consistent === false ? null : tone ? `${sign} ${words}` : words,
+        tone,
+      );
     }
     this.#naive.box.hidden = !naive;
     if (naive) {
       const absent = state.processes.filter((name) => naive[name] === undefined).join(", ");
-      judge(this.#naive, Object.values(naive).reduce((sum, one) => sum + one, 0), expected, absent ? `without ${absent}` : null);
+      judge(
+        this.#naive,
+        Object.values(naive).reduce((sum, one) => sum + one, 0),
+        expected,
+        absent ? `without ${absent}` : null,
+      );
     }
   }
 }

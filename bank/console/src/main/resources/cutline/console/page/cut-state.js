@@ -68,10 +68,7 @@ export class CutState {
       });
     }
     for (const marker of json.markers) {
-      this.#add(
-        this.#lane(marker.from, marker.to),
-        flight(marker.id, 0, marker.snapshot, marker.sentAt ?? null),
-      );
+      this.#add(this.#lane(marker.from, marker.to), flight(marker.id, 0, marker.snapshot, marker.sentAt ?? null));
     }
     this.down = new Set(json.processes.filter((name) => json.states[name] === "down"));
     /** @type {Map<string, Map<string, Recording>>} by snapshot, then by process */
@@ -296,7 +293,7 @@ function number(id) {
 /** @param {Lane} lane @param {Flight|null} arrived @param {number} at */
 function learn(lane, arrived, at) {
   if (arrived && arrived.sentAt !== null && at > arrived.sentAt) {
-    lane.pace += ((at - arrived.sentAt) - lane.pace) * (lane.pace === FIRST_GUESS ? 1 : 0.2);
+    lane.pace += (at - arrived.sentAt - lane.pace) * (lane.pace === FIRST_GUESS ? 1 : 0.2);
   }
   return arrived;
 }

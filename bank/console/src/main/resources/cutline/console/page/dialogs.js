@@ -48,7 +48,10 @@ export function choose(question, names, then) {
 
 /** @param {[string, string][]} keys */
 export function help(keys) {
-  dialog("Keyboard shortcuts", h("dl", { class: "keys" }, ...keys.flatMap(([key, what]) => [h("dt", {}, h("kbd", {}, key)), h("dd", {}, what)])));
+  dialog(
+    "Keyboard shortcuts",
+    h("dl", { class: "keys" }, ...keys.flatMap(([key, what]) => [h("dt", {}, h("kbd", {}, key)), h("dd", {}, what)])),
+  );
 }
 
 /** Explains the symbols in the picture of the bank. */

@@ -141,7 +141,11 @@ export class Dots {
           this.#largest = flight.amount;
           this.#discs.clear();
         }
-        this.#put(Layout.at(path, flight.place), flight.amount, flight.late ? "late" : recording ? "recorded" : "money");
+        this.#put(
+          Layout.at(path, flight.place),
+          flight.amount,
+          flight.late ? "late" : recording ? "recorded" : "money",
+        );
         count++;
       }
     }

@@ -24,7 +24,9 @@ export function offerChange(app, { from, to, message, amount }) {
   const name = `${amount === null ? "the marker" : `the ${dollars(amount)}`} from ${from} to ${to}`;
   /** @type {Object<string, object>} */
   const changes = { "had been lost": { do: "drop" }, "had arrived 3 ticks later": { do: "delay", ticks: 3 } };
-  choose(`What if ${name} …`, Object.keys(changes), (text) => fork(app, { changes: [{ message, ...changes[text] }] }, `What if ${name} ${text}?`));
+  choose(`What if ${name} …`, Object.keys(changes), (text) =>
+    fork(app, { changes: [{ message, ...changes[text] }] }, `What if ${name} ${text}?`),
+  );
 }
 
 /** @param {App} app @param {object} changes @param {string} description the changes as a question */

@@ -57,6 +57,6 @@ function significant(value) {
 /** Returns about five round numbers from 0 to `span`, for the ticks of an axis. @param {number} span @returns {number[]} */
 export function ticks(span) {
   const power = 10 ** Math.floor(Math.log10(span / 5));
-  const step = power * (/** @type {number} */ ([1, 2, 5, 10].find((one) => span / (one * power) <= 5.5)));
+  const step = power * /** @type {number} */ ([1, 2, 5, 10].find((one) => span / (one * power) <= 5.5));
   return Array.from({ length: Math.floor(span / step) + 1 }, (_, index) => index * step);
 }

@@ -40,13 +40,16 @@ class SnapshotGantt extends HTMLElement {
     if (!snapshot || width < 100) {
       return;
     }
-    const times = snapshot.members.flatMap((one) => [one.firstMarker, one.recorded, one.complete, ...one.closed.map((c) => c.at)]).filter((at) => at !== null);
+    const times = snapshot.members
+      .flatMap((one) => [one.firstMarker, one.recorded, one.complete, ...one.closed.map((c) => c.at)])
+      .filter((at) => at !== null);
     const begin = Math.min(...times);
     const last = Math.max(...times);
     const span = last - begin || 1;
     // The bar of an unfinished part extends to the latest event.
     const end = (/** @type {Member} */ member) => member.complete ?? last;
-    const late = (/** @type {Member} */ member) => (member.process === snapshot.slowest ? Infinity : member.complete === null ? last + 1 : end(member));
+    const late = (/** @type {Member} */ member) =>
+      member.process === snapshot.slowest ? Infinity : member.complete === null ? last + 1 : end(member);
     const members = [...snapshot.members].sort((a, b) => (late(b) > late(a) ? 1 : -1));
     const x = (/** @type {number} */ at) => LEFT + ((at - begin) / span) * (width - LEFT - RIGHT);
     const height = TOP + members.length * ROW + 8;
@@ -63,7 +66,9 @@ class SnapshotGantt extends HTMLElement {
       );
     }
     members.forEach((member, index) => {
-      this.#svg.append(row(member, TOP + index * ROW, x, end(member), snapshot.slowest === member.process, members.length <= 6));
+      this.#svg.append(
+        row(member, TOP + index * ROW, x, end(member), snapshot.slowest === member.process, members.length <= 6),
+      );
     });
   }
 }
@@ -81,16 +86,29 @@ function row(member, y, x, until, last, named) {
   const group = s(
     "g",
     { class: last ? "last" : "" },
-    s("text", { class: "name", x: LEFT - 16, y: middle + 4, "text-anchor": "end" }, `${short(member.process, 8)}${last ? " ◂" : ""}`),
+    s(
+      "text",
+      { class: "name", x: LEFT - 16, y: middle + 4, "text-anchor": "end" },
+      `${short(member.process, 8)}${last ? " ◂" : ""}`,
+    ),
   );
   if (member.firstMarker !== null && member.recorded !== null && member.firstMarker < member.recorded) {
-    group.append(s("line", { class: "lead", x1: x(member.firstMarker), x2: x(member.recorded), y1: middle, y2: middle }));
+    group.append(
+      s("line", { class: "lead", x1: x(member.firstMarker), x2: x(member.recorded), y1: middle, y2: middle }),
+    );
   }
   if (member.recorded !== null) {
     group.append(
       s(
         "rect",
-        { class: member.complete === null ? "part open" : "part", x: x(member.recorded), y: middle - 8, width: Math.max(2, x(until) - x(member.recorded)), height: 16, rx: 3 },
+        {
+          class: member.complete === null ? "part open" : "part",
+          x: x(member.recorded),
+          y: middle - 8,
+          width: Math.max(2, x(until) - x(member.recorded)),
+          height: 16,
+          rx: 3,
+        },
         s("title", {}, `${member.process} recorded ${dollars(member.balance)}`),
       ),
       s("rect", { class: "cut", x: x(member.recorded) - 3, y: middle - 8, width: 6, height: 16 }),

@@ -26,7 +26,9 @@ const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
 class LearnScreen extends HTMLElement {
   #stage = /** @type {import("./bank-stage.js").BankStage} */ (h(/** @type {any} */ ("bank-stage")));
-  #diagram = /** @type {import("./space-time.js").SpaceTime} */ (h(/** @type {any} */ ("space-time"), { class: "veil" }));
+  #diagram = /** @type {import("./space-time.js").SpaceTime} */ (
+    h(/** @type {any} */ ("space-time"), { class: "veil" })
+  );
   #strip = /** @type {import("./run-strip.js").RunStrip} */ (h(/** @type {any} */ ("run-strip"), { class: "veil" }));
   #overview = h("div", { class: "overview" }, h("p", { class: "empty" }, "Loading lessons…"));
   #title = h("h2");
@@ -34,7 +36,12 @@ class LearnScreen extends HTMLElement {
   #caption = h("div", { class: "caption", "aria-live": "polite" });
   #next = h("button", { type: "button", class: "next", onclick: () => this.#go(1) });
   #back = h("button", { type: "button", onclick: () => this.#go(-1) }, "Back");
-  #straight = h("button", { type: "button", onclick: () => this.#straighten() }, "Straighten the cut", h("kbd", { "aria-hidden": true }, "X"));
+  #straight = h(
+    "button",
+    { type: "button", onclick: () => this.#straighten() },
+    "Straighten the cut",
+    h("kbd", { "aria-hidden": true }, "X"),
+  );
   #whatIf = h("div", { class: "what-if" });
   /** The whole lesson on a page, for printing. */
   #handout = h("div", { class: "handout" });
@@ -58,9 +65,20 @@ class LearnScreen extends HTMLElement {
 
   constructor() {
     super();
-    const home = h("button", { type: "button", class: "quiet", onclick: () => this.#app?.open("main") }, "‹ All lessons");
+    const home = h(
+      "button",
+      { type: "button", class: "quiet", onclick: () => this.#app?.open("main") },
+      "‹ All lessons",
+    );
     this.#lesson.append(
-      h("div", { class: "text" }, h("div", { class: "head" }, home, this.#place), this.#title, this.#caption, h("div", { class: "steps" }, this.#back, this.#next)),
+      h(
+        "div",
+        { class: "text" },
+        h("div", { class: "head" }, home, this.#place),
+        this.#title,
+        this.#caption,
+        h("div", { class: "steps" }, this.#back, this.#next),
+      ),
       h("div", { class: "pictures" }, h("div", { class: "stage" }, this.#stage), legend(), this.#diagram, this.#strip),
       this.#handout,
     );
@@ -108,10 +126,24 @@ class LearnScreen extends HTMLElement {
         ),
       );
     const part = (/** @type {string} */ name, /** @type {string} */ title, /** @type {string} */ about) =>
-      h("section", {}, h("h2", {}, title), h("p", {}, about), h("ol", { class: "cards" }, ...this.#lessons.filter((one) => one.part === name).map(card)));
+      h(
+        "section",
+        {},
+        h("h2", {}, title),
+        h("p", {}, about),
+        h("ol", { class: "cards" }, ...this.#lessons.filter((one) => one.part === name).map(card)),
+      );
     this.#overview.replaceChildren(
-      part("basics", "How a snapshot works", "How much money does a bank have, while its branches keep paying each other? Step through short runs, and predict what happens next."),
-      part("bugs", "What goes wrong without a rule", "In each of these, a rule is broken. Predict what the snapshot gets wrong."),
+      part(
+        "basics",
+        "How a snapshot works",
+        "How much money does a bank have, while its branches keep paying each other? Step through short runs, and predict what happens next.",
+      ),
+      part(
+        "bugs",
+        "What goes wrong without a rule",
+        "In each of these, a rule is broken. Predict what the snapshot gets wrong.",
+      ),
     );
   }
 
@@ -141,8 +173,17 @@ class LearnScreen extends HTMLElement {
     );
     const texts = this.#steps.flatMap(({ captions }) => captions);
     this.#handout.replaceChildren(
-      ...texts.map(({ say, ask, answers = [] }) => h("p", {}, say ?? ask, ...answers.map((one) => h("span", {}, ` ☐ ${one}`)))),
-      h("small", {}, texts.map(({ answers = [], right = 0, because }) => because && `${answers[right]}: ${because}`).filter(Boolean).join(" ")),
+      ...texts.map(({ say, ask, answers = [] }) =>
+        h("p", {}, say ?? ask, ...answers.map((one) => h("span", {}, ` ☐ ${one}`))),
+      ),
+      h(
+        "small",
+        {},
+        texts
+          .map(({ answers = [], right = 0, because }) => because && `${answers[right]}: ${because}`)
+          .filter(Boolean)
+          .join(" "),
+      ),
     );
     this.#draw(run);
   }
@@ -224,7 +265,9 @@ class LearnScreen extends HTMLElement {
     const app = /** @type {App} */ (this.#app);
     const at = this.#at;
     const last = at === this.#steps.length - 1;
-    const asked = (this.#run?.captions ?? []).filter(({ read, after }) => read && after <= Number(this.#steps[at]?.after));
+    const asked = (this.#run?.captions ?? []).filter(
+      ({ read, after }) => read && after <= Number(this.#steps[at]?.after),
+    );
     app.naive = asked.length > 0 ? Object.fromEntries(asked.map(({ read, balance }) => [read, balance])) : null;
     this.#stage.said = app.naive;
     this.#showAnswers(asked);
@@ -232,9 +275,13 @@ class LearnScreen extends HTMLElement {
     setText(this.#place, this.#position);
     this.#caption.replaceChildren(
       ...(this.#steps[at]?.captions ?? []).map((caption) =>
-        caption.ask ? question(caption, this.#answers.get(caption), (answer) => this.#answer(answer)) : h("p", {}, caption.say),
+        caption.ask
+          ? question(caption, this.#answers.get(caption), (answer) => this.#answer(answer))
+          : h("p", {}, caption.say),
       ),
-      ...(last ? [...guilty(this.#run).map(({ sentence }) => h("p", { class: "violation" }, `✗ ${sentence}`)), this.#whatIf] : []),
+      ...(last
+        ? [...guilty(this.#run).map(({ sentence }) => h("p", { class: "violation" }, `✗ ${sentence}`)), this.#whatIf]
+        : []),
     );
     const because = this.#caption.querySelector(".because");
     if (because) {
@@ -272,11 +319,14 @@ class LearnScreen extends HTMLElement {
   #offerWhatIf() {
     const app = /** @type {App} */ (this.#app);
     const seed = ((app.logs.find((one) => one.id === app.player.log)?.seed ?? 0) % SEEDS) + 1;
-    const button = (/** @type {string} */ text, /** @type {() => void} */ act) => h("button", { type: "button", onclick: act }, text);
+    const button = (/** @type {string} */ text, /** @type {() => void} */ act) =>
+      h("button", { type: "button", onclick: act }, text);
     this.#whatIf.hidden = !this.#drawn?.cuts.length;
     this.#whatIf.replaceChildren(
       this.#straight,
-      button("Other delays", () => fork(app, { lesson: this.#id, seed }, "What if each message took a different time?")),
+      button("Other delays", () =>
+        fork(app, { lesson: this.#id, seed }, "What if each message took a different time?"),
+      ),
       ...(this.#run?.change === null ? [] : [button("Original run", () => this.#start(String(this.#id)))]),
       mayFork(app) ? h("p", {}, "What if a message was lost or late? Click it.") : "",
     );
@@ -291,9 +341,14 @@ class LearnScreen extends HTMLElement {
       return;
     }
     const wrong = guilty(run);
-    const cut = diagram.cuts.find((one) => wrong.some(({ sentence }) => sentence.includes(`snapshot ${one.snapshot}`))) ?? diagram.cuts[0];
+    const cut =
+      diagram.cuts.find((one) => wrong.some(({ sentence }) => sentence.includes(`snapshot ${one.snapshot}`))) ??
+      diagram.cuts[0];
     this.#drawn = diagram;
-    this.#lesson.classList.toggle("naive", run.captions.some(({ read }) => read));
+    this.#lesson.classList.toggle(
+      "naive",
+      run.captions.some(({ read }) => read),
+    );
     this.#lesson.classList.toggle("plain", !cut);
     this.#diagram.show(player.state?.processes ?? [], diagram, cut?.snapshot ?? null, wrong);
     this.#shownStep = -1;
@@ -320,7 +375,13 @@ function guilty(run) {
 /** Groups captions for the same event into one step, and moves the last caption to the end of the log. @param {Run} run @returns {Step[]} */
 function steps({ captions, last, outcome, change, violations }) {
   const well = violations.length === 0 ? "The snapshot is exact." : "It goes wrong:";
-  const all = change === null ? captions.filter(({ read }) => !read) : [{ after: 0, say: change }, { after: last, say: outcome ?? well }];
+  const all =
+    change === null
+      ? captions.filter(({ read }) => !read)
+      : [
+          { after: 0, say: change },
+          { after: last, say: outcome ?? well },
+        ];
   /** @type {Step[]} */
   const found = [];
   all.forEach((caption, index) => {

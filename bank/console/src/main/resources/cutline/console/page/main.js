@@ -92,7 +92,8 @@ function command(command) {
   } else {
     const down = command === "restart";
     const names = state.processes.filter((name) => state.down.has(name) === down);
-    const chosen = app.chosen !== null && names.includes(app.chosen) ? app.chosen : names.length === 1 ? names[0] : undefined;
+    const chosen =
+      app.chosen !== null && names.includes(app.chosen) ? app.chosen : names.length === 1 ? names[0] : undefined;
     if (names.length === 0) {
       app.notify(down ? "All branches are running." : "No branch is running.");
     } else if (chosen !== undefined) {
@@ -109,7 +110,13 @@ const live = (/** @type {string} */ one) => () => app.may(one);
 /** @type {import("./actions-menu.js").Action[]} */
 const actions = [
   { key: "S", name: "Take a snapshot", group: "Bank", act: () => command("snapshot"), possible: live("snapshot") },
-  { key: "N", name: "Add up the balances (naive)", group: "Bank", act: () => command("naive"), possible: live("naive") },
+  {
+    key: "N",
+    name: "Add up the balances (naive)",
+    group: "Bank",
+    act: () => command("naive"),
+    possible: live("naive"),
+  },
   { key: "K", name: "Kill a branch", group: "Bank", act: () => command("kill"), possible: live("kill") },
   { key: "R", name: "Restart a branch", group: "Bank", act: () => command("restart"), possible: live("restart") },
   { key: "P", name: "Pause or resume payments", group: "Bank", act: () => command("pause"), possible: live("pause") },
@@ -123,12 +130,23 @@ const actions = [
     group: "View",
     act: () => (location.hash = String(id)),
   })),
-  { key: "X", name: "Straighten the cut", group: "View", act: () => screen()?.key?.("x"), possible: () => current === "space-time" },
+  {
+    key: "X",
+    name: "Straighten the cut",
+    group: "View",
+    act: () => screen()?.key?.("x"),
+    possible: () => current === "space-time",
+  },
   { key: "T", name: "Show as a table", group: "View", act: table },
   { key: "F", name: "Show only the picture", group: "View", act: () => void document.body.classList.toggle("bare") },
   ...exports(app),
   { key: "L", name: "Copy a link to this view", group: "Export", act: () => copyLink(app) },
-  { key: "?", name: "Keyboard shortcuts", group: "Help", act: () => help(actions.filter(({ key }) => key !== "").map(({ key, name }) => [key, name])) },
+  {
+    key: "?",
+    name: "Keyboard shortcuts",
+    group: "Help",
+    act: () => help(actions.filter(({ key }) => key !== "").map(({ key, name }) => [key, name])),
+  },
 ];
 menu.actions = actions;
 app.addEventListener("act", (event) => command(/** @type {CustomEvent} */ (event).detail));
@@ -152,7 +170,8 @@ document.addEventListener("keydown", (event) => {
     event.preventDefault();
     return;
   }
-  const key = { " ": "SPACE", ArrowRight: "→", PageDown: "→", ArrowLeft: "←", PageUp: "←" }[event.key] ?? event.key.toUpperCase();
+  const key =
+    { " ": "SPACE", ArrowRight: "→", PageDown: "→", ArrowLeft: "←", PageUp: "←" }[event.key] ?? event.key.toUpperCase();
   const action = actions.find((one) => one.key.toUpperCase() === key);
   if (action && !(onButton && event.key === " ")) {
     event.preventDefault();

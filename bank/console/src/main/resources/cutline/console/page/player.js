@@ -262,7 +262,9 @@ export class Player extends EventTarget {
 
   /** How many microseconds of the log pass in a millisecond on screen. */
   #pace() {
-    const next = this.#events.find(({ type }, index) => index >= this.#next && !INVISIBLE.includes(type)) ?? /** @type {TraceEvent} */ (this.#events.at(-1));
+    const next =
+      this.#events.find(({ type }, index) => index >= this.#next && !INVISIBLE.includes(type)) ??
+      /** @type {TraceEvent} */ (this.#events.at(-1));
     const gap = Math.max(1, next.at - this.#seenAt);
     return (gap / this.#pause(gap)) * this.#hurry;
   }
@@ -291,7 +293,14 @@ export class Player extends EventTarget {
     const { json } = this;
     const next = json === null ? -1 : seq - json.seq;
     const ahead = next < this.#events.length || seq === this.last;
-    if (json === null || !this.#whole || next < 0 || next > this.#events.length || !ahead || this.#events.slice(0, next).some(isOpaque)) {
+    if (
+      json === null ||
+      !this.#whole ||
+      next < 0 ||
+      next > this.#events.length ||
+      !ahead ||
+      this.#events.slice(0, next).some(isOpaque)
+    ) {
       return false;
     }
     this.#wanted = null;
@@ -323,7 +332,9 @@ export class Player extends EventTarget {
       this.json = json;
       this.#events = json.events;
       this.#whole = true;
-      this.#ends = new Map(json.events.filter(({ type }) => type.endsWith("receive")).map((event) => [messageOf(event), event.at]));
+      this.#ends = new Map(
+        json.events.filter(({ type }) => type.endsWith("receive")).map((event) => [messageOf(event), event.at]),
+      );
       if (this.#wanted === seq && seq > json.last) {
         this.#wanted = this.last = json.seq + json.events.length;
       }
@@ -347,7 +358,8 @@ export class Player extends EventTarget {
     const times = [...new Set(this.#events.filter(({ type }) => !INVISIBLE.includes(type)).map(({ at }) => at))];
     const gaps = times.slice(1).map((at, index) => at - /** @type {number} */ (times[index]));
     this.ticks = this.mode === "simulation" && times.every((at) => at % 1_000 === 0);
-    this.#usualGap = this.mode === "simulation" ? (gaps.sort((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? 1_000) / 2 : 0;
+    this.#usualGap =
+      this.mode === "simulation" ? (gaps.sort((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? 1_000) / 2 : 0;
   }
 
   /** @param {TraceEvent} event the next event */

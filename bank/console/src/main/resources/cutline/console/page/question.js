@@ -11,9 +11,19 @@ export function question({ ask, answers = [], right = 0, because }, given, answe
   const open = given === undefined;
   const texts = answers.map((text, index) =>
     open
-      ? h("button", { type: "button", onclick: () => answer(index) }, h("kbd", { "aria-hidden": true }, index + 1), text)
+      ? h(
+          "button",
+          { type: "button", onclick: () => answer(index) },
+          h("kbd", { "aria-hidden": true }, index + 1),
+          text,
+        )
       : (index === right || index === given) &&
-        h("p", { class: index === right ? "right" : "wrong" }, h("span", { class: "sign" }, index === right ? "✓" : "✗"), text),
+        h(
+          "p",
+          { class: index === right ? "right" : "wrong" },
+          h("span", { class: "sign" }, index === right ? "✓" : "✗"),
+          text,
+        ),
   );
   return h(
     "div",

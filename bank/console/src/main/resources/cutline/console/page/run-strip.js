@@ -81,7 +81,8 @@ export class RunStrip extends HTMLElement {
       return { ...message, kind: wasSent === wasReceived ? "other" : wasSent ? "lost" : "twice" };
     });
     this.#draw();
-    const sum = (/** @type {string} */ kind) => this.#messages.reduce((all, one) => all + (one.kind === kind ? one.amount : 0), 0);
+    const sum = (/** @type {string} */ kind) =>
+      this.#messages.reduce((all, one) => all + (one.kind === kind ? one.amount : 0), 0);
     return { lost: sum("lost"), twice: sum("twice") };
   }
 
@@ -128,7 +129,12 @@ export class RunStrip extends HTMLElement {
     /** @type {SVGTextElement[]} */
     const tags = [];
     // The inner SVG clips messages that start before the period shown or end after it.
-    const inside = s("svg", { x: LEFT - 10, width: width - LEFT + 10, height, viewBox: `${LEFT - 10} 0 ${width - LEFT + 10} ${height}` });
+    const inside = s("svg", {
+      x: LEFT - 10,
+      width: width - LEFT + 10,
+      height,
+      viewBox: `${LEFT - 10} 0 ${width - LEFT + 10} ${height}`,
+    });
     this.#svg.append(inside);
     const tagged = this.#messages.filter((one) => one.kind !== "other").length <= MAX_TAGS;
     for (const { sent, received, from, to, amount, kind } of this.#messages) {
@@ -137,26 +143,51 @@ export class RunStrip extends HTMLElement {
       if (Math.max(x1, x2) < LEFT - 10 || Math.min(x1, x2) > width) {
         continue;
       }
-      const line = s("line", { class: `message ${kind === "lost" && stretch.counts ? "forward" : kind}`, x1, x2, y1: y(from), y2: y(to) });
+      const line = s("line", {
+        class: `message ${kind === "lost" && stretch.counts ? "forward" : kind}`,
+        x1,
+        x2,
+        y1: y(from),
+        y2: y(to),
+      });
       line.append(s("title", {}, `${from} → ${to}: ${dollars(amount)}`));
       inside.append(line);
       if (kind !== "other" && tagged) {
         const text = `${kind === "twice" ? "2 × " : ""}${dollars(amount)}`;
         const part = labels.along({ x1, y1: y(from), x2, y2: y(to) }, text, LEFT, width);
         if (part !== null) {
-          tags.push(s("text", { class: `tag ${stretch.counts ? "" : kind}`, x: x1 + (x2 - x1) * part, y: y(from) + (y(to) - y(from)) * part - 4 }, text));
+          tags.push(
+            s(
+              "text",
+              {
+                class: `tag ${stretch.counts ? "" : kind}`,
+                x: x1 + (x2 - x1) * part,
+                y: y(from) + (y(to) - y(from)) * part - 4,
+              },
+              text,
+            ),
+          );
         }
       }
     }
     const points = stretch.processes.map((name) => readings.get(name)).filter((one) => one !== undefined);
-    this.#svg.append(s("polyline", { class: stretch.counts ? "cut" : "cut asked", points: points.map((one) => `${this.#x(one.at).toFixed(1)},${y(one.process)}`).join(" ") }));
+    this.#svg.append(
+      s("polyline", {
+        class: stretch.counts ? "cut" : "cut asked",
+        points: points.map((one) => `${this.#x(one.at).toFixed(1)},${y(one.process)}`).join(" "),
+      }),
+    );
     this.#svg.append(...tags);
     for (const one of points) {
       this.#svg.append(
         stretch.counts
           ? s("rect", { class: "read", x: this.#x(one.at) - 6, y: y(one.process) - 6, width: 12, height: 12 })
           : s("circle", { class: "read", cx: this.#x(one.at), cy: y(one.process), r: 6.5 }),
-        s("text", { class: "state", x: Math.min(this.#x(one.at) + 10, width - 46), y: y(one.process) - 10 }, dollars(one.balance)),
+        s(
+          "text",
+          { class: "state", x: Math.min(this.#x(one.at) + 10, width - 46), y: y(one.process) - 10 },
+          dollars(one.balance),
+        ),
       );
     }
     set(this.#cursor, { y1: 4, y2: height - 4 });
@@ -174,7 +205,13 @@ function messages(events) {
     if (type === "send") {
       found.set(name, { sent: event, received: null, from: process, to: String(event.to), amount });
     } else if (type === "receive") {
-      found.set(name, { sent: found.get(name)?.sent ?? null, received: event, from: String(event.from), to: process, amount });
+      found.set(name, {
+        sent: found.get(name)?.sent ?? null,
+        received: event,
+        from: String(event.from),
+        to: process,
+        amount,
+      });
     }
   }
   return [...found.values()];

@@ -12,13 +12,18 @@ const opened = new Map();
 /** Loads a file as a script, because a page that was opened from a disk can't fetch. @param {string} name @returns {Promise<any>} */
 async function file(name) {
   if (!files?.[name]) {
-    await new Promise((onload, onerror) => document.head.append(h("script", { src: `data/${name}.js`, onload, onerror })));
+    await new Promise((onload, onerror) =>
+      document.head.append(h("script", { src: `data/${name}.js`, onload, onerror })),
+    );
   }
   return files?.[name];
 }
 
 /** @param {string} path @param {Object<string, any>} query or the request's body */
-export async function answer(path, { log = "main", lesson, seed, changes, at = 0, after = 0, events: count = 0, limit, types, around, straight }) {
+export async function answer(
+  path,
+  { log = "main", lesson, seed, changes, at = 0, after = 0, events: count = 0, limit, types, around, straight },
+) {
   const { logs, lessons } = await file("index");
   if (path === "/api/lessons") {
     return lessons;
@@ -36,11 +41,16 @@ export async function answer(path, { log = "main", lesson, seed, changes, at = 0
     return run;
   }
   const { states, events, snapshots, diagrams } = opened.get(log) ?? (await file("main")).main;
-  const next = (/** @type {number} */ seq) => events.filter((/** @type {any} */ one) => one.seq > seq && (!types || types.includes(one.type)));
+  const next = (/** @type {number} */ seq) =>
+    events.filter((/** @type {any} */ one) => one.seq > seq && (!types || types.includes(one.type)));
   if (path === "/api/state") {
     const place = at < 0 ? events.length + at : at;
     const state = states.findLast((/** @type {any} */ one) => one.seq <= place) ?? states[0];
     return { ...state, events: next(state.seq).slice(0, count) };
   }
-  return { "/api/log": { events: next(after).slice(0, limit) }, "/api/snapshots": snapshots, "/api/diagram": diagrams[`${around ?? ""}/${straight ?? ""}`] }[path];
+  return {
+    "/api/log": { events: next(after).slice(0, limit) },
+    "/api/snapshots": snapshots,
+    "/api/diagram": diagrams[`${around ?? ""}/${straight ?? ""}`],
+  }[path];
 }

@@ -31,7 +31,9 @@ export function summary(snapshot) {
   const [sign, , words] = outcome(snapshot);
   const { total, balanceTotal, inFlightTotal, durationMicros, slowest, reason, violations, status } = snapshot;
   return [
-    total === null ? `${sign} ${words}` : `${sign} ${dollars(balanceTotal)} + ${dollars(inFlightTotal)} in flight = ${dollars(total)}, ${words}`,
+    total === null
+      ? `${sign} ${words}`
+      : `${sign} ${dollars(balanceTotal)} + ${dollars(inFlightTotal)} in flight = ${dollars(total)}, ${words}`,
     !durationMicros ? "" : duration(durationMicros),
     !slowest ? "" : status === "UNDECIDED" ? `waiting for ${slowest}` : `${slowest} was last`,
     reason ?? "",
@@ -67,9 +69,17 @@ class SnapshotsScreen extends HTMLElement {
         this.#gantt,
         h("p", { class: "hint" }, "■ balance recorded   ❘ channel closed   ◂ slowest"),
       ),
-      h("div", { class: "figures" }, table("Recorded balances", ["branch", "balance"], this.#balances), table("In flight", ["from", "to", "amounts", "sum"], this.#channels), this.#raw),
+      h(
+        "div",
+        { class: "figures" },
+        table("Recorded balances", ["branch", "balance"], this.#balances),
+        table("In flight", ["from", "to", "amounts", "sum"], this.#channels),
+        this.#raw,
+      ),
     );
-    this.#follow.addEventListener("click", () => this.#app?.pin(this.#app.pinned === null ? (this.#app.snapshots.at(-1)?.id ?? null) : null));
+    this.#follow.addEventListener("click", () =>
+      this.#app?.pin(this.#app.pinned === null ? (this.#app.snapshots.at(-1)?.id ?? null) : null),
+    );
   }
 
   connectedCallback() {
@@ -96,7 +106,11 @@ class SnapshotsScreen extends HTMLElement {
       const [sign, tone, words] = outcome(one);
       const bar = h("i", { "aria-hidden": true });
       bar.style.height = `${8 + (40 * (one.durationMicros ?? longest)) / longest}px`;
-      return { tone, words: `${words}, ${duration(one.durationMicros)}`, picture: [bar, h("span", { class: "sign" }, sign)] };
+      return {
+        tone,
+        words: `${words}, ${duration(one.durationMicros)}`,
+        picture: [bar, h("span", { class: "sign" }, sign)],
+      };
     });
     if (current) {
       this.#describe(current);
@@ -111,7 +125,10 @@ class SnapshotsScreen extends HTMLElement {
     this.#restore.hidden = snapshot.status !== "COMPLETE" || !this.#app?.may("restore");
     this.#restore.onclick = () => this.#app?.command("restore", null, snapshot.id);
     this.#gantt.show(snapshot);
-    rows(this.#balances, Object.entries(snapshot.balances).map(([name, balance]) => [name, dollars(balance)]));
+    rows(
+      this.#balances,
+      Object.entries(snapshot.balances).map(([name, balance]) => [name, dollars(balance)]),
+    );
     rows(
       this.#channels,
       snapshot.channels.map(({ from, to, amounts }) => [

@@ -15,7 +15,12 @@ import { snapshotButton } from "./snapshot-button.js";
 class SpaceTimeScreen extends HTMLElement {
   #diagram = /** @type {SpaceTime} */ (h(/** @type {any} */ ("space-time")));
   #choice = h("select", { "aria-label": "Cut" });
-  #straight = h("button", { type: "button", class: "primary", "aria-pressed": "false" }, "Straighten the cut", h("kbd", { "aria-hidden": true }, "X"));
+  #straight = h(
+    "button",
+    { type: "button", class: "primary", "aria-pressed": "false" },
+    "Straighten the cut",
+    h("kbd", { "aria-hidden": true }, "X"),
+  );
   #verdict = h("p", { class: "verdict", "aria-live": "polite" });
   /** @type {App|null} */
   #app = null;
@@ -34,8 +39,16 @@ class SpaceTimeScreen extends HTMLElement {
         h(
           "div",
           { class: "zoom", role: "group", "aria-label": "Zoom" },
-          h("button", { type: "button", "aria-label": "Zoom out", title: "Zoom out", onclick: () => this.#diagram.zoom(1 / 1.4) }, "−"),
-          h("button", { type: "button", "aria-label": "Zoom in", title: "Zoom in", onclick: () => this.#diagram.zoom(1.4) }, "+"),
+          h(
+            "button",
+            { type: "button", "aria-label": "Zoom out", title: "Zoom out", onclick: () => this.#diagram.zoom(1 / 1.4) },
+            "−",
+          ),
+          h(
+            "button",
+            { type: "button", "aria-label": "Zoom in", title: "Zoom in", onclick: () => this.#diagram.zoom(1.4) },
+            "+",
+          ),
         ),
       ),
       this.#verdict,
@@ -91,7 +104,10 @@ class SpaceTimeScreen extends HTMLElement {
   async #load(slides) {
     const app = /** @type {App} */ (this.#app);
     const { player, snapshot } = app;
-    this.#offer(app.snapshots.map((one) => String(one.id)), snapshot);
+    this.#offer(
+      app.snapshots.map((one) => String(one.id)),
+      snapshot,
+    );
     const name = `${player.log} ${snapshot?.id} ${snapshot?.status}`;
     const stays = snapshot !== undefined && name === this.#shown;
     if (stays && !slides) {
@@ -142,11 +158,15 @@ class SpaceTimeScreen extends HTMLElement {
     this.#verdict.className = "verdict";
     if (!chosen || !cut) {
       const app = /** @type {App} */ (this.#app);
-      const why = chosen && diagram.events.length === 0 ? "Too much happened during this snapshot to draw its cut. " : "No cut yet: every snapshot draws one. ";
+      const why =
+        chosen && diagram.events.length === 0
+          ? "Too much happened during this snapshot to draw its cut. "
+          : "No cut yet: every snapshot draws one. ";
       this.#verdict.replaceChildren(why, app.may("snapshot") ? snapshotButton(app) : "");
       return;
     }
-    const wrong = cut.violations[0]?.sentence ?? (diagram.straight && !diagram.straight.possible ? diagram.straight.because : null);
+    const wrong =
+      cut.violations[0]?.sentence ?? (diagram.straight && !diagram.straight.possible ? diagram.straight.because : null);
     if (wrong) {
       this.#verdict.classList.add("bad");
       setText(this.#verdict, `✗ ${wrong}`);

@@ -33,7 +33,11 @@ const calm = matchMedia("(prefers-reduced-motion: reduce)");
 export class SpaceTime extends HTMLElement {
   #names = h("div", { class: "names" });
   #svg = s("svg", { role: "img" });
-  #scroller = h("div", { class: "scroller", tabindex: 0, role: "region", "aria-label": "Space-time diagram" }, this.#svg);
+  #scroller = h(
+    "div",
+    { class: "scroller", tabindex: 0, role: "region", "aria-label": "Space-time diagram" },
+    this.#svg,
+  );
   /** @type {Diagram|null} */
   #diagram = null;
   /** @type {Map<string, number>} */
@@ -92,7 +96,9 @@ export class SpaceTime extends HTMLElement {
     this.#diagram = diagram;
     this.#chosen = chosen;
     this.#guilty = new Set(
-      [...diagram.cuts.flatMap((cut) => cut.violations), ...violations].map((one) => key(one.from ?? "", one.to ?? "", one.message ?? "")),
+      [...diagram.cuts.flatMap((cut) => cut.violations), ...violations].map((one) =>
+        key(one.from ?? "", one.to ?? "", one.message ?? ""),
+      ),
     );
     this.#lay(processes);
     this.#build(diagram, processes);
@@ -187,9 +193,7 @@ export class SpaceTime extends HTMLElement {
     delete this.dataset.cursor;
     this.classList.remove("straight");
     const cut = diagram.cuts.find((one) => one.snapshot === this.#chosen);
-    this.#svg.replaceChildren(
-      s("title", {}, `Space-time diagram of events ${diagram.from} to ${diagram.to}`),
-    );
+    this.#svg.replaceChildren(s("title", {}, `Space-time diagram of events ${diagram.from} to ${diagram.to}`));
     set(this.#svg, { height });
     const past = cut ? s("polygon", { class: "past" }) : null;
     if (past) {
@@ -209,7 +213,11 @@ export class SpaceTime extends HTMLElement {
         "stroke-dasharray": main ? null : DASHES[1 + (index % 3)],
       });
       line.dataset.snapshot = one.snapshot;
-      const label = s("text", { class: main ? "cut-name chosen" : "cut-name", y: 18 }, main ? `cut ${one.snapshot}` : one.snapshot);
+      const label = s(
+        "text",
+        { class: main ? "cut-name chosen" : "cut-name", y: 18 },
+        main ? `cut ${one.snapshot}` : one.snapshot,
+      );
       this.#cuts.set(one.snapshot, { line, label, past: main ? past : null });
       this.#svg.append(line, label);
     });
@@ -219,7 +227,9 @@ export class SpaceTime extends HTMLElement {
       mark.dataset.seq = String(seq);
       mark.append(s("title", {}, `${seq}: ${words(event)}`));
       const tag =
-        event.type === "record" && event.snapshot === this.#chosen ? s("text", { class: "state" }, dollars(event.balance)) : null;
+        event.type === "record" && event.snapshot === this.#chosen
+          ? s("text", { class: "state" }, dollars(event.balance))
+          : null;
       this.#marks.set(seq, { mark, tag, process });
       this.#svg.append(mark, ...(tag ? [tag] : []));
     }
