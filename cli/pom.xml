@@ -15,6 +15,8 @@
 
   <properties>
     <jar.main>cutline.cli.Main</jar.main>
+    <!-- Even in the long tests, other processes do most of the work. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
   </properties>
 
   <dependencies>

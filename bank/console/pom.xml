@@ -14,6 +14,11 @@
   <name>Cutline: console</name>
   <description>A web page that shows a live bank, a log or a simulation</description>
 
+  <properties>
+    <!-- Even in the long tests, other processes do most of the work. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>
@@ -88,37 +93,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- Type-checks the page's JavaScript. Only this needs Node. -->
-      <id>types</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>types</id>
-                <phase>compile</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>npx</executable>
-                  <arguments>
-                    <argument>--yes</argument>
-                    <argument>--package=typescript@5.9</argument>
-                    <argument>tsc</argument>
-                    <argument>--project</argument>
-                    <argument>tsconfig.json</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- Test dependencies, which users who only run Cutline need not download. -->
       <id>tests</id>

@@ -14,6 +14,11 @@
   <name>Cutline: grader</name>
   <description>Runs and grades students' solutions of the bank assignment</description>
 
+  <properties>
+    <!-- Even in the long tests, other processes do most of the work. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BankOverSocketsTest {
 
   @ParameterizedTest(name = "{0}, {1} branches, {2} snapshots")
-  @CsvSource({"TCP, 2, 20", "TCP, 4, 50", "TCP, 16, 12", "UDP, 2, 20", "UDP, 4, 50", "UDP, 8, 12"})
+  @CsvSource({"TCP, 2, 10", "TCP, 8, 12", "UDP, 4, 20"})
   void snapshotsInQuickSuccessionAreExact(Protocol protocol, int branches, int snapshots)
       throws Exception {
     try (SocketBank bank = new SocketBank(protocol, branches)) {

@@ -121,7 +121,10 @@ class DocumentsTest {
       for (Path entry : entries) {
         if (!Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
           found.add(entry);
-        } else if (!entry.getFileName().toString().matches("\\..*|target|cutline-data")) {
+        } else if (!entry
+            .getFileName()
+            .toString()
+            .matches("\\..*|target|node_modules|cutline-data")) {
           found.addAll(filesBelow(entry));
         }
       }

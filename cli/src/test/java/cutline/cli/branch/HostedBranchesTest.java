@@ -190,6 +190,7 @@ class HostedBranchesTest {
   }
 
   @Test
+  @Tag("endurance")
   void sixtyFourBranchesOnFourHosts() throws Exception {
     List<String> lines = new ArrayList<>();
     for (int host = 0; host < 4; host++) {

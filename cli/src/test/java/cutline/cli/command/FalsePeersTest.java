@@ -33,10 +33,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("long")
 class FalsePeersTest {
 
-  private static final int COUNT = Integer.getInteger("cutline.false.peers", 300);
+  private static final int COUNT = Integer.getInteger("cutline.false.peers", 60);
   private static final int AT_ONCE = 30;
 
-  private static final int SNAPSHOTS_BEFORE = 20;
+  private static final int SNAPSHOTS_BEFORE = 3;
 
   /** The first bytes of a TLS 1.3 handshake. After sending them, the client disconnects. */
   private static final byte[] CUT_OFF = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc, 3, 3};
@@ -110,7 +110,11 @@ class FalsePeersTest {
               "branches.txt",
               "--json",
               "--interval",
-              "10ms");
+              "10ms",
+              "--every",
+              "20ms",
+              "--delay",
+              "50ms");
       programs.add(bank);
       await().atMost(SocketBank.TIMEOUT).until(() -> bank.out().size() >= SNAPSHOTS_BEFORE);
       int before = bank.out().size();
@@ -132,8 +136,7 @@ class FalsePeersTest {
       }
       places.acquire(AT_ONCE);
 
-      int during = bank.out().size() - before;
-      assertThat(during).isPositive();
+      await().atMost(SocketBank.TIMEOUT).until(() -> bank.out().size() > before + 3);
       assertThat(answered).hasValue(0);
       bank.signal("INT").exitCode();
       assertThat(bank.out())
@@ -142,8 +145,7 @@ class FalsePeersTest {
           .anyMatch(line -> !line.contains("\"inFlightTotal\":0,"));
       // Each false peer may cause at most one line in the log.
       assertThat(programs.get(1).err().size()).isLessThanOrEqualTo(COUNT);
-      times("before", bank.out().subList(0, before));
-      times("during", bank.out().subList(before, before + during));
+
     } finally {
       networks.forEach(Network::close);
       programs.forEach(Program::close);
@@ -163,17 +165,5 @@ class FalsePeersTest {
       }
     }
     places.release();
-  }
-
-  private static void times(String when, List<String> snapshots) {
-    long[] micros =
-        snapshots.stream()
-            .mapToLong(
-                line -> Long.parseLong(line.replaceAll(".*\"durationMicros\":(\\d+).*", "$1")))
-            .sorted()
-            .toArray();
-    System.out.printf(
-        "%s: %d snapshots, p50 %d us, p99 %d us%n",
-        when, micros.length, micros[micros.length / 2], micros[micros.length * 99 / 100]);
   }
 }

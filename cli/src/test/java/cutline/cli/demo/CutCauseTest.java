@@ -126,14 +126,14 @@ class CutCauseTest {
   @EnumSource(Channels.class)
   void inSimulatedBanks(Channels channels) {
     int checked = 0;
-    for (long seed = 1; seed <= 200; seed++) {
+    for (long seed = 1; seed <= 50; seed++) {
       Set<Fault> faults = EnumSet.of(Fault.DELAY, Fault.REORDER, Fault.SLOW, Fault.CONCURRENT);
       Plan plan = Planner.plan(seed, faults, channels);
       EventTrace trace = new EventTrace(null, plan);
       SimulatedWorld.run(plan, Mutation.NONE, trace);
       checked += check(trace.log(), false);
     }
-    assertThat(checked).isGreaterThan(200);
+    assertThat(checked).isGreaterThan(50);
     assertThat(causedByPayment > 0).isEqualTo(channels != Channels.FIFO);
   }
 

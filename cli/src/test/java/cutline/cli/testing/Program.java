@@ -25,15 +25,13 @@ public final class Program implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** With these options, the program starts faster but runs more slowly. */
-  private static final List<String> JAVA =
+  static final List<String> JAVA =
       List.of(
           Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "-XX:TieredStopAtLevel=1",
           "-XX:+UseSerialGC");
-
-  private static final List<String> CACHE = StartUpCache.of(ClassPathJar.file(), JAVA);
 
   private static final boolean INTERRUPT_IGNORED = isInterruptIgnored();
 
@@ -92,14 +90,10 @@ public final class Program implements AutoCloseable {
     return directory.resolve("runtime");
   }
 
-  /**
-   * Returns a command that runs the program from a jar. Otherwise, the program couldn't pass its
-   * JVM options on to the branches that it starts.
-   */
+  /** Returns a command that runs {@code cutline}. */
   public static List<String> command(String... arguments) {
     List<String> command = new ArrayList<>(JAVA);
-    command.addAll(CACHE);
-    command.addAll(List.of("-jar", ClassPathJar.file().toString()));
+    command.addAll(PackagedProgram.OPTIONS);
     command.addAll(List.of(arguments));
     return command;
   }

@@ -32,28 +32,16 @@ class MistakesTest {
    */
   private static final String VERDICTS =
       """
-      bank.py reconnect,seldom,slow PPFPP passed: marker can overtake money$
       bank.py deaf,hangup,reconnect FFFFF passed: branch accepts no connections$
-      bank.py reconnect,lost .FFFF : money in flight not recorded;.* marker can overtake money$
-      bank.py suffix,reconnect PPFFP : marker can overtake money; messages not read one by one$
-      bank.py onerecv,seldom PPPFP passed: messages not read one by one$
-      bank.py reconnect,seldom PPFPP passed: marker can overtake money$
       bank.py right PPPPP passed$
-      bank.py timer PPPPP passed$
       bank.py chop P---- passed$
       bank.py percent,lost -F--- passed: money in flight not recorded$
-      bank.py even PPPPP passed$
-      bank.py relative PPPPP passed$
       bank.py serial,reconnect,hangup,timer PPPPP passed$
       bank.py json NNNNN can't be graded
-      bank.py json,hangup NNNNN can't be graded
-      bank.py fold .FFFF passed: recorded balance changes$
-      bank.py fold,list .FFFF passed: recorded balance changes$
       bank.py swap,list,ordered PFFFF passed: money in the wrong channel$
       bank.py swap,list -P--- --ordered-channels
       bank.py inflate FFFFF passed: controller prints wrong numbers$
       bank.py typo FFFFF branch1 . NameError
-      bank.py quiet,lost .FFFF passed: money in flight not recorded$
       bank.py tags FFFFF 2 entries for 1 channel
       java none PPPPP passed$
       java does-not-confirm --F-- marker can overtake money
@@ -83,14 +71,41 @@ class MistakesTest {
       pairs.py applies-later ----F money in flight not recorded
       """;
 
+  /** Combinations and variations of the banks above. */
+  private static final String VARIATIONS =
+      """
+      bank.py reconnect,seldom,slow PPFPP passed: marker can overtake money$
+      bank.py reconnect,lost .FFFF : money in flight not recorded;.* marker can overtake money$
+      bank.py suffix,reconnect PPFFP : marker can overtake money; messages not read one by one$
+      bank.py onerecv,seldom PPPFP passed: messages not read one by one$
+      bank.py reconnect,seldom PPFPP passed: marker can overtake money$
+      bank.py timer PPPPP passed$
+      bank.py even PPPPP passed$
+      bank.py relative PPPPP passed$
+      bank.py json,hangup NNNNN can't be graded
+      bank.py fold .FFFF passed: recorded balance changes$
+      bank.py fold,list .FFFF passed: recorded balance changes$
+      bank.py quiet,lost .FFFF passed: money in flight not recorded$
+      """;
+
   /** The banks mostly wait, so several can run at the same time. */
   private static final ExecutorService POOL = Executors.newFixedThreadPool(8);
 
   @TestFactory
   List<DynamicTest> everyBankGetsItsVerdict() {
+    return tests(VERDICTS);
+  }
+
+  @Tag("endurance")
+  @TestFactory
+  List<DynamicTest> everyVariationGetsItsVerdict() {
+    return tests(VARIATIONS);
+  }
+
+  private static List<DynamicTest> tests(String verdicts) {
     Prerequisite.program("python3", "python3");
     Pattern only = Pattern.compile(System.getProperty("cutline.grade.only", ""));
-    String lines = VERDICTS.repeat(Integer.getInteger("cutline.grade.runs", 1));
+    String lines = verdicts.repeat(Integer.getInteger("cutline.grade.runs", 1));
     return lines.lines().filter(only.asPredicate()).map(MistakesTest::test).toList();
   }
 

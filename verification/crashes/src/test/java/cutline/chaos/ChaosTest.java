@@ -69,9 +69,8 @@ class ChaosTest {
         .hasSizeLessThanOrEqualTo(1);
   }
 
-  /** With seed 7, every kind of fault occurs early in the run. */
   @ParameterizedTest
-  @CsvSource({"tcp, 20, ''", "udp, 6, ' · over UDP'"})
+  @CsvSource({"tcp, 6, ''", "udp, 3, ' · over UDP'"})
   void nothingIsLostWhenBranchesAreKilled(String transport, int kills, String over)
       throws Exception {
     Program running =

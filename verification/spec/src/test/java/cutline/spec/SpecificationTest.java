@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SpecificationTest {
 
@@ -38,8 +39,15 @@ class SpecificationTest {
 
   @Tag("long")
   @ParameterizedTest
-  @MethodSource("clean")
+  @ValueSource(strings = {"clean/fifo.cfg", "clean/non-fifo-crash.cfg"})
   void protocolObeysItsLaws(Path configuration) throws Exception {
+    assertObeysItsLaws(configuration, SHORT);
+  }
+
+  @Tag("endurance")
+  @ParameterizedTest
+  @MethodSource("clean")
+  void protocolObeysItsLawsInAllSmallSystems(Path configuration) throws Exception {
     assertObeysItsLaws(configuration, SHORT);
   }
 

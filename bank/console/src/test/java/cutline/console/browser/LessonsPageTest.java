@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.TimeoutError;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
 import cutline.console.Console;
@@ -86,17 +88,34 @@ class LessonsPageTest {
     return page.locator("button.next").textContent();
   }
 
+  @Test
+  void aLessonCanBePlayedToItsEnd() {
+    play(open("&lesson=" + LESSONS.getFirst().id()), LESSONS.subList(0, 1));
+  }
+
+  @Tag("endurance")
   @ParameterizedTest
   @CsvSource({"1366, 768", "390, 844"})
   void everyLessonCanBePlayedToItsEnd(int width, int height) {
     Page page = browser.slowPage(width, height);
     page.navigate(console.launchLink() + "&lesson=" + LESSONS.getFirst().id() + "#learn");
-    playAll(page);
+    play(page, LESSONS);
+    page.locator(".card").first().waitFor();
   }
 
+  @Test
+  void everyLessonOfAnExportedSiteCanBePlayedOnAPhone() throws IOException {
+    playSite(browser.page(browser.context(390, 844, ColorScheme.LIGHT, ReducedMotion.REDUCE)));
+  }
+
+  @Tag("endurance")
   @ParameterizedTest
   @CsvSource({"1366, 768", "390, 844"})
   void everyLessonOfAnExportedSiteCanBePlayedToItsEnd(int width, int height) throws IOException {
+    playSite(browser.slowPage(width, height));
+  }
+
+  private void playSite(Page page) throws IOException {
     Site.write(directory, "A recorded bank", Consoles.log());
     HttpServer server =
         SimpleFileServer.createFileServer(
@@ -105,7 +124,6 @@ class LessonsPageTest {
             SimpleFileServer.OutputLevel.NONE);
     server.start();
     try {
-      Page page = browser.slowPage(width, height);
       String site = "http://127.0.0.1:%d/".formatted(server.getAddress().getPort());
       page.navigate(site + "?lesson=marker&t=999#learn");
       Browser.awaitText(page.locator("button.next"), "Next lesson");
@@ -115,20 +133,20 @@ class LessonsPageTest {
       assertThat(page.locator(".what-if").textContent()).doesNotContain("Click it");
       page.navigate(site);
       page.locator(".card").first().click();
-      playAll(page);
+      play(page, LESSONS);
+      page.locator(".card").first().waitFor();
     } finally {
       server.stop(0);
     }
   }
 
-  private static void playAll(Page page) {
+  private static void play(Page page, List<Lesson> lessons) {
     page.locator(".speed input").fill("4");
-    for (Lesson lesson : LESSONS) {
+    for (Lesson lesson : lessons) {
       Browser.awaitText(page.locator(".lesson h2"), Pattern.quote(lesson.title()));
       play(page, lesson);
       page.locator("button.next").click();
     }
-    page.locator(".card").first().waitFor();
   }
 
   /** Plays a lesson to its end, and compares each step with the lesson's log. */

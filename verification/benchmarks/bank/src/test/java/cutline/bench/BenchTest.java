@@ -66,6 +66,7 @@ class BenchTest {
   }
 
   @Test
+  @Tag("endurance")
   void measuresThePauseOfASnapshotAndOfAHaltedBank() throws Exception {
     assertThat(figures("stop-the-world.1.p99"))
         .containsKeys("pause.1.p99", "pause.1.without-snapshot.p99", "stop-the-world.1.p99")
@@ -73,6 +74,7 @@ class BenchTest {
   }
 
   @Test
+  @Tag("endurance")
   void measuresTransfersAtASteadyRate() throws Exception {
     assertThat(figures("transfer.steady", "--transport", "udp"))
         .containsOnlyKeys(
@@ -93,6 +95,7 @@ class BenchTest {
     "recovery, recovery.1000000",
     "start-up.p50, start-up.p50"
   })
+  @Tag("endurance")
   void measuresOnlyWhatIsWanted(String name, String wanted) throws Exception {
     assertThat(figures(name))
         .containsOnlyKeys(wanted.split(" "))
