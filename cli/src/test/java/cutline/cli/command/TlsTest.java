@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("long")
 class TlsTest {
 
   @TempDir private static Path authority;
@@ -63,6 +62,7 @@ class TlsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"tcp", "udp"})
+  @Tag("long")
   void onlyCertificatesWithTheRoleControlABank(String transport) throws Exception {
     Program a = start("branch", "A", "0", "--tls", of("A"), "--transport", transport);
     Program b = start("branch", "B", "0", "--tls", of("B"), "--transport", transport);

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-@Tag("long")
 class WebTest {
 
   private static final Pattern LINK = Pattern.compile("Console: (http://127\\.0\\.0\\.1:\\d+)/.*");
@@ -89,6 +88,7 @@ class WebTest {
 
   @Test
   @SuppressWarnings("try") // The test closes the branches early.
+  @Tag("long")
   void showsABankStartedByOthers() throws Exception {
     try (SocketBank branches = new SocketBank(3);
         ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

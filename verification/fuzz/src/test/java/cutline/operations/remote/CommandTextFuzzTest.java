@@ -1,4 +1,4 @@
-package cutline.cli.live;
+package cutline.operations.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
