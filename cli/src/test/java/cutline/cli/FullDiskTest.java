@@ -104,6 +104,7 @@ class FullDiskTest {
    * systems.
    */
   @Test
+  @Tag("endurance")
   void aReallyFullDiskStopsTheBranchWithoutLosses() throws Exception {
     Prerequisite.program("unshare", "util-linux");
     Files.createDirectory(directory.resolve("disk"));

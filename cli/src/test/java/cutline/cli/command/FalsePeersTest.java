@@ -30,10 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("long")
+@Tag("endurance")
 class FalsePeersTest {
 
-  private static final int COUNT = Integer.getInteger("cutline.false.peers", 60);
+  private static final int COUNT = Integer.getInteger("cutline.false.peers", 300);
   private static final int AT_ONCE = 30;
 
   private static final int SNAPSHOTS_BEFORE = 3;
