@@ -1,3 +1,5 @@
+/** Connections over UDP, using QUIC. Internal to Cutline. */
+@SuppressWarnings("module") // The modules named in the exports are compiled later.
 module cutline.quic {
   requires transitive cutline.tcp;
   requires io.netty.codec;
@@ -7,5 +9,7 @@ module cutline.quic {
   requires io.netty.transport.classes.epoll;
   requires static org.jspecify;
 
-  exports cutline.quic;
+  exports cutline.quic to
+      cutline.api,
+      cutline.operations;
 }

@@ -1,12 +1,41 @@
-/** Runs a process, with durable state and with channels that survive faults. */
+/**
+ * Runs a process, with durable state and with channels that survive faults. Internal to Cutline.
+ */
+@SuppressWarnings("module") // The modules named in the exports are compiled later.
 module cutline.runtime {
   requires transitive com.google.protobuf;
   requires transitive cutline.core;
   requires static org.jspecify;
 
-  exports cutline.runtime;
-  exports cutline.runtime.files;
-  exports cutline.runtime.memory;
-  exports cutline.runtime.node;
-  exports cutline.runtime.wire;
+  exports cutline.runtime to
+      cutline.api,
+      cutline.backup,
+      cutline.bank,
+      cutline.cli,
+      cutline.grader,
+      cutline.operations,
+      cutline.quic,
+      cutline.rocksdb,
+      cutline.simulation,
+      cutline.tcp;
+  exports cutline.runtime.files to
+      cutline.api,
+      cutline.backup,
+      cutline.bank,
+      cutline.operations,
+      cutline.rocksdb,
+      cutline.tcp;
+  exports cutline.runtime.memory to
+      cutline.api,
+      cutline.cli,
+      cutline.operations,
+      cutline.simulation;
+  exports cutline.runtime.node to
+      cutline.api,
+      cutline.bank,
+      cutline.operations,
+      cutline.simulation;
+  exports cutline.runtime.wire to
+      cutline.api,
+      cutline.simulation;
 }

@@ -1,3 +1,5 @@
+/** Connections over TCP, and the code that they share with QUIC. Internal to Cutline. */
+@SuppressWarnings("module") // The modules named in the exports are compiled later.
 module cutline.tcp {
   requires transitive cutline.runtime;
   requires transitive io.netty.buffer;
@@ -12,6 +14,12 @@ module cutline.tcp {
   requires org.bouncycastle.provider;
   requires static org.jspecify;
 
-  exports cutline.netty;
-  exports cutline.tcp;
+  exports cutline.netty to
+      cutline.api,
+      cutline.cli,
+      cutline.operations,
+      cutline.quic;
+  exports cutline.tcp to
+      cutline.api,
+      cutline.operations;
 }
