@@ -94,7 +94,8 @@
     <postgresql.processor>amd64</postgresql.processor>
     <postgresql.platform>${postgresql.system}-${postgresql.processor}</postgresql.platform>
 
-    <!-- Which tests run: all except the long ones, or only those with -Plong. -->
+    <!-- Which tests run. Those with the tag `repeated` run in every profile, with more seeds in the longer ones. -->
+    <test.repeat>1</test.repeat>
     <test.groups />
     <test.excludedGroups>long,endurance</test.excludedGroups>
     <!-- Most tests end before the full JIT compiler would pay off. -->
@@ -469,6 +470,7 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <systemPropertyVariables>
+              <cutline.repeat>${test.repeat}</cutline.repeat>
               <cutline.skipped>${maven.multiModuleProjectDirectory}/target/skipped-tests.tsv</cutline.skipped>
             </systemPropertyVariables>
             <environmentVariables>
@@ -682,7 +684,8 @@
       <!-- Tests that take too long for an ordinary build; .ci/run runs them. -->
       <id>long</id>
       <properties>
-        <test.groups>long</test.groups>
+        <test.groups>long,repeated</test.groups>
+        <test.repeat>5</test.repeat>
         <test.excludedGroups>endurance</test.excludedGroups>
         <test.compiler />
       </properties>
@@ -691,7 +694,8 @@
       <!-- Tests that take minutes or hours; run them by hand. -->
       <id>endurance</id>
       <properties>
-        <test.groups>endurance</test.groups>
+        <test.groups>endurance,repeated</test.groups>
+        <test.repeat>50</test.repeat>
         <test.excludedGroups />
         <test.compiler />
       </properties>
@@ -817,6 +821,8 @@
       <id>fuzz</id>
       <properties>
         <test.groups>jazzer</test.groups>
+        <test.excludedGroups />
+        <test.compiler />
       </properties>
     </profile>
     <profile>

@@ -8,6 +8,7 @@ import cutline.bank.wire.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -38,16 +39,17 @@ class InterruptedDealTest {
     Taken taken = new Taken();
     ControllerOptions options = branches.options(2, MemoryBank.TIMEOUT);
     try (Controller controller = branches.controller(bank, options, transport, taken)) {
-      Thread thread = Thread.ofVirtual().start(() -> run(controller));
+      FutureTask<Throwable> outcome = new FutureTask<>(() -> catchThrowable(controller::run));
+      Thread thread = Thread.ofPlatform().start(outcome);
       assertThat(dead.await(MemoryBank.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       thread.interrupt();
       thread.join();
+      // After the last frame, the controller may finish before it is interrupted.
+      if (outcome.resultNow() != null) {
+        assertThat(outcome.resultNow()).isInstanceOf(InterruptedException.class);
+      }
     }
     return taken;
-  }
-
-  private static void run(Controller controller) {
-    assertThat(catchThrowable(controller::run)).isInstanceOf(InterruptedException.class);
   }
 
   static IntStream steps() {

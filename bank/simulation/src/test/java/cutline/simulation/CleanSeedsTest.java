@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class CleanSeedsTest {
 
-  private static final long SEEDS = 2_000;
+  private static final long SEEDS = 500L * Integer.getInteger("cutline.repeat", 1);
 
   private static Result run(String faults) {
     Result result =
@@ -43,11 +44,13 @@ class CleanSeedsTest {
   }
 
   @Test
+  @Tag("repeated")
   void noLawIsBrokenWithAllFaults() {
     assertNotTrivial(run("all"));
   }
 
   @Test
+  @Tag("repeated")
   void noLawIsBrokenWithoutFaults() {
     assertNotTrivial(run("none"));
   }

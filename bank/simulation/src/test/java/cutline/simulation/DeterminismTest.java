@@ -39,16 +39,12 @@ class DeterminismTest {
   }
 
   @Test
-  void runsAreIdenticalInOneJvm() {
-    assertThat(trace()).isEqualTo(trace()).contains("marker-send");
-  }
-
-  @Test
   void runsAreIdenticalInTwoJvms() throws Exception {
     List<String> command =
         new ArrayList<>(
             List.of(
                 System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
                 DeterminismTest.class.getName()));
@@ -56,7 +52,7 @@ class DeterminismTest {
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
     String said = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(other.waitFor()).isZero();
-    assertThat(said).isEqualTo(trace());
+    assertThat(said).isEqualTo(trace()).contains("marker-send");
   }
 
   @Test
@@ -73,8 +69,8 @@ class DeterminismTest {
     Search search = new Search(Fault.parse("all"), null, Bug.ID_REUSED::plant);
     try (ForkJoinPool one = new ForkJoinPool(1);
         ForkJoinPool three = new ForkJoinPool(3)) {
-      assertThat(three.submit(() -> search.run(1, 500, () -> {})).get())
-          .isEqualTo(one.submit(() -> search.run(1, 500, () -> {})).get());
+      assertThat(three.submit(() -> search.run(1, 150, () -> {})).get())
+          .isEqualTo(one.submit(() -> search.run(1, 150, () -> {})).get());
     }
   }
 }

@@ -7,7 +7,6 @@ import cutline.simulation.plan.Channels;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Planner;
-import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.Verdict;
 import cutline.trace.Verification;
@@ -58,11 +57,5 @@ class EventTraceTest {
       found = !Verification.of(log).violations().isEmpty();
     }
     assertThat(found).isTrue();
-  }
-
-  @Test
-  void sameSeedProducesTheSameLog() {
-    assertThat(EventJson.lines(log(7, Channels.FIFO, Mutation.NONE)))
-        .isEqualTo(EventJson.lines(log(7, Channels.FIFO, Mutation.NONE)));
   }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PlantedBugsTest {
 
   private static final long MAX_SCHEDULES = 5_000;
-  private static final long CHUNK = 50;
+  private static final long CHUNK = 10;
 
   private static final String SNAPSHOT = "[A-E]\\.\\d+\\.\\d+";
   private static final String MESSAGE = "message \\d+ of [A-E]→[A-E] \\(\\$\\d+\\)";
@@ -148,8 +148,14 @@ class PlantedBugsTest {
     }
   }
 
+  @Test
+  void aPlanCanBeMinimised() {
+    minimisedPlanHasNothingToLeaveOut(Bug.RECORDING_NOT_STOPPED);
+  }
+
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void minimisedPlanHasNothingToLeaveOut(Bug bug) {
     Finding found = find(bug, Channels.FIFO);
     Law law = found.broken().law();

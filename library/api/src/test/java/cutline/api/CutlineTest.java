@@ -19,10 +19,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@link Cutline} with one process. {@link NewSystemTest} has several. */
 @Timeout(60)
+@ExtendWith(QuietLog.class)
 class CutlineTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

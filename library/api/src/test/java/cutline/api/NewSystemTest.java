@@ -26,10 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test starts with a saved snapshot of A and B, in which $7 is in flight from A to B. */
 @Timeout(120)
+@ExtendWith(QuietLog.class)
 class NewSystemTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

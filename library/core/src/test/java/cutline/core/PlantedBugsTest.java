@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,6 +39,7 @@ class PlantedBugsTest {
   }
 
   @Test
+  @Tag("long")
   void everyLawCatchesABug() {
     Set<Law> caught = EnumSet.noneOf(Law.class);
     for (PlantedBug bug : PlantedBug.values()) {

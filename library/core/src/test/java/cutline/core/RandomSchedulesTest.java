@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -19,12 +20,16 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks every {@link Law} in thousands of random systems and schedules. If a test fails, its
  * message names the seed. To run only this seed, use {@code -Dcutline.seed=SEED}.
  */
+@Tag("repeated")
 class RandomSchedulesTest {
 
+  private static final long REPEAT = Integer.getInteger("cutline.repeat", 1);
   private static final @Nullable Long ONLY_SEED = Long.getLong("cutline.seed");
 
   private static long[] seeds(int count) {
-    return ONLY_SEED == null ? LongStream.rangeClosed(1, count).toArray() : new long[] {ONLY_SEED};
+    return ONLY_SEED == null
+        ? LongStream.rangeClosed(1, count * REPEAT).toArray()
+        : new long[] {ONLY_SEED};
   }
 
   @ParameterizedTest
@@ -33,7 +38,7 @@ class RandomSchedulesTest {
     List<SnapshotResult<Integer, Money>> snapshots = new ArrayList<>();
     int runs = 0;
     int concurrent = 0;
-    for (long seed : seeds(1_500)) {
+    for (long seed : seeds(300)) {
       Network network = Network.random(channels, seed).run();
       snapshots.addAll(network.decided().values());
       runs++;
@@ -62,7 +67,7 @@ class RandomSchedulesTest {
   @EnumSource
   void everyLawHoldsAtTheLimits(Channels channels) {
     List<SnapshotResult<Integer, Money>> snapshots = new ArrayList<>();
-    for (long seed : seeds(1_000)) {
+    for (long seed : seeds(300)) {
       snapshots.addAll(Network.randomBounded(channels, seed).run().decided().values());
     }
     if (ONLY_SEED == null) {
@@ -84,7 +89,7 @@ class RandomSchedulesTest {
   @ParameterizedTest
   @EnumSource
   void sameSeedProducesTheSameTrace(Channels channels) {
-    for (long seed : seeds(200)) {
+    for (long seed : seeds(30)) {
       assertThat(Network.random(channels, seed).run().trace())
           .as("seed %d, channels %s", seed, channels)
           .isEqualTo(Network.random(channels, seed).run().trace());
@@ -94,7 +99,7 @@ class RandomSchedulesTest {
   @ParameterizedTest
   @EnumSource
   void rebuiltMachinesBehaveTheSame(Channels channels) {
-    for (long seed : seeds(200)) {
+    for (long seed : seeds(30)) {
       List<List<String>> traces =
           Stream.of(Rebuild.values())
               .map(rebuild ->

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -133,6 +134,7 @@ class HostileDatagramsTest {
   }
 
   @Test
+  @Tag("long")
   void replayedDatagramsHaveNoEffect() throws IOException {
     for (int i = 0; i < 50; i++) {
       good.send("message " + i);
@@ -161,6 +163,7 @@ class HostileDatagramsTest {
   }
 
   @Test
+  @Tag("long")
   void truncatedDatagramsHaveNoEffect() throws IOException {
     Random random = new Random(2);
     for (byte[] datagram : new ArrayList<>(wire.recorded())) {
@@ -173,6 +176,7 @@ class HostileDatagramsTest {
   }
 
   @Test
+  @Tag("long")
   void modifiedDatagramsHaveNoEffect() throws IOException {
     Random random = new Random(3);
     for (byte[] datagram : new ArrayList<>(wire.recorded())) {

@@ -1,11 +1,8 @@
 package cutline.quic;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Sockets;
 import cutline.runtime.contract.NetworkContract;
-import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -14,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
@@ -35,18 +31,14 @@ class QuicContractTest {
   }
 
   @Nested
-  class Native extends OverQuic {
-    Native() {
-      super(1, Sockets.EPOLL);
-    }
-
-    @BeforeEach
-    void available() {
-      assumeTrue(Epoll.isAvailable());
+  class Default extends OverQuic {
+    Default() {
+      super(1, Sockets.best());
     }
   }
 
   @Nested
+  @Tag("long")
   class Jdk extends OverQuic {
     Jdk() {
       super(1, Sockets.NIO);
@@ -54,6 +46,7 @@ class QuicContractTest {
   }
 
   @Nested
+  @Tag("long")
   class SeveralThreads extends OverQuic {
     SeveralThreads() {
       super(3, Sockets.best());
@@ -98,7 +91,7 @@ class QuicContractTest {
   }
 
   @Nested
-  @Tag("long")
+  @Tag("endurance")
   class Lossy extends OverBadWire {
     Lossy() {
       super(2, 0, Duration.ZERO);
@@ -106,7 +99,7 @@ class QuicContractTest {
   }
 
   @Nested
-  @Tag("long")
+  @Tag("endurance")
   class Duplicated extends OverBadWire {
     Duplicated() {
       super(0, 30, Duration.ZERO);
@@ -114,7 +107,7 @@ class QuicContractTest {
   }
 
   @Nested
-  @Tag("long")
+  @Tag("endurance")
   class Reordered extends OverBadWire {
     Reordered() {
       super(0, 0, Duration.ofMillis(2));

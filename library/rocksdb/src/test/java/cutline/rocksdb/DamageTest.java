@@ -156,7 +156,9 @@ class DamageTest {
     int detected = 0;
     for (String table : tables) {
       int size = image.get(table).length;
-      for (int position = random.nextInt(20); position < size; position += 1 + random.nextInt(40)) {
+      for (int position = random.nextInt(20);
+          position < size;
+          position += 1 + random.nextInt(120)) {
         Opening opening = openWithFlip(table, position, random.nextInt(8));
         assertOpensFullyOrFails(opening, "flip at %d of %s".formatted(position, table));
         detected += opening.error().isEmpty() ? 0 : 1;

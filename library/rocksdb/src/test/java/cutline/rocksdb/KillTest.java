@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class KillTest {
 
-  private static final int ROUNDS = 8;
+  private static final int ROUNDS = Integer.getInteger("cutline.repeat", 1);
 
   @TempDir Path temp;
 
@@ -57,6 +57,7 @@ class KillTest {
   }
 
   @Test
+  @Tag("repeated")
   void nothingIsLostByAKill() throws Exception {
     Random random = new Random();
     Path directory = temp.resolve("A");

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class NativeLibraryTest {
   }
 
   @Test
+  @Tag("long")
   void killsDuringUnpackingDoNotPileUpFiles() throws Exception {
     for (int kill = 0; kill < 3; kill++) {
       try (Child _ = Child.start("committing", temp.resolve("A"), temporary)) {
@@ -84,6 +86,7 @@ class NativeLibraryTest {
   }
 
   @Test
+  @Tag("long")
   void aDamagedLibraryIsUnpackedAgain() throws Exception {
     load();
     Path library = library();
@@ -96,6 +99,7 @@ class NativeLibraryTest {
   }
 
   @Test
+  @Tag("long")
   void filesThatOthersCouldHavePlacedAreNotLoaded() throws Exception {
     Files.createDirectory(kept);
     Files.setPosixFilePermissions(kept, PosixFilePermissions.fromString("rwxrwxrwx"));

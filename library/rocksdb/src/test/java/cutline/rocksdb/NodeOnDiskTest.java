@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.rocksdb.CrashingStore.When;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Crashes processes with durable state while money is moving and snapshots are running. No money
@@ -19,13 +19,16 @@ class NodeOnDiskTest {
 
   private static final List<When> WHEN = List.of(When.values());
 
+  static final long[] SEEDS =
+      LongStream.rangeClosed(1, Integer.getInteger("cutline.repeat", 1)).toArray();
   static final List<String> VICTIMS = DiskSystem.names();
 
   @TempDir(factory = MemoryDisk.class)
   Path temp;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @FieldSource("SEEDS")
+  @Tag("repeated")
   void nothingIsLostInManyRandomCrashes(long seed) throws Exception {
     try (DiskSystem system = new DiskSystem(temp, seed)) {
       for (int turn = 0; turn < 50; turn++) {
@@ -59,7 +62,7 @@ class NodeOnDiskTest {
    */
   @ParameterizedTest
   @FieldSource("VICTIMS")
-  @Tag("long")
+  @Tag("endurance")
   void nothingIsLostInACrashAtAnyWrite(String victim) throws Exception {
     int commits;
     try (DiskSystem system = history(victim, 0, When.BEFORE, "none")) {

@@ -20,9 +20,10 @@ import org.rocksdb.TickerType;
  * acknowledged commit, and no partial commit.
  */
 @Tag("long")
+@Tag("repeated")
 class PowerLossTest {
 
-  private static final int STORES = 20;
+  private static final int STORES = Math.max(8, Integer.getInteger("cutline.repeat", 1));
   private static final int LOSSES = 50;
   private static final int COMMITS = 15;
   private static final int SECTOR = 512;
@@ -148,7 +149,7 @@ class PowerLossTest {
   @Test
   void aStoreOpensAfterAnInterruptedOpening() throws Exception {
     Random random = new Random(SEED);
-    for (int each = 0; each < 10; each++) {
+    for (int each = 0; each < STORES; each++) {
       Path directory = temp.resolve("store " + each);
       runStore(directory, random);
       Opening.of(directory);

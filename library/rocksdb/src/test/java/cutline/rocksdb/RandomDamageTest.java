@@ -25,9 +25,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * If a log ends in the middle of a commit, the store drops this commit and reports a warning.
  */
 @Tag("long")
+@Tag("repeated")
 class RandomDamageTest {
 
-  private static final int TRIALS = 400;
+  private static final int TRIALS = 30 * Integer.getInteger("cutline.repeat", 1);
   private static final long SEED = Long.getLong("cutline.seed", 1);
 
   private static final Pattern NAMES_A_FILE = Pattern.compile("/copy/[A-Z0-9]|cutline\\.store/\\d");

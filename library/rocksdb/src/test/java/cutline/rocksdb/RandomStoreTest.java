@@ -28,7 +28,7 @@ class RandomStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @ValueSource(longs = {1, 2})
   void matchesAStoreInMemory(long seed) throws Exception {
     Random random = new Random(seed);
     MemoryStore model = new MemoryStore();

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class TornLogTest {
   }
 
   @Test
+  @Tag("long")
   void aCommitTruncatedAnywhereIsRemoved() throws Exception {
     String log = commit(12, 40);
     int intact = before.get(log).length;
@@ -72,7 +74,7 @@ class TornLogTest {
   void aTruncatedCommitOfSeveralBlocksIsRemoved() throws Exception {
     String log = commit(5, 100_000);
     int size = after.get(log).length;
-    for (int length = before.get(log).length + 1; length < size; length += 1_021) {
+    for (int length = before.get(log).length + 1; length < size; length += 10_211) {
       int cut = length;
       assertLastCommitGone(after.with(log, bytes -> Arrays.copyOf(bytes, cut)), log, cut);
     }

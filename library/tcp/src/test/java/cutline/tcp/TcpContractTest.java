@@ -1,11 +1,8 @@
 package cutline.tcp;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Sockets;
 import cutline.runtime.contract.NetworkContract;
-import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,8 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 class TcpContractTest {
 
@@ -43,18 +40,14 @@ class TcpContractTest {
   }
 
   @Nested
-  class Native extends OverTcp {
-    Native() {
-      super(1, Sockets.EPOLL);
-    }
-
-    @BeforeEach
-    void available() {
-      assumeTrue(Epoll.isAvailable());
+  class Default extends OverTcp {
+    Default() {
+      super(1, Sockets.best());
     }
   }
 
   @Nested
+  @Tag("long")
   class Jdk extends OverTcp {
     Jdk() {
       super(1, Sockets.NIO);
@@ -62,6 +55,7 @@ class TcpContractTest {
   }
 
   @Nested
+  @Tag("long")
   class SeveralThreads extends OverTcp {
     SeveralThreads() {
       super(3, Sockets.best());
@@ -105,6 +99,7 @@ class TcpContractTest {
   }
 
   @Nested
+  @Tag("long")
   class Coalesced extends OverRelay {
     @Override
     void spoil(Relay relay) {

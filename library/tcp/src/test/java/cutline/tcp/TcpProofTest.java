@@ -20,10 +20,8 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 class TcpProofTest extends ProofContract {
 
   @Override

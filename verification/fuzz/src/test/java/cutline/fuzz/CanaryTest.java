@@ -17,6 +17,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * meaningless.
  */
 @Tag("jazzer")
+@Tag("long")
 class CanaryTest {
 
   /** This directory must be empty, because inputs saved by an earlier run would reveal the bug. */

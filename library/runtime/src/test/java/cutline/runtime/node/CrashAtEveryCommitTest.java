@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,8 +60,14 @@ class CrashAtEveryCommitTest {
     return world;
   }
 
+  @Test
+  void nothingIsLostIfAnInitiatorCrashes() throws MalformedException {
+    nothingIsLost(Channels.FIFO, 1, "A");
+  }
+
   @ParameterizedTest
-  @CsvSource({"FIFO,1,A", "FIFO,2,B", "FIFO,3,C", "NON_FIFO,3,A", "NON_FIFO,1,B", "NON_FIFO,2,C"})
+  @CsvSource({"FIFO,2,B", "FIFO,3,C", "NON_FIFO,3,A", "NON_FIFO,1,B", "NON_FIFO,2,C"})
+  @Tag("long")
   void nothingIsLost(Channels kind, long seed, String victim) throws MalformedException {
     int commits = history(kind, seed, victim, _ -> {}).host(victim).store.commits();
     assertThat(commits).isGreaterThan(25);

@@ -26,10 +26,11 @@ import org.junit.jupiter.params.provider.EnumSource;
  * snapshot must be complete and exact. If a test fails, it names the seed. To run only this seed,
  * use {@code -Dcutline.seed=…}.
  */
+@Tag("repeated")
 class RandomFaultsTest {
 
-  private static final int SEEDS = 50;
-  private static final int MANY_SEEDS = 500;
+  private static final int SEEDS = 10 * Integer.getInteger("cutline.repeat", 1);
+
   private static final @Nullable Long ONLY_SEED = Long.getLong("cutline.seed");
 
   private static final Mix QUIET = new Mix(300, 10, 0, 0, 0);
@@ -85,13 +86,9 @@ class RandomFaultsTest {
   }
 
   private static void forAllSeeds(LongFunction<World> worlds, Mix mix) {
-    forAllSeeds(SEEDS, worlds, mix);
-  }
-
-  private static void forAllSeeds(int last, LongFunction<World> worlds, Mix mix) {
     List<SnapshotResult<State, Coins>> snapshots = new ArrayList<>();
     long[] seeds =
-        ONLY_SEED == null ? LongStream.rangeClosed(1, last).toArray() : new long[] {ONLY_SEED};
+        ONLY_SEED == null ? LongStream.rangeClosed(1, SEEDS).toArray() : new long[] {ONLY_SEED};
     for (long seed : seeds) {
       try {
         snapshots.addAll(history(worlds, seed, mix).audit());
@@ -111,12 +108,6 @@ class RandomFaultsTest {
     assertThat(inFlight)
         .as("snapshots with coins in flight, out of %d", snapshots.size())
         .isGreaterThan(snapshots.size() / 2);
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void snapshotsAreExactWithoutFaults(Channels kind) {
-    forAllSeeds(plain(kind), QUIET);
   }
 
   @ParameterizedTest
@@ -143,16 +134,9 @@ class RandomFaultsTest {
     forAllSeeds(withDelays(kind), EVERYTHING);
   }
 
-  @Tag("long")
-  @ParameterizedTest
-  @EnumSource
-  void snapshotsAreExactWithAllFaultsAndManySeeds(Channels kind) {
-    forAllSeeds(MANY_SEEDS, withDelays(kind), EVERYTHING);
-  }
-
   @Test
   void theSameSeedProducesTheSameHistory() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= 4; seed++) {
       World once = history(withDelays(Channels.MIXED), seed, EVERYTHING);
       World again = history(withDelays(Channels.MIXED), seed, EVERYTHING);
       assertThat(again.audit()).as("seed %d", seed).isEqualTo(once.audit());

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,9 +23,10 @@ import org.junit.jupiter.api.Test;
  * processes or none, nothing may be lost or duplicated, and later snapshots must be exact. If a
  * test fails, it names the seed. To run only this seed, use {@code -Dcutline.seed=…}.
  */
+@Tag("repeated")
 class RestoreWorldTest {
 
-  private static final int SEEDS = 60;
+  private static final int SEEDS = 30 * Integer.getInteger("cutline.repeat", 1);
   private static final List<Channels> KINDS = List.of(Channels.values());
   private static final @Nullable Long ONLY_SEED = Long.getLong("cutline.seed");
 

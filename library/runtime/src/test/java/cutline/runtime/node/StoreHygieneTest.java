@@ -6,6 +6,7 @@ import cutline.runtime.node.World.Host;
 import cutline.runtime.node.World.Mix;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,8 +32,9 @@ class StoreHygieneTest {
   }
 
   @Test
+  @Tag("repeated")
   void faultsLeaveNoData() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= 2L * Integer.getInteger("cutline.repeat", 1); seed++) {
       World world =
           new World(
               seed,

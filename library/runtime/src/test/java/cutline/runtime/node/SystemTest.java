@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SystemTest {
@@ -153,6 +154,7 @@ class SystemTest {
   }
 
   @Test
+  @Tag("long")
   void twoSeparatedMembersPreventOnlySnapshots() {
     World world = World.of(1, "A", "B", "C", "D").settle();
     world.separate("B", "D");
