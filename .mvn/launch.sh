@@ -91,7 +91,8 @@ launch_tool() {
     rm -rf "$launch_classes"
     find "$root/$1/src/main/java" -name '*.java' \
       -exec "$JAVA_HOME/bin/javac" -nowarn -cp "$launch_jar" -d "$launch_classes" {} +
-    cp "$root/cli/target/source-checksum" "$launch_classes"
+    # There is no checksum if a file was edited during the build.
+    cp "$root/cli/target/source-checksum" "$launch_classes" 2>/dev/null || true
   fi
   shift
   umask 077

@@ -3,17 +3,12 @@ package cutline.cli.controller;
 import cutline.bank.BankAddress;
 import cutline.bank.BankDefinition;
 import cutline.bank.ControllerOptions;
-import cutline.bank.archive.ArchiveName;
-import cutline.bank.archive.ArchivedSnapshot;
 import cutline.bank.archive.Archivist;
-import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.config.BranchesFile;
-import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
-import cutline.cli.command.CommandException;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.TlsChoice;
 import cutline.cli.command.TransportChoice;
@@ -148,14 +143,14 @@ public final class ControllerCommand implements Callable<Integer> {
     Usage.require(spec, from != null || heirs.isEmpty(), "--heir needs --from");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? new SecureRandom().nextLong() : seed;
-    BankDefinition bank =
-        withOrigin(
-            BankDefinition.dealt(
-                    total,
-                    BranchesFile.read(file),
-                    accounts,
-                    Traffic.irregular(every, delay, maxAmount, chosen))
-                .withOrder(protocol.order()));
+    BankDefinition dealt =
+        BankDefinition.dealt(
+                total,
+                BranchesFile.read(file),
+                accounts,
+                Traffic.irregular(every, delay, maxAmount, chosen))
+            .withOrder(protocol.order());
+    BankDefinition bank = from == null ? dealt : choice.archive().startFrom(from, dealt, heirs());
     Consumer<String> lines = System.err::println;
     Archivist archivist = choice.archivist(lines);
     BankAddress address = bank.address();
@@ -183,22 +178,5 @@ public final class ControllerCommand implements Callable<Integer> {
           spec, byBranch.put(names[0], names[1]) == null, names[0] + " can have only one --heir");
     }
     return byBranch;
-  }
-
-  private BankDefinition withOrigin(BankDefinition bank)
-      throws CommandException, ConfigurationException {
-    if (from == null) {
-      return bank;
-    }
-    SnapshotArchive archive = choice.archive();
-    ArchiveName name = archive.find(from, null);
-    ArchivedSnapshot archived = archive.verify(name);
-    try {
-      BankDefinition started = bank.from(archived.bank(), archived.snapshot(), heirs());
-      archive.keep(name); // The controller needs the snapshot at every start.
-      return started;
-    } catch (IllegalArgumentException e) {
-      throw new ConfigurationException(String.valueOf(e.getMessage()), e);
-    }
   }
 }

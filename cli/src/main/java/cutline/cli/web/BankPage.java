@@ -6,6 +6,7 @@ import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.TlsChoice;
 import cutline.console.Console;
+import cutline.console.WebPage;
 import cutline.operations.Protocol;
 import cutline.operations.UnavailableException;
 import cutline.operations.remote.BankView;

@@ -4,6 +4,7 @@ import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.console.ConsoleAddress;
+import cutline.console.WebPage;
 import cutline.console.web.AccessKeys;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package cutline.cli.web;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.Interrupts;
+import cutline.console.WebPage;
 import java.util.Stack;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;

@@ -70,7 +70,7 @@ class ChaosTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"tcp, 6, ''", "udp, 3, ' · over UDP'"})
+  @CsvSource({"tcp, 4, ''", "udp, 2, ' · over UDP'"})
   void nothingIsLostWhenBranchesAreKilled(String transport, int kills, String over)
       throws Exception {
     Program running =

@@ -1,5 +1,6 @@
 package cutline.bank.archive;
 
+import cutline.bank.BankDefinition;
 import cutline.bank.config.ConfigurationException;
 import cutline.runtime.UserKey;
 import cutline.runtime.files.Directories;
@@ -23,6 +24,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -237,5 +239,22 @@ public final class SnapshotArchive {
           other.getFile() + ": " + other.getReason();
       default -> String.valueOf(e.getMessage());
     };
+  }
+
+  /**
+   * Returns {@code bank} with the money in an archived snapshot. {@code heirs} maps each branch
+   * that has left to the branch that gets its money.
+   */
+  public BankDefinition startFrom(String id, BankDefinition bank, Map<String, String> heirs)
+      throws ConfigurationException {
+    ArchiveName name = find(id, null);
+    ArchivedSnapshot archived = verify(name);
+    try {
+      BankDefinition started = bank.from(archived.bank(), archived.snapshot(), heirs);
+      keep(name); // The controller needs the snapshot at every start.
+      return started;
+    } catch (IllegalArgumentException e) {
+      throw new ConfigurationException(String.valueOf(e.getMessage()), e);
+    }
   }
 }

@@ -1,20 +1,18 @@
-package cutline.cli.web;
+package cutline.console;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.cli.command.Platform;
-import cutline.console.Console;
-import cutline.console.ConsoleAddress;
 import cutline.console.web.AccessKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
+/** Leads the user to a running console: with links to print, or by opening a browser. */
 public final class WebPage implements AutoCloseable {
 
   private final ConsoleAddress wanted;
   private final Console console;
 
-  WebPage(ConsoleAddress wanted, Console console) {
+  public WebPage(ConsoleAddress wanted, Console console) {
     this.wanted = wanted;
     this.console = console;
   }
@@ -42,13 +40,14 @@ public final class WebPage implements AutoCloseable {
 
   public void open() {
     String link = console.launchLink();
+    String system = System.getProperty("os.name", "");
     List<String> opener =
-        Platform.IS_WINDOWS
+        system.startsWith("Windows")
             ? List.of(
                 System.getenv("SystemRoot") + "\\System32\\rundll32.exe",
                 "url.dll,FileProtocolHandler",
                 link)
-            : List.of(Platform.IS_MAC ? "open" : "xdg-open", link);
+            : List.of(system.startsWith("Mac") ? "open" : "xdg-open", link);
     try {
       new ProcessBuilder(opener)
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
