@@ -34,11 +34,10 @@
     <module>bank/console</module>
     <module>bank/operations</module>
     <module>teaching/grader</module>
-    <module>servers</module>
-    <module>services</module>
-    <module>services-bank</module>
-    <module>backup</module>
-    <module>spring</module>
+    <module>backup/servers</module>
+    <module>backup/bank</module>
+    <module>backup/core</module>
+    <module>backup/demo</module>
     <module>verification/spec</module>
     <module>verification/prerequisites</module>
     <module>cli</module>
@@ -58,7 +57,6 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Libraries -->
-    <hikaricp.version>7.0.2</hikaricp.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.2.4</jackson.version>
@@ -148,7 +146,7 @@
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
-        <artifactId>cutline-services</artifactId>
+        <artifactId>cutline-backup-demo</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -270,11 +268,6 @@
         <artifactId>checker-qual</artifactId>
         <version>3.49.5</version>
         <scope>provided</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.zaxxer</groupId>
-        <artifactId>HikariCP</artifactId>
-        <version>${hikaricp.version}</version>
       </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>

@@ -76,7 +76,7 @@ launch() {
   # Long-running commands use the optimizing compiler. Their files hold a bank's state, so only this
   # user may read them. All other commands start faster with the quick compiler (docs/benchmarks.md).
   case ${1:-} in
-    branch | controller | client | demo | simulate | sidecar) umask 077 ;;
+    branch | controller | client | demo | simulate) umask 077 ;;
     *) launch_compiler=-XX:TieredStopAtLevel=1 ;;
   esac
   launch_java -jar "$launch_jar" "$@"

@@ -62,15 +62,11 @@
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-services</artifactId>
+      <artifactId>cutline-backup-demo</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
       <artifactId>cutline-backup</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.cutline</groupId>
-      <artifactId>cutline-services-bank</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -84,10 +80,6 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.zaxxer</groupId>
-      <artifactId>HikariCP</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -263,11 +255,6 @@
           <artifactId>cutline-console</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.kafka</groupId>
-          <artifactId>kafka_2.13</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -51,17 +51,7 @@
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
-        <artifactId>cutline-services</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.cutline</groupId>
         <artifactId>cutline-backup</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.cutline</groupId>
-        <artifactId>cutline-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

@@ -1,7 +1,7 @@
 // This module is open because picocli and Jackson use reflection.
 open module cutline.cli {
-  requires com.zaxxer.hikari;
   requires cutline.backup;
+  requires cutline.backupdemo;
   requires cutline.bank;
   requires cutline.console;
   requires cutline.core;
@@ -9,9 +9,6 @@ open module cutline.cli {
   requires cutline.operations;
   requires cutline.rocksdb;
   requires cutline.runtime;
-  requires cutline.servers;
-  requires cutline.services;
-  requires cutline.services.bank;
   requires cutline.simulation;
   requires cutline.tcp;
   requires cutline.trace;
@@ -19,9 +16,6 @@ open module cutline.cli {
   requires io.netty.common;
   requires java.logging;
   requires java.management;
-  requires java.sql;
-  requires jdk.httpserver;
-  requires kafka.clients;
   requires org.jline;
   requires static org.jspecify;
   requires com.fasterxml.jackson.annotation;

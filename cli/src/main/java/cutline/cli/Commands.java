@@ -11,7 +11,6 @@ import cutline.cli.logs.CheckCommand;
 import cutline.cli.logs.ExportCommand;
 import cutline.cli.scenario.GenerateCommand;
 import cutline.cli.scenario.RunCommand;
-import cutline.cli.sidecar.SidecarCommand;
 import cutline.cli.simulate.SimulateCommand;
 import cutline.cli.snapshots.SnapshotCommand;
 import cutline.cli.status.StatusCommand;
@@ -37,7 +36,7 @@ final class Commands {
                   CertificatesCommand.class)),
           new Group(
               "Work with a running bank", List.of(StatusCommand.class, SnapshotCommand.class)),
-          new Group("Services with databases", List.of(BackupCommand.class, SidecarCommand.class)),
+          new Group("Back up", List.of(BackupCommand.class)),
           new Group("Teach", List.of(GradeCommand.class, GenerateCommand.class)),
           new Group(
               "Simulations and event logs",

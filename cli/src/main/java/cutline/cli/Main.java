@@ -6,6 +6,7 @@ import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.DidYouMean;
 import cutline.bank.config.Durations;
 import cutline.bank.domain.DurationRange;
+import cutline.cli.backup.BackupCommand;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.LibraryLog;
@@ -228,13 +229,7 @@ public final class Main implements Runnable {
           case CommandException known -> known.exitCode();
           case UnavailableException _ -> ExitCode.NETWORK;
           case ConfigurationException _, EventLogException _ -> ExitCode.CONFIGURATION;
-          case BackupException known ->
-              switch (known.kind()) {
-                case INCOMPLETE -> ExitCode.INCOMPLETE;
-                case INCONSISTENT -> ExitCode.INCONSISTENT;
-                case SERVER -> ExitCode.NETWORK;
-                case CONFIGURATION -> ExitCode.CONFIGURATION;
-              };
+          case BackupException known -> BackupCommand.exitCode(known);
           case ControllerException known ->
               switch (known.kind()) {
                 case UNREACHABLE -> ExitCode.NETWORK;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ApiTest {
 
   private static final List<String> LIBRARIES =
-      List.of("library/core", "library/api", "services", "backup");
+      List.of("library/core", "library/api", "backup/core");
 
   private static final Pattern OF_ALL =
       Pattern.compile("(?m)^.* (toString|hashCode|equals|values|valueOf)\\(.*\n");

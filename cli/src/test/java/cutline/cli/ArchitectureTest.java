@@ -48,7 +48,7 @@ class ArchitectureTest {
   private static final String CONSOLE = "cutline.console..";
   private static final String SERVICES = "cutline.services";
   private static final String SERVERS = "cutline.servers";
-  private static final String SERVICES_BANK = "cutline.services.bank";
+  private static final String BACKUP_DEMO = "cutline.backupdemo";
   private static final String BACKUP = "cutline.backup";
   private static final String GRADER = "cutline.grader..";
   private static final String JUDGE = "cutline.grader.judge";
@@ -83,7 +83,7 @@ class ArchitectureTest {
             "console",
             "services",
             "servers",
-            "services.bank",
+            "backupdemo",
             "backup",
             "grader",
             "cli")) {
@@ -121,8 +121,8 @@ class ArchitectureTest {
         .definedBy(SERVICES)
         .layer("servers")
         .definedBy(SERVERS)
-        .layer("services.bank")
-        .definedBy(SERVICES_BANK)
+        .layer("backupdemo")
+        .definedBy(BACKUP_DEMO)
         .layer("backup")
         .definedBy(BACKUP)
         .layer("operations")
@@ -156,12 +156,12 @@ class ArchitectureTest {
         .mayOnlyAccessLayers("simulation", "bank", "trace", "core")
         .whereLayer("services")
         .mayNotAccessAnyLayer()
-        .whereLayer("services.bank")
-        .mayOnlyAccessLayers("services", "servers")
+        .whereLayer("backupdemo")
+        .mayOnlyAccessLayers("services", "servers", "backup")
         .whereLayer("servers")
         .mayNotAccessAnyLayer()
         .whereLayer("backup")
-        .mayOnlyAccessLayers("services", "runtime")
+        .mayNotAccessAnyLayer()
         .whereLayer("grader")
         .mayOnlyAccessLayers("trace", "runtime", "core")
         .whereLayer("operations")
@@ -181,9 +181,7 @@ class ArchitectureTest {
             "bank",
             "simulation",
             "console",
-            "services",
-            "servers",
-            "services.bank",
+            "backupdemo",
             "backup")
         .check(cutline);
   }

@@ -1,38 +1,196 @@
 package cutline.cli.backup;
 
+import cutline.backup.Backup;
+import cutline.backup.BackupException;
+import cutline.backup.Brake;
+import cutline.backup.Check;
+import cutline.backup.Configuration;
+import cutline.backup.Manifest;
+import cutline.backup.Pin;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.LibraryLog;
-import java.util.concurrent.Callable;
+import cutline.cli.command.Platform;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(
     name = "backup",
     description = {
-      "Backs up the databases of several running services consistently.",
-      "For the services' requirements, see docs/services.md."
+      "Backs up PostgreSQL databases and Kafka topics at one instant.",
+      "Start with docs/backup/guide.md."
     },
     mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
-    subcommands = {
-      BackupTakeCommand.class,
-      BackupListCommand.class,
-      BackupVerifyCommand.class,
-      BackupRestoreCommand.class,
-      AcceptLossCommand.class
-    })
-public final class BackupCommand implements Callable<Integer> {
+    synopsisSubcommandLabel = "COMMAND")
+public final class BackupCommand implements Runnable {
 
   static {
-    LibraryLog.mute("org.apache.kafka");
+    LibraryLog.mute("org.apache.kafka", "org.postgresql");
+  }
+
+  static final class Source {
+    @Option(
+        names = "--config",
+        paramLabel = "FILE",
+        required = true,
+        description = "Names the databases and topics.")
+    Path config = Path.of("");
+
+    @Option(
+        names = "--pin",
+        paramLabel = "dump|lsn",
+        description =
+            "Take dumps (the default), or note positions in the databases' archived logs.")
+    Pin pin = Pin.DUMP;
+  }
+
+  static final class Saved {
+    @Parameters(paramLabel = "DIR/ID", description = "The backup's directory.")
+    Path directory = Path.of("");
+
+    @Option(names = "--unsigned", description = "Accept a backup that isn't signed with your key.")
+    boolean unsigned;
   }
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
-  public Integer call() {
+  public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
-    return ExitCode.OK;
+  }
+
+  public static int exitCode(BackupException e) {
+    return switch (e.kind()) {
+      case BUSY, CHANGED -> ExitCode.INCOMPLETE;
+      case DAMAGED -> ExitCode.INCONSISTENT;
+      case SERVER -> ExitCode.NETWORK;
+      case REFUSED -> ExitCode.CONFIGURATION;
+    };
+  }
+
+  @Command(
+      description = "Says whether a backup would work, and what it would cover.",
+      mixinStandardHelpOptions = true)
+  int check(@Mixin Source source, @Mixin BackupOutput out) throws Exception {
+    Platform.requireUnix();
+    Check check = Check.of(Configuration.read(source.config), source.pin);
+    out.print(check);
+    return check.failures().isEmpty() ? ExitCode.OK : exitCode(check.failures().getFirst());
+  }
+
+  @Command(description = "Backs up a running application.", mixinStandardHelpOptions = true)
+  void take(
+      @Mixin Source source,
+      @Option(
+              names = "--to",
+              paramLabel = "DIR",
+              required = true,
+              description = "Directory for the backups.")
+          Path to,
+      @Option(
+              names = "--keep",
+              paramLabel = "N",
+              description =
+                  "Afterwards, delete all but the newest N backups of these databases in DIR.")
+          @Nullable Integer keep,
+      @Mixin BackupOutput out)
+      throws Exception {
+    Platform.requireUnix();
+    if (keep != null && keep < 1) {
+      throw new ParameterException(out.spec.commandLine(), "--keep must be at least 1");
+    }
+    Backup backup;
+    try {
+      backup = Backup.take(Configuration.read(source.config), to, source.pin, out::progress);
+    } catch (BackupException e) {
+      out.printAborted(e);
+      throw e;
+    }
+    out.print(
+        "Saved %s, as if these had all crashed at one instant:".formatted(backup.directory()),
+        backup.manifest());
+    if (keep != null) {
+      backup.keep(keep).forEach(old -> out.progress("Deleted " + old.directory()));
+    }
+  }
+
+  @Command(description = "Lists backups, newest first.", mixinStandardHelpOptions = true)
+  int list(
+      @Parameters(paramLabel = "DIR", description = "The directory that contains the backups.")
+          Path directory,
+      @Mixin BackupOutput out)
+      throws BackupException {
+    int exitCode = ExitCode.OK;
+    List<Backup> backups = Backup.list(directory);
+    for (Backup backup : backups) {
+      try {
+        Manifest manifest = backup.manifest();
+        out.print(
+            "%s (%s old)".formatted(backup.directory(), BackupOutput.age(manifest)), manifest);
+      } catch (BackupException e) {
+        out.progress(String.valueOf(e.getMessage()));
+        exitCode = exitCode(e);
+      }
+    }
+    if (backups.isEmpty()) {
+      out.progress("No backups in %s.".formatted(directory));
+    }
+    return exitCode;
+  }
+
+  @Command(
+      description = "Checks a backup's signature and checksums.",
+      mixinStandardHelpOptions = true)
+  void verify(@Mixin Saved saved, @Mixin BackupOutput out) throws BackupException {
+    out.print(
+        "✓ The files in %s match their checksums%s. They cover:"
+            .formatted(saved.directory, saved.unsigned ? "" : " and your signature"),
+        new Backup(saved.directory).verify(saved.unsigned));
+  }
+
+  @Command(
+      description = {
+        "Restores a backup into empty databases and topics.",
+        "Stop the application first. See docs/backup/runbook.md."
+      },
+      mixinStandardHelpOptions = true)
+  void restore(
+      @Mixin Saved saved,
+      @Option(
+              names = "--config",
+              paramLabel = "FILE",
+              required = true,
+              description = "Names the databases and the Kafka cluster to restore to.")
+          Path config,
+      @Mixin BackupOutput out)
+      throws Exception {
+    Platform.requireUnix();
+    Backup backup = new Backup(saved.directory);
+    backup.restore(Configuration.read(config), saved.unsigned, out::progress);
+    out.print(
+        "✓ Restored %s. You can start the application now.".formatted(saved.directory),
+        backup.manifest());
+  }
+
+  @Command(
+      description = {
+        "Prints the SQL that lets backups hold a database's writes.",
+        "You need it only if no cut is found. Run it as the tables' owner, in each database:",
+        "  cutline backup brake | psql -v ON_ERROR_STOP=1 URL"
+      },
+      mixinStandardHelpOptions = true)
+  void brake(
+      @Option(names = "--remove", description = "Print the SQL that removes the brake.")
+          boolean remove) {
+    spec.commandLine()
+        .getOut()
+        .println((remove ? Brake.removeScript() : Brake.installScript()).strip());
   }
 }

@@ -1,3 +1,4 @@
+/** {@code cutline backup} and its subcommands. */
 @NullMarked
 package cutline.cli.backup;
 

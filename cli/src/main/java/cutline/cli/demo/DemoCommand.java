@@ -1,10 +1,15 @@
 package cutline.cli.demo;
 
+import cutline.backupdemo.ServicesDemo;
 import cutline.bank.BankDefinition;
 import cutline.bank.ControllerOptions;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
+import cutline.cli.command.CommandException;
+import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
+import cutline.cli.command.LibraryLog;
+import cutline.cli.command.Platform;
 import cutline.cli.command.ThisProgram;
 import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
@@ -25,6 +30,7 @@ import cutline.operations.supervisor.BranchLogs;
 import cutline.operations.supervisor.LocalBank;
 import cutline.operations.supervisor.Supervisor;
 import cutline.trace.LogHeader;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -212,14 +218,26 @@ public final class DemoCommand implements Callable<Integer> {
         spec, others.isEmpty(), "--services can't be combined with " + String.join(", ", others));
     Usage.require(spec, count >= 2 && count <= 9, "--services must be between 2 and 9");
     Usage.require(spec, backups >= 1, "--backups must be at least 1");
+    Platform.requireUnix();
+    Path repository =
+        ThisProgram.repository()
+            .orElseThrow(() ->
+                new CommandException(
+                    ExitCode.CONFIGURATION,
+                    "Maven must download PostgreSQL and Kafka: run ./cutline in a clone of Cutline's repository"));
+    LibraryLog.to(_ -> {}); // Kafka's clients log every retry.
     Interrupts interrupts = new Interrupts();
     try {
-      return new ServicesDemo(count, backups, json).run();
+      return new ServicesDemo(count, json).run(repository, backups)
+          ? ExitCode.OK
+          : ExitCode.INCONSISTENT;
     } catch (Exception e) {
       if (interrupts.wasCaught()) {
         return interrupts.exitCode();
       }
-      throw e;
+      throw e instanceof IOException
+          ? new CommandException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()))
+          : e;
     }
   }
 

@@ -53,11 +53,11 @@ class ServicesDemoTest {
       List<JsonNode> lines = demo.out().stream().map(JsonMapper.shared()::readTree).toList();
       assertThat(lines)
           .extracting(line -> line.get("schema").asString())
-          .containsExactly("cutline.backup/1", "cutline.backup/1", "cutline.restored/1");
+          .containsExactly("cutline.backup/1", "cutline.backup/1", "cutline.backup-demo/1");
       JsonNode restored = lines.getLast();
       assertThat(restored.get("backup")).isEqualTo(lines.get(1).get("id"));
       assertThat(restored.get("total").asLong()).isEqualTo(2_000_000);
-      assertThat(restored.get("consistent").asBoolean()).isTrue();
+      assertThat(lines.get(1).get("inFlight").asLong()).isPositive();
     }
     await().atMost(TIMEOUT).untilAsserted(() -> assertThat(files).isEmptyDirectory());
   }

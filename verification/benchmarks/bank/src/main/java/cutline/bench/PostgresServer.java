@@ -82,7 +82,7 @@ final class PostgresServer implements AutoCloseable {
                     programs.resolve("pgbench").toString(),
                     "--host=" + socket,
                     "--port=" + cluster.port(),
-                    "--username=" + PostgresCluster.USER,
+                    "--username=" + PostgresCluster.SUPERUSER,
                     "--no-vacuum",
                     "--protocol=prepared",
                     "--file=" + transfer,

@@ -1,0 +1,274 @@
+package cutline.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import cutline.backup.BackupException.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A backup of an application's databases and topics. They come back as if all its services had
+ * crashed at the same instant, so the application must meet {@link Check#CONDITIONS}.
+ *
+ * @param directory contains the backup's files
+ */
+public record Backup(Path directory) {
+
+  private static final int MAX_ATTEMPTS = 3;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+  /**
+   * Backs up a running application, and signs the backup with the key file that {@code CUTLINE_KEY}
+   * names. The default is {@code ~/.cutline/key}, and a missing key is created. If a schema or a
+   * topic changes meanwhile, this method starts over, at most twice.
+   *
+   * @param configuration the application
+   * @param parent the directory for all backups, which is created if necessary
+   * @param pin how to save the databases
+   * @param progress receives a sentence for each step, from several threads
+   * @return the new backup
+   * @throws BackupException if the backup has failed; nothing is left behind
+   * @throws InterruptedException if this thread is interrupted
+   */
+  public static Backup take(
+      Configuration configuration, Path parent, Pin pin, Consumer<String> progress)
+      throws BackupException, InterruptedException {
+    SigningKey key = SigningKey.ofThisUser();
+    key.prepare(progress);
+    for (int attempt = 1; ; attempt++) {
+      Kafka kafka = new Kafka(configuration);
+      try (kafka;
+          UnfinishedBackup unfinished = new UnfinishedBackup(parent)) {
+        return unfinished.finish(
+            new BackupRun(configuration, kafka, pin, progress).saveTo(unfinished.backup()), key);
+      } catch (IOException e) {
+        throw BackupException.ofFile("the backup can't be saved in " + parent, e);
+      } catch (KafkaException e) {
+        throw kafka.failed(e);
+      } catch (BackupException e) {
+        if (e.kind() != Kind.CHANGED || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+        progress.accept("Starting over: " + e.getMessage());
+        Thread.sleep(RETRY_DELAY);
+      }
+    }
+  }
+
+  /**
+   * Lists backups.
+   *
+   * @param parent the directory for all backups
+   * @return the backups in it, newest first
+   * @throws BackupException if the directory can't be read
+   */
+  public static List<Backup> list(Path parent) throws BackupException {
+    if (Files.notExists(parent)) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(parent)) {
+      return entries
+          .filter(entry -> !entry.toString().endsWith(UnfinishedBackup.SUFFIX))
+          .filter(entry -> Files.isRegularFile(entry.resolve(Manifest.FILE)))
+          .map(Backup::new)
+          .map(backup -> Map.entry(backup.id(), backup))
+          .sorted(Map.Entry.<String, Backup>comparingByKey().reversed())
+          .map(Map.Entry::getValue)
+          .toList();
+    } catch (IOException e) {
+      throw BackupException.ofFile("the directory " + parent + " can't be listed", e);
+    }
+  }
+
+  private String id() {
+    try {
+      return manifest().id(); // The directory may have been renamed.
+    } catch (BackupException e) {
+      return String.valueOf(directory.getFileName());
+    }
+  }
+
+  /**
+   * Deletes old backups beside this one that have the same databases and the same {@link Pin}.
+   * Ignores backups that were renamed, lack files, or aren't signed with the user's key.
+   *
+   * @param count how many to keep, counting back from this one; at least 1
+   * @return the deleted backups
+   * @throws BackupException if a backup can't be deleted
+   */
+  public List<Backup> keep(int count) throws BackupException {
+    if (count < 1) {
+      throw new IllegalArgumentException("at least one backup must be kept, not " + count);
+    }
+    Manifest newest = manifest();
+    List<Backup> old =
+        list(directory.resolveSibling("")).stream()
+            .filter(each -> each.isSupersededBy(newest))
+            .skip(count - 1L)
+            .toList();
+    for (Backup backup : old) {
+      try {
+        UnfinishedBackup.discard(backup.directory);
+      } catch (IOException e) {
+        throw BackupException.ofFile("the old backup " + backup.directory + " can't be deleted", e);
+      }
+    }
+    return old;
+  }
+
+  /** Doesn't read the dumps, which would take too long. */
+  private boolean isSupersededBy(Manifest newer) {
+    try {
+      Manifest own = parse(signed(text()));
+      return !Files.isSymbolicLink(directory)
+          && directory.endsWith(own.id())
+          && own.time().isBefore(newer.time())
+          && origins(own).equals(origins(newer))
+          && own.files().keySet().equals(newer.files().keySet())
+          && own.files().keySet().stream().map(this::file).allMatch(Files::exists);
+    } catch (BackupException e) {
+      return false;
+    }
+  }
+
+  private static List<String> origins(Manifest manifest) {
+    return manifest.databases().values().stream().map(Manifest.Database::origin).toList();
+  }
+
+  /**
+   * Reads the manifest without checking its signature.
+   *
+   * @return what the backup claims to cover
+   * @throws BackupException if the manifest is missing or damaged
+   */
+  public Manifest manifest() throws BackupException {
+    return parse(text());
+  }
+
+  /**
+   * Checks that all files are as they were written. With {@link Pin#LSN}, this says nothing about
+   * the archived logs.
+   *
+   * @param unsigned whether to accept a backup that this user hasn't signed. Restoring a backup
+   *     runs the SQL in it, so accept only backups from people whom you trust
+   * @return what the backup covers
+   * @throws BackupException if the backup is damaged or not signed
+   */
+  public Manifest verify(boolean unsigned) throws BackupException {
+    Manifest manifest = parse(unsigned ? text() : signed(text()));
+    for (var each : manifest.files().entrySet()) {
+      String name = each.getKey();
+      try {
+        if (!Files.isRegularFile(file(name))) {
+          throw damaged(name, "is missing");
+        } else if (!digest(name).equals(each.getValue())) {
+          throw damaged(name, "was changed or damaged");
+        }
+      } catch (IOException e) {
+        throw BackupException.ofFile(file(name) + " can't be read", e);
+      }
+    }
+    return manifest;
+  }
+
+  /**
+   * Verifies and restores the backup. Keep the application stopped until this method has returned.
+   * If it fails, call it again.
+   *
+   * @param target where to restore to. Topics must be missing or empty. So must databases, unless
+   *     the backup has log positions: then their servers must have been recovered to those
+   *     positions
+   * @param unsigned see {@link #verify}
+   * @param progress receives a sentence for each step and for anything left to do, from several
+   *     threads
+   * @throws BackupException if the backup is damaged, a target is refused, or a server fails
+   * @throws InterruptedException if this thread is interrupted
+   */
+  public void restore(Configuration target, boolean unsigned, Consumer<String> progress)
+      throws BackupException, InterruptedException {
+    Kafka kafka = new Kafka(target);
+    try (kafka) {
+      new RestoreRun(this, verify(unsigned), target, progress).run(kafka);
+    } catch (IOException e) {
+      throw BackupException.ofFile(directory + " can't be restored", e);
+    } catch (JacksonException e) {
+      throw damaged(RecordFile.NAME, "is invalid");
+    } catch (KafkaException e) {
+      throw kafka.failed(e);
+    }
+  }
+
+  private String text() throws BackupException {
+    if (Files.notExists(file(Manifest.FILE))) {
+      throw BackupException.refused(
+          "%s is not a backup, because it has no %s: \"cutline backup list\" shows the backups in a directory"
+              .formatted(directory, Manifest.FILE));
+    }
+    try {
+      return new String(Files.readAllBytes(file(Manifest.FILE)), UTF_8).stripTrailing();
+    } catch (IOException e) {
+      throw BackupException.ofFile(file(Manifest.FILE) + " can't be read", e);
+    }
+  }
+
+  private String signed(String text) throws BackupException {
+    SigningKey key = SigningKey.ofThisUser();
+    if (key.hasSigned(text)) {
+      return text;
+    }
+    parse(text); // Prefer the clearer message.
+    String why =
+        Files.exists(key.file())
+            ? "was changed, or is not signed with the key"
+            : "can't be checked, because there is no key";
+    throw new BackupException(
+        Kind.DAMAGED,
+        "%s %s in %s: set CUTLINE_KEY to the backup's key file, or add --unsigned if you trust everyone who can write to the backup"
+            .formatted(file(Manifest.FILE), why, key.file()));
+  }
+
+  private Manifest parse(String text) throws BackupException {
+    try {
+      if (JsonMapper.shared().readValue(text, Manifest.class) instanceof Manifest manifest) {
+        return manifest;
+      }
+    } catch (JacksonException e) {
+      // The parser's details wouldn't help: nobody writes a manifest by hand.
+    }
+    throw damaged(Manifest.FILE, "is damaged, or is not in the format " + Manifest.SCHEMA);
+  }
+
+  BackupException damaged(String name, String how) {
+    return new BackupException(
+        Kind.DAMAGED, "%s %s: use another backup or copy".formatted(file(name), how));
+  }
+
+  Path file(String name) {
+    return directory.resolve(name);
+  }
+
+  String digest(String name) throws IOException {
+    try (InputStream in = Files.newInputStream(file(name))) {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package cutline.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import cutline.backup.BackupException.Kind;
+import java.io.File;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** One attempt to take a backup: surveys, locks the tables, finds the cut, and saves it. */
+final class BackupRun {
+
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
+
+  private final Configuration configuration;
+  private final Kafka kafka;
+  private final Pin pin;
+  private final Consumer<String> progress;
+  private final Map<String, DatabaseDump> dumps = new ConcurrentHashMap<>();
+  private final Map<String, Manifest.Database> databases = new ConcurrentHashMap<>();
+  private final Map<String, String> files = new ConcurrentHashMap<>();
+  private volatile long inFlight;
+
+  BackupRun(Configuration configuration, Kafka kafka, Pin pin, Consumer<String> progress) {
+    this.configuration = configuration;
+    this.kafka = kafka;
+    this.pin = pin;
+    this.progress = progress;
+  }
+
+  Manifest saveTo(Backup backup) throws BackupException, IOException, InterruptedException {
+    long start = System.nanoTime();
+    Survey survey = Survey.of(configuration, kafka, pin).orThrow();
+    try (Cut cut = new Cut(survey, kafka)) {
+      if (pin == Pin.DUMP) {
+        Parallel.each(
+            survey.databases(),
+            each -> dumps.put(each.database().name(), DatabaseDump.prepare(each.database())));
+      }
+      progress.accept("Looking for a cut ...");
+      String found = cut.find(configuration.timeout);
+      Instant at = Instant.now();
+      progress.accept(found);
+      Map<String, Manifest.Topic> topics = cut.topics();
+      save(survey, cut, topics, backup);
+      return Manifest.of(
+          at,
+          Duration.ofNanos(System.nanoTime() - start),
+          databases,
+          topics,
+          inFlight,
+          outside(),
+          files);
+    } catch (BackupException e) {
+      throw explained(e);
+    } finally {
+      dumps.values().forEach(dump -> dump.locks().close());
+      dumps.values().forEach(DatabaseDump::close);
+    }
+  }
+
+  /** A connection may have been lost because the backup gave way to a migration. */
+  private BackupException explained(BackupException e) {
+    dumps.values().forEach(dump -> dump.locks().close());
+    for (DatabaseDump dump : dumps.values()) {
+      if (dump.locks().watch().reason() instanceof String reason) {
+        return new BackupException(Kind.CHANGED, dump.database() + ": " + reason, e);
+      }
+    }
+    return e;
+  }
+
+  private void save(Survey survey, Cut cut, Map<String, Manifest.Topic> topics, Backup backup)
+      throws BackupException, IOException, InterruptedException {
+    List<Parallel.Step<Backup>> parts = new ArrayList<>();
+    survey.databases().forEach(database -> parts.add(to -> saveDatabase(database, cut, to)));
+    if (!topics.isEmpty()) {
+      parts.add(to -> saveRecords(survey.kafka(), topics, to));
+    }
+    try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+      long seconds = PROGRESS_INTERVAL.toSeconds();
+      var _ =
+          timer.scheduleWithFixedDelay(
+              () ->
+                  progress.accept(
+                      "Saved %s so far ..."
+                          .formatted(
+                              megabytes(requireNonNull(backup.directory().toFile().listFiles())))),
+              seconds,
+              seconds,
+              TimeUnit.SECONDS);
+      Parallel.each(parts, part -> part.run(backup));
+    }
+  }
+
+  private void saveDatabase(DatabaseSurvey survey, Cut cut, Backup backup)
+      throws BackupException, IOException, InterruptedException {
+    Database database = survey.database();
+    String name = database.name();
+    if (dumps.get(name) instanceof DatabaseDump dump) {
+      String file = Manifest.dumpFile(name);
+      String snapshot =
+          dump.locks().use(cut.database(name).session().text("SELECT pg_export_snapshot()"));
+      cut.database(name).close();
+      databases.put(
+          name,
+          new Manifest.Database(
+              survey.origin(), survey.version(), dump.save(snapshot, backup.file(file)), null));
+      files.put(file, backup.digest(file));
+      progress.accept("Dumped %s (%s).".formatted(database, megabytes(backup.file(file).toFile())));
+    } else {
+      Manifest.LogPosition position =
+          ArchivedLog.await(cut.database(name).session(), cut.lsn(name));
+      databases.put(name, new Manifest.Database(survey.origin(), survey.version(), null, position));
+      progress.accept("The log of %s is archived beyond %s.".formatted(database, position.lsn()));
+    }
+  }
+
+  private void saveRecords(KafkaSurvey survey, Map<String, Manifest.Topic> topics, Backup backup)
+      throws BackupException, IOException, InterruptedException {
+    inFlight = RecordFile.write(backup.file(RecordFile.NAME), kafka, topics);
+    survey.requireUnchanged();
+    files.put(RecordFile.NAME, backup.digest(RecordFile.NAME));
+    progress.accept("Copied %s from Kafka.".formatted(Manifest.count(inFlight, "record")));
+  }
+
+  private List<String> outside() {
+    return Stream.concat(
+            configuration.outsideTopics.patterns().stream().map(name -> "topic " + name),
+            configuration.outsideGroups.patterns().stream().map(name -> "group " + name))
+        .toList();
+  }
+
+  private static String megabytes(File... files) {
+    return String.format(
+        Locale.ROOT, "%,.1f MB", Stream.of(files).mapToLong(File::length).sum() / 1e6);
+  }
+}

@@ -1,0 +1,112 @@
+package cutline.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Makes a busy application hold still. Triggers make each write wait while a backup holds an
+ * advisory lock. Transactions that have done their last write still commit, and then nothing moves.
+ *
+ * <p>A cut's correctness never depends on the brake, so a missing trigger can only cost time.
+ */
+public final class Brake {
+
+  /** After this time, the server releases the brake, even if this process is frozen. */
+  static final Duration MAX_HOLD = Duration.ofMillis(300);
+
+  /** The lock's key is "cutline" in ASCII, as in {@code install-brake.sql}. */
+  private static final String HOLD =
+      """
+      BEGIN; SET LOCAL lock_timeout = 50; SET LOCAL idle_in_transaction_session_timeout = %d;
+      SELECT pg_advisory_xact_lock(27995165589859941)
+      """
+          .formatted(MAX_HOLD.toMillis());
+
+  private final Collection<DatabaseSurvey> databases;
+  private final Map<String, Session> sessions = new ConcurrentHashMap<>();
+
+  Brake(Collection<DatabaseSurvey> databases) {
+    this.databases = databases;
+  }
+
+  /**
+   * {@return SQL that adds the brake to all tables that the user owns} Run it outside a
+   * transaction.
+   */
+  public static String installScript() {
+    return script("install-brake.sql");
+  }
+
+  /** {@return SQL that removes the brake} Run it outside a transaction. */
+  public static String removeScript() {
+    return script("remove-brake.sql");
+  }
+
+  private static String script(String name) {
+    try (InputStream in = requireNonNull(Brake.class.getResourceAsStream(name))) {
+      return new String(in.readAllBytes(), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Opens the sessions that are missing, and returns whether any database has the brake. */
+  boolean connect() throws BackupException, IOException, InterruptedException {
+    Parallel.each(
+        databases,
+        survey -> {
+          if (survey.brakedTables() > 0 && !sessions.containsKey(survey.database().name())) {
+            sessions.put(survey.database().name(), Session.open(survey.database()));
+          }
+        });
+    return !sessions.isEmpty();
+  }
+
+  void hold() throws BackupException, IOException, InterruptedException {
+    runEverywhere(HOLD);
+  }
+
+  void release() throws BackupException, IOException, InterruptedException {
+    runEverywhere("ROLLBACK");
+  }
+
+  private void runEverywhere(String sql) throws BackupException, IOException, InterruptedException {
+    Parallel.each(
+        sessions.values(),
+        session -> {
+          try {
+            session.run(sql);
+          } catch (BackupException e) { // One of the two timeouts has struck.
+            sessions.remove(session.database().name());
+            session.close();
+          }
+        });
+  }
+
+  String remedy() {
+    String lacking =
+        databases.stream()
+            .filter(survey -> survey.brakedTables() < survey.tables())
+            .map(survey -> survey.database().name())
+            .collect(Collectors.joining(", "));
+    return (lacking.isEmpty()
+            ? ""
+            : "To hold writes for a moment, install the brake in %s (see \"cutline backup brake --help\"). "
+                .formatted(lacking))
+        + "The brake can't hold unlisted databases on the same server, open Kafka or prepared transactions,"
+        + " or Kafka clients without a database: pause those, or raise \"timeoutSeconds\"";
+  }
+
+  void close() {
+    sessions.values().forEach(Session::close);
+  }
+}

@@ -1,0 +1,178 @@
+package cutline.backup;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The databases and topics of one application, and how to reach them. {@code docs/backup/guide.md}
+ * describes the JSON.
+ */
+public final class Configuration {
+
+  private static final int DEFAULT_TIMEOUT_SECONDS = 60;
+
+  /** Topics or groups, each given by its name or by a regular expression. */
+  record Names(List<Pattern> patterns) {
+    boolean contains(String name) {
+      return patterns.stream().anyMatch(pattern -> pattern.matcher(name).matches());
+    }
+  }
+
+  /** What Kafka doesn't know about a group that hasn't committed an offset yet. */
+  record Group(boolean startsAtEarliest, Names topics) {}
+
+  final SortedMap<String, Database> databases = new TreeMap<>();
+  final Map<String, String> kafka = new TreeMap<>();
+  final Map<String, Group> groups = new TreeMap<>();
+  final Names topics;
+  final Names outsideTopics;
+  final Names outsideGroups;
+  final Duration timeout;
+
+  /**
+   * Reads a configuration file.
+   *
+   * @param file a JSON file in UTF-8
+   * @return its content
+   * @throws BackupException if the file is missing or invalid
+   */
+  public static Configuration read(Path file) throws BackupException {
+    try {
+      return parse(Files.readString(file));
+    } catch (IOException e) {
+      throw BackupException.ofFile("the configuration " + file + " can't be read", e);
+    } catch (BackupException e) {
+      throw BackupException.refused(file + ": " + e.getMessage());
+    }
+  }
+
+  /**
+   * Parses a configuration.
+   *
+   * @param json the text of a configuration file
+   * @return its content
+   * @throws BackupException if it is invalid
+   */
+  public static Configuration parse(String json) throws BackupException {
+    try {
+      return new Configuration(
+          JsonMapper.shared()
+              .reader()
+              .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+              .readTree(json));
+    } catch (JacksonException e) { // The parser's own message could quote a password.
+      TokenStreamLocation at = requireNonNullElse(e.getLocation(), TokenStreamLocation.NA);
+      throw BackupException.refused(
+          "invalid JSON or a repeated key at line %d, column %d"
+              .formatted(at.getLineNr(), at.getColumnNr()));
+    }
+  }
+
+  private Configuration(JsonNode root) throws BackupException {
+    object(
+        root,
+        "the configuration",
+        "databases",
+        "kafka",
+        "topics",
+        "groups",
+        "outside",
+        "timeoutSeconds");
+    for (var each : object(root.path("databases"), "\"databases\"").properties()) {
+      String name = each.getKey();
+      require(
+          Database.NAME.matcher(name).matches(),
+          "name the database \"%s\" with only letters, digits, _ and -".formatted(name));
+      require(
+          databases.keySet().stream().noneMatch(name::equalsIgnoreCase),
+          "two databases are named " + name);
+      databases.put(
+          name,
+          Database.parse(
+              name, object(each.getValue(), "database " + name, "url").path("url").asString("")));
+    }
+    require(!databases.isEmpty(), "\"databases\" must list at least one database");
+
+    for (var each : object(root.path("kafka"), "\"kafka\"").properties()) {
+      require(
+          each.getValue().isValueNode(),
+          "Kafka's \"%s\" must be a string".formatted(each.getKey()));
+      kafka.put(each.getKey(), each.getValue().asString());
+    }
+    topics = names(root, "topics");
+    if (root.has("kafka") || root.has("topics")) {
+      require(
+          kafka.containsKey("bootstrap.servers"), "\"kafka\" must contain \"bootstrap.servers\"");
+    }
+    for (var each : object(root.path("groups"), "\"groups\"").properties()) {
+      groups.put(each.getKey(), group(each.getValue(), "group " + each.getKey()));
+    }
+
+    JsonNode outside = object(root.path("outside"), "\"outside\"", "topics", "groups");
+    outsideTopics = names(outside, "topics");
+    outsideGroups = names(outside, "groups");
+
+    JsonNode seconds = root.path("timeoutSeconds");
+    require(
+        seconds.isMissingNode() || (seconds.isInt() && seconds.asInt() > 0),
+        "\"timeoutSeconds\" must be a positive whole number");
+    timeout = Duration.ofSeconds(seconds.asInt(DEFAULT_TIMEOUT_SECONDS));
+  }
+
+  private static Group group(JsonNode group, String what) throws BackupException {
+    String reset =
+        object(group, what, "auto.offset.reset", "topics").path("auto.offset.reset").asString("");
+    require(
+        reset.matches("earliest|latest"),
+        what + " needs \"auto.offset.reset\": \"earliest\" or \"latest\"");
+    return new Group(reset.equals("earliest"), names(group, "topics"));
+  }
+
+  /** Checks that {@code node} is missing or an object. Without {@code keys}, any key is allowed. */
+  private static JsonNode object(JsonNode node, String what, String... keys)
+      throws BackupException {
+    require(node.isObject() || node.isMissingNode(), what + " must be a JSON object");
+    for (String key : node.propertyNames()) {
+      require(
+          keys.length == 0 || List.of(keys).contains(key),
+          "%s has the unknown key \"%s\" (known: %s)"
+              .formatted(what, key, String.join(", ", keys)));
+    }
+    return node;
+  }
+
+  private static Names names(JsonNode parent, String key) throws BackupException {
+    JsonNode list = parent.path(key);
+    require(
+        list.isMissingNode() || (list.isArray() && list.valueStream().allMatch(JsonNode::isString)),
+        "\"%s\" must be a list of names or regular expressions".formatted(key));
+    try {
+      return new Names(list.valueStream().map(JsonNode::asString).map(Pattern::compile).toList());
+    } catch (PatternSyntaxException e) {
+      throw BackupException.refused(
+          "\"%s\" in \"%s\" is not a regular expression: %s"
+              .formatted(e.getPattern(), key, e.getDescription()));
+    }
+  }
+
+  private static void require(boolean isValid, String otherwise) throws BackupException {
+    if (!isValid) {
+      throw BackupException.refused(otherwise);
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package cutline.backup;
+
+import java.util.List;
+
+/** What a database contains, and why it can't be backed up. Each query returns refusals. */
+record DatabaseSurvey(
+    Database database,
+    String server,
+    String origin,
+    int version,
+    int tables,
+    int brakedTables,
+    List<String> refusals) {
+
+  private static final int MIN_VERSION = 14;
+
+  /** The rows of {@code pg_class} that belong to the application. */
+  static final String RELATIONS =
+      """
+      (SELECT * FROM pg_class c WHERE relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'
+        AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')) c
+      """;
+
+  private static final String TABLES =
+      """
+      SELECT count(*), count(t.oid) FROM %s LEFT JOIN pg_trigger t ON tgrelid = c.oid AND tgname = 'cutline_brake'
+      WHERE relkind IN ('r', 'p')
+      """
+          .formatted(RELATIONS);
+
+  /** A new, empty database at the same address must not make {@code --keep} delete good backups. */
+  private static final String IDENTITY =
+      "SELECT system_identifier || ' ' || oid FROM pg_control_system(), pg_database WHERE datname = current_database()";
+
+  private static final String SLOTS =
+      """
+      SELECT 'has the logical replication slot ' || slot_name || ', whose unread changes a backup would lose: drop it if it is unused'
+      FROM pg_replication_slots WHERE database = current_database()
+      """;
+
+  private static final String FOR_DUMPS =
+      """
+      SELECT 'doesn''t let its role read ' || min(oid::regclass::text) || ': run GRANT pg_read_all_data TO ' || quote_ident(current_user)
+        FROM %1$s WHERE relkind IN ('r', 'p', 'S')
+        AND NOT (has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'));
+      SELECT 'hides rows of ' || min(oid::regclass::text) || ' from its role: run ALTER ROLE ' || quote_ident(current_user) || ' BYPASSRLS'
+        FROM %1$s WHERE row_security_active(oid);
+      SELECT 'doesn''t let its role read large objects: run ALTER ROLE ' || quote_ident(session_user) || ' SET lo_compat_privileges = on'
+        FROM pg_largeobject_metadata WHERE NOT current_setting('lo_compat_privileges')::boolean AND NOT pg_has_role(lomowner, 'USAGE')
+        AND NOT EXISTS (SELECT FROM aclexplode(lomacl) WHERE privilege_type = 'SELECT' AND (grantee = 0 OR pg_has_role(grantee, 'USAGE'))) LIMIT 1;
+      SELECT 'has subscriptions or user mappings, which pg_dump would leave out: back it up as a superuser'
+        FROM pg_roles WHERE rolname = current_user AND NOT rolsuper AND (EXISTS (SELECT FROM pg_user_mappings WHERE umoptions IS NULL)
+        OR EXISTS (SELECT FROM pg_subscription s JOIN pg_database d ON d.oid = s.subdbid WHERE datname = current_database()));
+      SELECT 'stores transaction ids in ' || min(c.oid::regclass || '.' || attname) || ', which mean nothing in a restored dump: use --pin lsn'
+        FROM %1$s JOIN pg_attribute ON attrelid = c.oid LEFT JOIN pg_attrdef d ON (adrelid, adnum) = (attrelid, attnum)
+        WHERE relkind IN ('r', 'p') AND (atttypid = 'xid8'::regtype OR substring(adbin::text FROM ':funcid ('
+          || 'txid_current'::regproc::oid || '|' || 'pg_current_xact_id'::regproc::oid || ') ') IS NOT NULL)
+      """
+          .formatted(RELATIONS);
+
+  private static final String FOR_LOG_POSITIONS =
+      """
+      SELECT 'doesn''t archive its log, which --pin lsn needs: set archive_mode and archive_command'
+        WHERE current_setting('archive_mode') = 'off'
+        OR concat(current_setting('archive_command'), current_setting('archive_library', true)) = '';
+      SELECT 'fails to archive ' || last_failed_wal || ': check archive_command'
+        FROM pg_stat_archiver WHERE last_failed_time > coalesce(last_archived_time, '-infinity');
+      SELECT 'doesn''t let its role finish a log segment: run GRANT EXECUTE ON FUNCTION pg_switch_wal TO ' || quote_ident(current_user)
+        WHERE NOT has_function_privilege('pg_switch_wal()', 'EXECUTE')
+      """;
+
+  static DatabaseSurvey of(Database database, Pin pin)
+      throws BackupException, InterruptedException {
+    database.refusePooler();
+    try (Session session = Session.open(database)) {
+      int version = session.version();
+      if (version < MIN_VERSION) {
+        throw database.refused(
+            "runs PostgreSQL %d: upgrade to %d or later".formatted(version, MIN_VERSION));
+      }
+      // On a standby, rows can appear although the snapshot stays the same.
+      if (session.is("pg_is_in_recovery()")) {
+        throw database.refused("is a standby: connect to the primary");
+      }
+      if (pin == Pin.DUMP) {
+        new PostgresTool(database, version).path("pg_dump");
+      }
+      List<String> refusals =
+          session.run(SLOTS + ";" + (pin == Pin.DUMP ? FOR_DUMPS : FOR_LOG_POSITIONS));
+      refusals.replaceAll(why -> database + " " + why);
+      List<Integer> tables = session.run(TABLES).stream().map(Integer::valueOf).toList();
+      return new DatabaseSurvey(
+          database,
+          session.text(Session.SERVER),
+          database.address() + " " + session.text(IDENTITY),
+          version,
+          tables.getFirst(),
+          tables.getLast(),
+          refusals);
+    }
+  }
+
+  String finding() {
+    return "%s: PostgreSQL %d, %s, %s"
+        .formatted(
+            database,
+            version,
+            Manifest.count(tables, "table"),
+            brakedTables == 0 ? "no brake" : "brake on " + brakedTables);
+  }
+}

@@ -1,0 +1,388 @@
+package cutline.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import cutline.backup.BackupException.Kind;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.VoidDeserializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores topics, records and the groups' positions.
+ *
+ * <p>Every run fences earlier runs, deletes what they have appended, and starts over. So a
+ * partition never holds more than a prefix of the backup's records. That is how a run recognizes
+ * the work of earlier ones: it compares the content, and refuses anything else.
+ */
+final class KafkaRestore implements AutoCloseable {
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  /** Far below the minute after which Kafka aborts a transaction. */
+  private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(5);
+
+  private static final int MIN_BUFFER_SIZE = 4 << 20;
+
+  private final RestoreRun run;
+  private final Kafka kafka;
+  private final Map<String, Manifest.Topic> saved;
+  private final Map<String, TopicSettings.Backlog> backlogs = new HashMap<>();
+  private final TargetTopics topics;
+  private final int brokers;
+  private final String transactionalId;
+  private final KafkaProducer<byte[], byte[]> producer;
+  private final Map<TopicPartition, RecordsToDelete> leftovers = new HashMap<>();
+
+  KafkaRestore(RestoreRun run, Kafka kafka)
+      throws BackupException, IOException, InterruptedException {
+    this.run = run;
+    this.kafka = kafka;
+    saved = run.manifest().topics();
+    topics = new TargetTopics(kafka);
+    brokers = kafka.get(kafka.cluster().nodes(), "Describe on the cluster").size();
+    int bufferSize = Math.toIntExact(Math.max(MIN_BUFFER_SIZE, measureRecords()));
+    // Unrelated applications have other topics, so their restores don't fence each other.
+    transactionalId = "cutline-restore-" + saved.keySet().iterator().next();
+    Map<String, ?> settings =
+        Map.of(
+            "transactional.id",
+            transactionalId,
+            "enable.idempotence",
+            true,
+            "acks",
+            "all",
+            "max.in.flight.requests.per.connection",
+            1,
+            "max.block.ms",
+            Kafka.TIMEOUT.toMillis(),
+            "batch.size",
+            256 << 10,
+            "max.request.size",
+            bufferSize,
+            "buffer.memory",
+            2L * bufferSize);
+    producer =
+        new KafkaProducer<>(
+            kafka.settings(settings), new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  /** Fills in the backlogs, and returns the size of the largest record. */
+  private long measureRecords() throws BackupException, IOException {
+    try (RecordFile file = records()) {
+      for (TopicPartition partition : partitions(saved.keySet())) {
+        TopicSettings.Backlog backlog =
+            backlogs.computeIfAbsent(partition.topic(), _ -> new TopicSettings.Backlog());
+        for (SavedRecord record = file.next(partition);
+            record != null;
+            record = file.next(partition)) {
+          backlog.add(record);
+        }
+      }
+    }
+    LongSummaryStatistics sizes = new LongSummaryStatistics();
+    backlogs.values().forEach(backlog -> sizes.combine(backlog.sizes()));
+    if (sizes.getCount() != run.manifest().inFlight()) {
+      throw run.backup().damaged(RecordFile.NAME, "doesn't match the manifest");
+    }
+    return sizes.getMax();
+  }
+
+  /** Throws unless the restore can work. Changes nothing, apart from fencing earlier runs. */
+  void check() throws BackupException, IOException, InterruptedException {
+    Set<String> names = kafka.topicNames();
+    names.retainAll(saved.keySet());
+    Map<String, TopicDescription> existing = kafka.describe(names);
+    for (var each : saved.entrySet()) {
+      TopicSettings.Backlog backlog = requireNonNull(backlogs.get(each.getKey()));
+      if (existing.get(each.getKey()) instanceof TopicDescription topic) {
+        checkRights(topic);
+        topics.planExisting(topic, each.getValue(), backlog);
+      } else {
+        topics.planNew(each.getKey(), each.getValue(), backlog, brokers);
+      }
+    }
+    topics.apply(true);
+    checkGroups();
+    checkRightsToCommit();
+    fence();
+    findLeftovers(existing);
+  }
+
+  private static void checkRights(TopicDescription topic) throws BackupException {
+    requireRight(topic, AclOperation.READ, "Read");
+    requireRight(topic, AclOperation.WRITE, "Write");
+  }
+
+  private static void requireRight(TopicDescription topic, AclOperation operation, String name)
+      throws BackupException {
+    if (!Kafka.allows(topic.authorizedOperations(), operation)) {
+      throw Kafka.lacks(name + " on topic " + topic.name());
+    }
+  }
+
+  private void checkGroups() throws BackupException, InterruptedException {
+    Set<String> own = run.manifest().groups();
+    for (ConsumerGroup group :
+        ConsumerGroup.discover(
+            kafka, name -> own.contains(name) || !run.target().outsideGroups.contains(name))) {
+      if (own.contains(group.name()) && group.hasMembers()) {
+        throw BackupException.refused(
+            "group %s has members: stop the application, and give Kafka up to a minute to notice"
+                .formatted(group.name()));
+      }
+      for (String topic : group.topics()) {
+        if (saved.get(topic) instanceof Manifest.Topic known
+            && !known.groups().contains(group.name())) {
+          throw BackupException.refused(
+              "group %s reads topic %s, but isn't in the backup, so it would see records twice: delete the group, or list it in \"outside\": {\"groups\": [...]}"
+                  .formatted(group.name(), topic));
+        }
+      }
+    }
+  }
+
+  /** Kafka checks the rights for a commit before it notices that the partition doesn't exist. */
+  private void checkRightsToCommit() throws BackupException, InterruptedException {
+    for (var topic : saved.entrySet()) {
+      var nowhere =
+          Map.of(new TopicPartition(topic.getKey(), Integer.MAX_VALUE), new OffsetAndMetadata(0));
+      for (String group : topic.getValue().groups()) {
+        try {
+          kafka.get(
+              kafka.admin().alterConsumerGroupOffsets(group, nowhere).all(),
+              "Read on group %s and on topic %s".formatted(group, topic.getKey()));
+        } catch (BackupException e) {
+          requireUnknownPartition(e);
+        }
+      }
+    }
+  }
+
+  private void fence() throws BackupException {
+    try {
+      producer.initTransactions();
+    } catch (TimeoutException e) {
+      throw new BackupException(
+          Kind.SERVER,
+          "Kafka can't start a transaction: check that it has as many brokers as transaction.state.log.replication.factor requires",
+          e);
+    } catch (KafkaException e) {
+      BackupException failure = kafka.failed(e);
+      throw failure.getCause() instanceof AuthorizationException
+          ? Kafka.lacks("Write on transactional id " + transactionalId)
+          : failure;
+    }
+  }
+
+  private void findLeftovers(Map<String, TopicDescription> existing)
+      throws BackupException, IOException, InterruptedException {
+    List<TopicPartition> partitions = partitions(existing.keySet());
+    Map<TopicPartition, Long> starts = kafka.startOffsets(partitions);
+    Map<TopicPartition, Long> ends = settledEnds(partitions);
+    try (RecordFile file = records();
+        PartitionReader reader = new PartitionReader(kafka)) {
+      for (TopicPartition partition : partitions) {
+        TopicDescription topic = requireNonNull(existing.get(partition.topic()));
+        boolean hasSurvived =
+            topic.topicId().toString().equals(requireNonNull(saved.get(topic.name())).id());
+        long start = requireNonNull(starts.get(partition));
+        long end = requireNonNull(ends.get(partition));
+        reader.open(partition, start, end);
+        for (var found = reader.next(); found != null; found = reader.next()) {
+          SavedRecord record = file.next(partition);
+          if (record == null
+              || !record.isCopiedBy(found)
+              || (hasSurvived && found.offset() == record.offset())) {
+            throw BackupException.refused(
+                "topic %s is not empty, and may be the only trace of later work: save it and delete it, as in step 4 of docs/backup/runbook.md"
+                    .formatted(topic.name()));
+          }
+        }
+        if (start < end) {
+          requireRight(topic, AclOperation.DELETE, "Delete");
+          leftovers.put(partition, RecordsToDelete.beforeOffset(end));
+        }
+      }
+    }
+  }
+
+  /** Creates the missing topics, and lifts limits. */
+  void prepare() throws BackupException, InterruptedException {
+    topics.apply(false);
+    topics.notes().forEach(run.progress());
+    for (TopicDescription topic :
+        await("the new topics haven't appeared", () -> kafka.describe(saved.keySet())).values()) {
+      checkRights(topic);
+    }
+  }
+
+  void restore() throws BackupException, IOException, InterruptedException {
+    kafka.get(kafka.admin().deleteRecords(leftovers).all(), "Delete on the topics");
+    append();
+    Map<String, Map<TopicPartition, Long>> positions = verifyRecords();
+    commit(positions);
+    checkGroups(); // A member may have joined meanwhile.
+    run.progress()
+        .accept(
+            "Restored and verified %s, and the positions of %s."
+                .formatted(
+                    Manifest.count(run.manifest().inFlight(), "record"),
+                    Manifest.count(positions.size(), "group")));
+  }
+
+  /** Commits in a transaction, so that a fenced run can't overwrite a later run's positions. */
+  private void commit(Map<String, Map<TopicPartition, Long>> positions)
+      throws BackupException, InterruptedException {
+    Map<String, List<TopicPartition>> subscriptions = new HashMap<>();
+    producer.beginTransaction();
+    positions.forEach((group, own) -> {
+      Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+      own.forEach((partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset)));
+      var settings = kafka.settings(Map.of("group.id", group, "enable.auto.commit", false));
+      try (var member =
+          new KafkaConsumer<>(settings, new VoidDeserializer(), new VoidDeserializer())) {
+        producer.sendOffsetsToTransaction(offsets, member.groupMetadata());
+      }
+      subscriptions.put(group, List.copyOf(own.keySet()));
+    });
+    producer.commitTransaction();
+    await(
+        "a consumer has changed the restored offsets: stop the application, and restore again",
+        () -> kafka.stableOffsets(subscriptions).equals(positions) ? positions : null);
+  }
+
+  private void append() throws IOException {
+    try (RecordFile file = records()) {
+      for (SavedRecord record = file.next(); record != null; ) {
+        producer.beginTransaction();
+        long start = System.nanoTime();
+        for (;
+            record != null && System.nanoTime() - start < COMMIT_INTERVAL.toNanos();
+            record = file.next()) {
+          var _ = producer.send(record.copy()); // The commit reports any failure.
+        }
+        producer.commitTransaction();
+      }
+    }
+  }
+
+  /**
+   * Reads all records back, and returns the groups' new positions. Those can't be calculated,
+   * because both the old and the new offsets have gaps.
+   */
+  private Map<String, Map<TopicPartition, Long>> verifyRecords()
+      throws BackupException, IOException, InterruptedException {
+    List<TopicPartition> partitions = partitions(saved.keySet());
+    Map<TopicPartition, Long> ends = settledEnds(partitions);
+    Map<TopicPartition, Long> starts = kafka.startOffsets(partitions);
+    Map<String, Map<TopicPartition, Long>> positions = new TreeMap<>();
+    try (RecordFile file = records();
+        PartitionReader reader = new PartitionReader(kafka)) {
+      for (TopicPartition partition : partitions) {
+        Map<String, Long> groups =
+            requireNonNull(saved.get(partition.topic()))
+                .partitions()
+                .get(partition.partition())
+                .groups();
+        BiConsumer<Long, Long> moved =
+            (before, now) ->
+                groups.forEach((group, position) -> {
+                  if (before >= position) {
+                    positions
+                        .computeIfAbsent(group, _ -> new HashMap<>())
+                        .putIfAbsent(partition, now);
+                  }
+                });
+        long end = requireNonNull(ends.get(partition));
+        reader.open(partition, requireNonNull(starts.get(partition)), end);
+        SavedRecord record = file.next(partition);
+        for (var found = reader.next(); found != null || record != null; found = reader.next()) {
+          if (found == null || record == null || !record.isCopiedBy(found)) {
+            throw BackupException.refused(
+                "topic %s was changed during the restore: stop its producers, and restore again"
+                    .formatted(partition.topic()));
+          }
+          moved.accept(record.offset(), found.offset());
+          record = file.next(partition);
+        }
+        moved.accept(Long.MAX_VALUE, end);
+      }
+    }
+    return positions;
+  }
+
+  /** A transaction's end reaches its partitions shortly after it is acknowledged. */
+  private Map<TopicPartition, Long> settledEnds(List<TopicPartition> partitions)
+      throws BackupException, InterruptedException {
+    EndOffsets ends = new EndOffsets(kafka, partitions);
+    return await(
+        "a producer is still writing to the topics: stop it",
+        () -> {
+          ends.read();
+          return ends.readAgain().isEmpty() ? ends.ends() : null;
+        });
+  }
+
+  private interface Poll<T> {
+    @Nullable T result() throws BackupException, InterruptedException;
+  }
+
+  private static <T> T await(String otherwise, Poll<T> poll)
+      throws BackupException, InterruptedException {
+    for (long start = System.nanoTime();
+        System.nanoTime() - start < Kafka.TIMEOUT.toNanos();
+        Thread.sleep(POLL_INTERVAL)) {
+      try {
+        if (poll.result() instanceof T result) {
+          return result;
+        }
+      } catch (BackupException e) { // Not every broker knows a new topic at once.
+        requireUnknownPartition(e);
+      }
+    }
+    throw new BackupException(Kind.SERVER, otherwise);
+  }
+
+  private static void requireUnknownPartition(BackupException e) throws BackupException {
+    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+      throw e;
+    }
+  }
+
+  private List<TopicPartition> partitions(Set<String> names) {
+    return names.stream()
+        .sorted()
+        .flatMap(name ->
+            Kafka.partitions(name, requireNonNull(saved.get(name)).partitions().size()).stream())
+        .toList();
+  }
+
+  private RecordFile records() throws IOException {
+    return new RecordFile(run.backup().file(RecordFile.NAME));
+  }
+
+  @Override
+  public void close() {
+    producer.close(Duration.ZERO);
+  }
+}

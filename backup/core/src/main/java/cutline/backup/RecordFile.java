@@ -1,0 +1,89 @@
+package cutline.backup;
+
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The records in flight: gzipped lines of JSON, ordered by topic, partition and offset. */
+final class RecordFile implements Closeable {
+
+  static final String NAME = "records.ndjson.gz";
+  private static final int BUFFER_SIZE = 1 << 16;
+
+  private final InputStream in;
+  private final MappingIterator<SavedRecord> records;
+  private @Nullable SavedRecord next;
+
+  /** Copies the records from Kafka, and returns their number. */
+  static long write(Path file, Kafka kafka, Map<String, Manifest.Topic> topics)
+      throws BackupException, IOException {
+    long count = 0;
+    ObjectWriter json = JsonMapper.shared().writerFor(SavedRecord.class);
+    try (PartitionReader reader = new PartitionReader(kafka);
+        OutputStream plain = Files.newOutputStream(file);
+        OutputStream out =
+            new BufferedOutputStream(new GZIPOutputStream(plain, BUFFER_SIZE), BUFFER_SIZE)) {
+      for (var topic : new TreeMap<>(topics).entrySet()) {
+        List<Manifest.Partition> partitions = topic.getValue().partitions();
+        for (int i = 0; i < partitions.size(); i++) {
+          reader.open(
+              new TopicPartition(topic.getKey(), i),
+              partitions.get(i).from(),
+              partitions.get(i).end());
+          for (var record = reader.next(); record != null; record = reader.next()) {
+            out.write(json.writeValueAsBytes(SavedRecord.of(record)));
+            out.write('\n');
+            count++;
+          }
+        }
+      }
+    }
+    return count;
+  }
+
+  RecordFile(Path file) throws IOException {
+    in = new GZIPInputStream(Files.newInputStream(file), BUFFER_SIZE);
+    records = JsonMapper.shared().readerFor(SavedRecord.class).readValues(in);
+    next();
+  }
+
+  /** Returns the next record; {@code null} at the end of the file. */
+  @Nullable SavedRecord next() {
+    SavedRecord record = next;
+    next = records.hasNextValue() ? records.nextValue() : null;
+    return record;
+  }
+
+  /** Skips earlier partitions, and returns this one's next record; {@code null} at its end. */
+  @Nullable SavedRecord next(TopicPartition partition) {
+    for (; next != null; next()) {
+      int order =
+          next.topic().equals(partition.topic())
+              ? next.partition() - partition.partition()
+              : next.topic().compareTo(partition.topic());
+      if (order >= 0) {
+        return order == 0 ? next() : null;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public void close() throws IOException {
+    in.close();
+  }
+}

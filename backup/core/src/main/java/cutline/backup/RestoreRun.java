@@ -1,0 +1,44 @@
+package cutline.backup;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Restores a verified backup. All targets are checked before any is written to. */
+record RestoreRun(
+    Backup backup, Manifest manifest, Configuration target, Consumer<String> progress) {
+
+  void run(Kafka kafka) throws BackupException, IOException, InterruptedException {
+    if (!target.databases.keySet().equals(manifest.databases().keySet())) {
+      throw BackupException.refused(
+          "\"databases\" must have the same names as the backup: "
+              + String.join(", ", manifest.databases().keySet()));
+    }
+    if (!manifest.topics().isEmpty() && target.kafka.isEmpty()) {
+      throw BackupException.refused("the backup has topics, so the configuration needs \"kafka\"");
+    }
+    List<DatabaseRestore> databases = new ArrayList<>();
+    Map<String, Database> places = new HashMap<>();
+    for (Database database : target.databases.values()) {
+      DatabaseRestore restore = new DatabaseRestore(this, database);
+      if (places.put(restore.check() + database.dbname(), database) instanceof Database same) {
+        throw database.refused("is the same as %s: correct its url".formatted(same));
+      }
+      databases.add(restore);
+    }
+    if (manifest.topics().isEmpty()) {
+      Parallel.each(databases, DatabaseRestore::restore);
+      return;
+    }
+    try (KafkaRestore topics = new KafkaRestore(this, kafka)) {
+      topics.check();
+      // Kafka reports the rights on a topic only once it exists, so this comes first.
+      topics.prepare();
+      Parallel.each(databases, DatabaseRestore::restore);
+      topics.restore();
+    }
+  }
+}

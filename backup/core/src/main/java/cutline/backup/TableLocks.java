@@ -1,0 +1,52 @@
+package cutline.backup;
+
+/**
+ * Locks all tables in a database, so that none can be truncated or rewritten before a dump has
+ * started. Otherwise, a table that had rows at the time of the cut could be empty in the dump.
+ */
+record TableLocks(Session session, LockWatch watch) implements AutoCloseable {
+
+  private static final String LOCK_STATEMENT =
+      """
+      SELECT 'LOCK TABLE ' || string_agg(oid::regclass::text, ', ') || ' IN ACCESS SHARE MODE'
+      FROM %s WHERE relkind IN ('r', 'p')
+      """
+          .formatted(DatabaseSurvey.RELATIONS);
+
+  /** Call this before the cut. */
+  static TableLocks take(Database database) throws BackupException {
+    Session session = Session.open(database);
+    LockWatch watch = null;
+    try {
+      // Look for tables first, because the transaction must not have a snapshot yet.
+      String lock = session.text(LOCK_STATEMENT);
+      session.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = '5s'");
+      watch = new LockWatch(database);
+      session.run(lock);
+      return new TableLocks(session, watch);
+    } catch (BackupException e) {
+      session.close();
+      if (watch != null) {
+        watch.close();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Continues with the state of an exported snapshot, and also locks tables that were created after
+   * {@link #take}.
+   *
+   * @return a new name for the snapshot, which is valid until these locks are closed
+   */
+  String use(String snapshot) throws BackupException {
+    session.run("SET TRANSACTION SNAPSHOT " + Session.literal(snapshot));
+    session.run(session.text(LOCK_STATEMENT));
+    return session.text("SELECT pg_export_snapshot()");
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}

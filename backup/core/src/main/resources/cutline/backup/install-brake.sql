@@ -1,0 +1,38 @@
+-- Installs Cutline's brake on all tables that you own. Run it outside a transaction, and again after
+-- you add tables. It locks one table at a time. If a lock times out, run it again.
+DO $install$
+DECLARE
+  target regclass;
+BEGIN
+  IF to_regproc('cutline_brake.wait') IS NULL THEN
+    CREATE SCHEMA cutline_brake;
+    GRANT USAGE ON SCHEMA cutline_brake TO PUBLIC;
+    -- Waits while a backup holds the advisory lock whose key is "cutline" in ASCII.
+    CREATE FUNCTION cutline_brake.wait() RETURNS trigger LANGUAGE plpgsql AS $wait$
+    BEGIN
+      IF pg_catalog.pg_try_advisory_lock_shared(27995165589859941)
+          AND pg_catalog.pg_advisory_unlock_shared(27995165589859941) THEN
+        RETURN NULL;
+      END IF;
+      BEGIN
+        PERFORM pg_catalog.set_config('lock_timeout', '400', true);
+        PERFORM pg_catalog.pg_advisory_xact_lock_shared(27995165589859941);
+        RAISE lock_not_available; -- Rolling back this block undoes the lock and the timeout.
+      EXCEPTION WHEN lock_not_available THEN
+        RETURN NULL;
+      END;
+    END $wait$;
+  END IF;
+  FOR target IN
+    SELECT oid FROM pg_class c
+    WHERE relkind IN ('r', 'p') AND pg_has_role(relowner, 'USAGE')
+      AND relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'
+      AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
+      AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'cutline_brake')
+  LOOP
+    SET LOCAL lock_timeout = '2s';
+    EXECUTE format('CREATE TRIGGER cutline_brake BEFORE INSERT OR UPDATE OR DELETE ON %s
+      FOR EACH STATEMENT EXECUTE FUNCTION cutline_brake.wait()', target);
+    COMMIT;
+  END LOOP;
+END $install$;

@@ -1,0 +1,14 @@
+-- Removes Cutline's brake. Run it as the tables' owner, outside a transaction. It locks one table at
+-- a time. If a lock times out, run it again.
+DO $remove$
+DECLARE
+  target regclass;
+BEGIN
+  FOR target IN SELECT tgrelid FROM pg_trigger WHERE tgname = 'cutline_brake' LOOP
+    SET LOCAL lock_timeout = '2s';
+    EXECUTE format('DROP TRIGGER cutline_brake ON %s', target);
+    COMMIT;
+  END LOOP;
+  DROP FUNCTION IF EXISTS cutline_brake.wait();
+  DROP SCHEMA IF EXISTS cutline_brake;
+END $remove$;

@@ -1,0 +1,266 @@
+package cutline.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.backup.BackupException.Kind;
+import cutline.servers.KafkaCluster;
+import cutline.servers.PostgresCluster;
+import cutline.services.BranchService;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Prints the figures for backups in the docs. Run it on an idle machine, with PostgreSQL installed.
+ */
+class BackupBenchmark {
+
+  private static final Duration CELL_TIME = Duration.ofSeconds(3);
+
+  @TempDir private Path directory;
+
+  /** Adds a network's delay. Reading groups takes two round trips, but only once per attempt. */
+  private record Distant(DoubleCollect.Source source, int millis) implements DoubleCollect.Source {
+    @Override
+    public void read() throws BackupException, InterruptedException {
+      Thread.sleep(millis);
+      source.read();
+    }
+
+    @Override
+    public Set<String> readAgain() throws BackupException, InterruptedException {
+      Thread.sleep(source instanceof GroupOffsets ? 2L * millis : millis);
+      return source.readAgain();
+    }
+  }
+
+  /** The bank has three servers and a broker. Further databases share these servers. */
+  @Test
+  void timeToACut() throws Exception {
+    try (KafkaCluster cluster = new KafkaCluster(1, "");
+        BankServers servers = new BankServers(cluster, "", "A", "B", "C")) {
+      Configuration configuration = servers.source();
+      for (int databases : List.of(3, 10, 30)) {
+        for (int i = configuration.databases.size(); i < databases; i++) {
+          PostgresCluster server = List.copyOf(servers.servers.values()).get(i % 3);
+          server.create("more" + i);
+          configuration.databases.put(
+              "more" + i,
+              Database.parse("more" + i, server.url("more" + i, PostgresCluster.BACKUP)));
+        }
+        try (Kafka kafka = new Kafka(configuration);
+            Cut cut = new Cut(Survey.of(configuration, kafka, Pin.DUMP), kafka)) {
+          for (int interval : List.of(64, 28, 12, 5)) {
+            try (var _ =
+                servers.bank.start(
+                    new BranchService.Pace(2, Duration.ofMillis(interval), Duration.ZERO))) {
+              Thread.sleep(2_000);
+              double rate = commitsPerSecond(servers);
+              System.out.printf(
+                  "| %d databases | %.0f commits/s | %s | %s | %s |%n",
+                  databases, rate, cell(cut, 0), cell(cut, 1), cell(cut, 2));
+            }
+          }
+        }
+      }
+    }
+  }
+
+  /** Returns the mean time to a cut, including the time of a search that found none. */
+  private static String cell(Cut cut, int roundTrip) throws Exception {
+    var sources =
+        cut.sources().stream()
+            .<DoubleCollect.Source>map(source -> new Distant(source, roundTrip))
+            .toList();
+    long searched = 0;
+    int found = 0;
+    while (found < 20 && searched < CELL_TIME.toNanos()) {
+      Thread.sleep(30); // Don't find the same quiet moment twice.
+      long start = System.nanoTime();
+      try {
+        new DoubleCollect(sources, new Brake(List.of())).find(CELL_TIME.minusNanos(searched));
+        found++;
+      } catch (BackupException e) {
+        assertThat(e.kind()).isEqualTo(Kind.BUSY);
+      }
+      searched += System.nanoTime() - start;
+    }
+    return found == 0 ? "none" : "%d ms (%d cuts)".formatted(searched / found / 1_000_000, found);
+  }
+
+  private static double commitsPerSecond(BankServers servers) throws Exception {
+    Callable<Long> commits =
+        () ->
+            servers.everywhere("SELECT pg_snapshot_xmax(pg_current_snapshot())").stream()
+                .mapToLong(Long::parseLong)
+                .sum();
+    long before = commits.call();
+    long start = System.nanoTime();
+    Thread.sleep(1_500);
+    return (commits.call() - before) * 1e9 / (System.nanoTime() - start);
+  }
+
+  /**
+   * Times an extra customer's commits while a cut is searched, and for as long again without one.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void effectOnCommits(boolean isBraked) throws Exception {
+    try (KafkaCluster cluster = new KafkaCluster(1, "");
+        BankServers servers = new BankServers(cluster, "", "A", "B", "C");
+        Kafka kafka = new Kafka(servers.source());
+        Session customer =
+            Fixture.session(
+                servers.servers.firstEntry().getValue().url("bank", PostgresCluster.OWNER));
+        var _ =
+            servers.bank.start(
+                new BranchService.Pace(2, Duration.ofMillis(isBraked ? 0 : 14), Duration.ZERO))) {
+      servers.everywhere(isBraked ? Brake.installScript() : "");
+      Thread.sleep(3_000);
+      System.out.printf("brake %b, %.0f commits/s%n", isBraked, commitsPerSecond(servers));
+      Map<String, List<Double>> millis = new TreeMap<>();
+      Function<String, List<Double>> series =
+          name -> millis.computeIfAbsent(name, _ -> new ArrayList<>());
+      try (Cut cut = new Cut(Survey.of(servers.source(), kafka, Pin.DUMP), kafka)) {
+        for (long begin = System.nanoTime(); System.nanoTime() - begin < 30e9; ) {
+          FutureTask<String> search = new FutureTask<>(() -> cut.find(Fixture.TIMEOUT));
+          long start = System.nanoTime();
+          Thread.ofPlatform().start(search);
+          List<Double> during = commits(customer, search::isDone);
+          long end = System.nanoTime();
+          search.get();
+          series.apply("search").add((end - start) / 1e6);
+          series.apply("commit during a search").addAll(during);
+          series.apply("slowest commit of a search").add(Collections.max(during));
+          series
+              .apply("commit between searches")
+              .addAll(commits(customer, () -> System.nanoTime() - end > end - start));
+        }
+      }
+      millis.forEach((name, values) -> print(name + ", ms", values));
+    }
+  }
+
+  private static List<Double> commits(Session customer, BooleanSupplier isDone) throws Exception {
+    List<Double> millis = new ArrayList<>();
+    do {
+      long start = System.nanoTime();
+      customer.run("UPDATE account SET balance = balance WHERE id = 0");
+      millis.add((System.nanoTime() - start) / 1e6);
+      Thread.sleep(8);
+    } while (!isDone.getAsBoolean());
+    return millis;
+  }
+
+  /** Without fsync, pgbench is bound by the processor, which is the worst case for triggers. */
+  @Test
+  void costOfTheIdleBrake() throws Exception {
+    Fixture app = new Fixture();
+    String url = Fixture.postgres().url(app.name, PostgresCluster.OWNER);
+    start("pgbench", "-iq", "-s4", url).assertSucceeds();
+    List<Double> ratios = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      double[] rates = new double[2];
+      for (int braked : List.of(i % 2, 1 - i % 2)) {
+        app.sql(braked == 1 ? Brake.installScript() : Brake.removeScript());
+        rates[braked] =
+            Double.parseDouble(
+                start("pgbench", "-c4", "-T1", url).readUntil("tps").split(" ", -1)[2]);
+      }
+      ratios.add(rates[1] / rates[0]);
+    }
+    print("pgbench's rate with the idle brake / without", ratios);
+  }
+
+  /** Cutline's time includes the start of its JVM. */
+  @Test
+  void aGigabyte() throws Exception {
+    Map<String, String> urls = new TreeMap<>();
+    for (int i = 0; i < 3; i++) {
+      Fixture app = new Fixture();
+      app.sql(
+          "CREATE TABLE bulk AS SELECT i, repeat(md5(i::text), 8) FROM generate_series(1, 1150000) i; SELECT count(*) FROM bulk");
+      app.sql("VACUUM bulk");
+      urls.put(app.name, Fixture.postgres().url(app.name, PostgresCluster.BACKUP));
+    }
+    for (int i = 0; i < 3; i++) {
+      long start = System.nanoTime();
+      List<Child> dumps = new ArrayList<>();
+      for (var each : urls.entrySet()) {
+        dumps.add(
+            start("pg_dump", "-Fc", "--file=" + directory.resolve(each.getKey()), each.getValue()));
+      }
+      for (Child dump : dumps) {
+        dump.assertSucceeds();
+      }
+      double plain = (System.nanoTime() - start) / 1e9;
+      double own = seconds("take", Fixture.json(urls, ""), directory);
+      System.out.printf(
+          "1 GB: pg_dump %.1f s, Cutline %.1f s, ratio %.2f%n", plain, own, own / plain);
+    }
+  }
+
+  @Test
+  void aMillionRecordsIn256Megabytes() throws Exception {
+    Fixture app = new Fixture();
+    app.createTopic(app.name, 4, Map.of());
+    try (var producer = Fixture.producer(Map.of("batch.size", 256 << 10))) {
+      for (int i = 0; i < 1_000_000; i++) {
+        var _ =
+            producer.send(
+                new ProducerRecord<>(app.name, "key " + i, "%010d".formatted(i).repeat(50)));
+      }
+    }
+    double take = seconds("take", app.json(app.name, PostgresCluster.BACKUP, "reader"), directory);
+    Backup backup = Backup.list(directory).getFirst();
+    Fixture.deleteTopics(app.name);
+    double restore =
+        seconds(
+            "restore",
+            app.json(app.copy, PostgresCluster.SUPERUSER, "restorer"),
+            backup.directory());
+    System.out.printf(
+        "%,d records of 500 bytes: take %.1f s, restore %.1f s%n",
+        backup.manifest().inFlight(), take, restore);
+  }
+
+  private static double seconds(Object... arguments) throws Exception {
+    long start = System.nanoTime();
+    Child.start(arguments).assertSucceeds();
+    return (System.nanoTime() - start) / 1e9;
+  }
+
+  private static Child start(String... command) throws IOException {
+    command[0] = PostgresCluster.installed().orElseThrow().resolve(command[0]).toString();
+    return new Child(PostgresCluster.program(List.of(command)).start());
+  }
+
+  private static void print(String name, List<Double> values) {
+    List<Double> sorted = values.stream().sorted().toList();
+    IntFunction<Double> percentile = percent -> sorted.get(sorted.size() * percent / 100);
+    System.out.printf(
+        "  %s: median %.3f, quartiles %.3f to %.3f, p99 %.3f, n = %d%n",
+        name,
+        percentile.apply(50),
+        percentile.apply(25),
+        percentile.apply(75),
+        percentile.apply(99),
+        sorted.size());
+  }
+}

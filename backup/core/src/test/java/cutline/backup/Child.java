@@ -1,0 +1,88 @@
+package cutline.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.servers.PostgresCluster;
+import cutline.services.BranchService;
+import cutline.services.ServiceBank;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A process that tests can kill or freeze. */
+record Child(Process process) implements AutoCloseable {
+
+  static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+  /** Starts {@link #main} with a heap of 256 MB. */
+  static Child start(Object... arguments) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                JAVA,
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Child.class.getName()));
+    Stream.of(arguments).map(Object::toString).forEach(command::add);
+    return new Child(PostgresCluster.program(command).start());
+  }
+
+  static void main(String[] arguments) throws Exception {
+    try {
+      switch (arguments[0]) {
+        case "take" ->
+            Backup.take(
+                Configuration.parse(arguments[1]),
+                Path.of(arguments[2]),
+                Pin.DUMP,
+                System.out::println);
+        case "restore" ->
+            new Backup(Path.of(arguments[2]))
+                .restore(Configuration.parse(arguments[1]), false, System.out::println);
+        default -> {
+          ServiceBank bank = JsonMapper.shared().readValue(arguments[1], ServiceBank.class);
+          try (var _ = new BranchService(bank, arguments[2], BankServers.CALM)) {
+            System.in.readAllBytes(); // Ends when the test does.
+          }
+        }
+      }
+    } catch (BackupException e) {
+      System.out.println(e.getMessage());
+      System.exit(2);
+    }
+  }
+
+  /**
+   * Reads up to a line that starts with {@code start}, or to the end, and returns the last line.
+   */
+  String readUntil(String start) throws IOException {
+    String last = "";
+    while (!last.startsWith(start)
+        && process.inputReader(UTF_8).readLine() instanceof String line) {
+      last = line;
+    }
+    return last;
+  }
+
+  void assertSucceeds() throws Exception {
+    String output = process.inputReader(UTF_8).readAllAsString();
+    assertThat(process.waitFor()).as(output).isZero();
+  }
+
+  void signal(String name) throws Exception {
+    new ProcessBuilder("sh", "-c", "kill -%s %d".formatted(name, process.pid())).start().waitFor();
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}

@@ -1,0 +1,7 @@
+module cutline.servers {
+  requires transitive java.sql;
+  requires org.tukaani.xz;
+  requires static org.jspecify;
+
+  exports cutline.servers;
+}

@@ -1,8 +1,0 @@
-module cutline.servers {
-  requires transitive java.sql;
-  requires com.zaxxer.hikari;
-  requires org.tukaani.xz;
-  requires static org.jspecify;
-
-  exports cutline.servers;
-}

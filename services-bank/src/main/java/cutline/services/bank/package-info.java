@@ -1,5 +1,0 @@
-/** A sample bank built from services, for the demo, tests and benchmarks. */
-@NullMarked
-package cutline.services.bank;
-
-import org.jspecify.annotations.NullMarked;
