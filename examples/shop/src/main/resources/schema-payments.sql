@@ -1,0 +1,1 @@
+CREATE TABLE IF NOT EXISTS payments (id uuid PRIMARY KEY, dollars bigint NOT NULL);
