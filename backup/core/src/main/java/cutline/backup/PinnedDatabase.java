@@ -14,26 +14,27 @@ final class PinnedDatabase implements DoubleCollect.Source {
       "ROLLBACK AND CHAIN; SELECT pg_current_snapshot(), pg_current_wal_insert_lsn()";
 
   /**
-   * Looks for prepared transactions before the second snapshot, or one could commit unnoticed in
-   * between. Then asks whether a transaction has ended since the first snapshot. A rollback is
-   * harmless, unless the transaction may have been prepared: a recovery would bring that one back.
+   * Asks whether a transaction has ended since a snapshot. A rollback is harmless, unless the transaction
+   * may have been prepared: a recovery would bring that one back. Planning takes longer than running, so
+   * it is done once.
    */
-  private static final String PROBE =
+  private static final String PREPARE =
       """
-      SELECT EXISTS (SELECT FROM pg_prepared_xact() WHERE dbid = %2$s);
-      SELECT set_config('cutline.second', pg_current_snapshot()::text, true);
-      SELECT EXISTS (
-        SELECT FROM CAST(current_setting('cutline.second') AS pg_snapshot) later, LATERAL (
-          SELECT pg_snapshot_xip('%1$s') UNION ALL SELECT generate_series(
-            pg_snapshot_xmax('%1$s')::text::bigint, pg_snapshot_xmax(later)::text::bigint - 1)::text::xid8) t (id)
-        WHERE pg_visible_in_snapshot(id, later)
+      SET default_transaction_isolation = 'read committed'; SET plan_cache_mode = force_generic_plan;
+      PREPARE has_prepared AS SELECT EXISTS (SELECT FROM pg_prepared_xacts WHERE database = current_database());
+      PREPARE has_moved (pg_snapshot) AS SELECT EXISTS (
+        SELECT FROM (SELECT pg_snapshot_xip($1) UNION ALL SELECT generate_series(pg_snapshot_xmax($1)::text::bigint,
+          pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1)::text::xid8) t (id)
+        WHERE pg_visible_in_snapshot(id, pg_current_snapshot())
           AND (pg_xact_status(id) IS DISTINCT FROM 'aborted' OR current_setting('max_prepared_transactions') <> '0'))
       """;
+
+  /** In the other order, a prepared transaction could commit unnoticed in between. */
+  private static final String PROBE = "EXECUTE has_prepared; EXECUTE has_moved('%s')";
 
   private final Session pin;
   private final Session probe;
   private final String server;
-  private final String oid;
   private String snapshot = "";
   private String lsn = "";
 
@@ -45,8 +46,7 @@ final class PinnedDatabase implements DoubleCollect.Source {
       throw pin.database()
           .refused("leads to more than one server: connect to the primary directly");
     }
-    oid = probe.text("SELECT oid FROM pg_database WHERE datname = current_database()");
-    probe.run("SET default_transaction_isolation = 'read committed'");
+    probe.run(PREPARE);
     // If this process freezes, its snapshot must not hold back vacuum forever.
     pin.run("SET idle_in_transaction_session_timeout = '2min'");
     pin.run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
@@ -61,7 +61,7 @@ final class PinnedDatabase implements DoubleCollect.Source {
 
   @Override
   public Set<String> readAgain() throws BackupException {
-    List<String> answers = probe.run(PROBE.formatted(snapshot, oid));
+    List<String> answers = probe.run(PROBE.formatted(snapshot));
     if (answers.getFirst().equals("t")) { // A dump would leave it out.
       return Set.of(pin.database() + " had a prepared transaction");
     }
