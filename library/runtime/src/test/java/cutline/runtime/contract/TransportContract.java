@@ -120,17 +120,17 @@ public abstract class TransportContract {
       }
       pair.dialed().connection().send(batch);
     }
-    assertArrived(pair.accepted(), 10_000);
+    assertArrived(pair.accepted(), 10_000, true);
     pair.assertPromisesKept();
   }
 
-  private void assertArrived(End end, int count) {
+  private void assertArrived(End end, int count, boolean startsConnection) {
     BitSet arrived = new BitSet();
     for (int i = 0; i < count; i++) {
       int number = ByteBuffer.wrap(end.take()).getInt();
       assertThat(arrived.get(number)).as(number + " has arrived before").isFalse();
       arrived.set(number);
-      if (i == 0 || order() == ChannelOrder.FIFO) {
+      if ((i == 0 && startsConnection) || order() == ChannelOrder.FIFO) {
         assertThat(number).isEqualTo(i);
       }
     }
@@ -331,6 +331,7 @@ public abstract class TransportContract {
   @Test
   void pausedReadingDelaysFramesButLosesNone() throws Exception {
     Pair paused = connect();
+    roundTrips(paused, 1); // A server closes a connection whose first frame is late.
     accept("C", End::new);
     Pair other = dial("C", End::new);
     paused.accepted().connection().pauseReading();
@@ -349,7 +350,7 @@ public abstract class TransportContract {
     assertThat(paused.dialed().takeText()).isEqualTo("writing goes on");
 
     paused.accepted().connection().resumeReading();
-    assertArrived(paused.accepted(), 500);
+    assertArrived(paused.accepted(), 500, false);
     paused.assertPromisesKept();
   }
 
