@@ -48,7 +48,7 @@ launch_build() (
     done
     if [ -n "$unreachable" ]; then
       echo "${0##*/}: a download failed: $unreachable"
-      echo "Check your network. Behind a proxy, Maven needs its own settings: see docs/platforms.md#behind-a-proxy"
+      echo "Check your network. Behind a proxy, Maven needs its own settings: see docs/use/platforms.md#behind-a-proxy"
       exit 4
     fi
     printf '%s' "$output"
@@ -74,7 +74,7 @@ launch_prepare() {
 launch() {
   launch_prepare java
   # Long-running commands use the optimizing compiler. Their files hold a bank's state, so only this
-  # user may read them. All other commands start faster with the quick compiler (docs/benchmarks.md).
+  # user may read them. All other commands start faster with the quick compiler (docs/internals/benchmarks.md).
   case ${1:-} in
     branch | controller | client | demo | simulate) umask 077 ;;
     *) launch_compiler=-XX:TieredStopAtLevel=1 ;;

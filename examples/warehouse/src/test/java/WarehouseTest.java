@@ -83,7 +83,7 @@ class WarehouseTest {
 
   @Test
   void theLibraryGuideShowsThisCode() throws Exception {
-    String document = Files.readString(Path.of("../../docs/library.md"));
+    String document = Files.readString(Path.of("../../docs/use/library.md"));
     String code = Files.readString(Path.of("src/main/java/Warehouse.java"));
     Matcher block = Pattern.compile("(?s)```java\n(.*?)```").matcher(document);
     assertThat(block.find()).isTrue();

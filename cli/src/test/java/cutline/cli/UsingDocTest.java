@@ -27,15 +27,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that the programs print what docs/using.md shows. The HTML comment before each transcript
- * names the processes that must be running. The test types each line that starts with a prompt. All
- * other lines must appear in the same order, but may contain different numbers and names. Lines
- * about channels are skipped, because they differ in each run.
+ * Checks that the programs print what docs/use/bank.md shows. The HTML comment before each
+ * transcript names the processes that must be running. The test types each line that starts with a
+ * prompt. All other lines must appear in the same order, but may contain different numbers and
+ * names. Lines about channels are skipped, because they differ in each run.
  */
 @Tag("long")
 class UsingDocTest {
 
-  private static final Path DOCUMENT = Path.of("../docs/using.md");
+  private static final Path DOCUMENT = Path.of("../docs/use/bank.md");
   private static final Pattern TRANSCRIPT =
       Pattern.compile("<!-- (\\w+) -->\n```\n\\$ (.*)\n((?s:.*?))```\n");
 

@@ -48,7 +48,7 @@ public record Report(Grade grade) {
     } else {
       lines.add(
           "A bank with any protocol can log its events for `cutline check`: see "
-              + "docs/teaching.md#your-own-system");
+              + "docs/teach/guide.md#your-own-system");
     }
     grade.notes().forEach(note -> lines.add("Note: " + note));
     lines.add(summary());

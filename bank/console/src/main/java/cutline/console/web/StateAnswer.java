@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The response to {@code GET /api/state} (docs/console.md). */
+/** The response to {@code GET /api/state} (docs/internals/console.md). */
 record StateAnswer(
     String run,
     String log,

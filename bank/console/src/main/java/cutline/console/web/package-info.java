@@ -1,5 +1,5 @@
 /**
- * The console's HTTP server (docs/console.md). Requests may be hostile, so {@link
+ * The console's HTTP server (docs/internals/console.md). Requests may be hostile, so {@link
  * cutline.console.web.AccessControl} checks each request before any other class sees it.
  */
 @NullMarked
