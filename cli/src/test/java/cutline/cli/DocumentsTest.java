@@ -10,6 +10,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -21,7 +22,7 @@ import picocli.CommandLine;
 class DocumentsTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
+  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
   private static final Pattern CLASS = Pattern.compile("`([A-Z][A-Za-z0-9]+Test)`");
 
   private static final Pattern COMMAND =
@@ -30,7 +31,7 @@ class DocumentsTest {
   private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]*");
 
   private static List<Path> documents() throws IOException {
-    return files("[^/]+\\.md", "docs/.+\\.md");
+    return files(".+\\.md");
   }
 
   @Test
@@ -45,7 +46,11 @@ class DocumentsTest {
       Matcher link = LINK.matcher(Files.readString(document));
       while (link.find()) {
         links++;
-        assertThat(document.resolveSibling(link.group(1))).as("linked in %s", document).exists();
+        Path target = link.group(1).isEmpty() ? document : document.resolveSibling(link.group(1));
+        assertThat(target).as("linked in %s", document).exists();
+        if (link.group(2) != null) {
+          assertThat(anchors(target)).as("linked in %s", document).contains(link.group(2));
+        }
       }
     }
     assertThat(links).isGreaterThan(10);
@@ -94,6 +99,15 @@ class DocumentsTest {
         }
       }
     }
+  }
+
+  /** Returns the anchors that GitHub derives from a document's headings. */
+  private static List<String> anchors(Path document) throws IOException {
+    return Files.readAllLines(document).stream()
+        .filter(line -> line.startsWith("#"))
+        .map(line -> line.toLowerCase(Locale.ROOT).replaceAll("^#+ |[^\\w -]", ""))
+        .map(heading -> heading.replace(' ', '-'))
+        .toList();
   }
 
   private static List<Path> sources(String... modules) throws IOException {
