@@ -62,13 +62,20 @@ public final class BranchService implements AutoCloseable {
 
   /** Starts the branch. */
   public BranchService(ServiceBank bank, String name, Pace pace) {
+    this(bank, name, pace, true);
+  }
+
+  /** Unless the branch {@code relays} its outbox to Kafka, another program has to. */
+  public BranchService(ServiceBank bank, String name, Pace pace, boolean relays) {
     this.bank = bank;
     this.name = name;
     this.pace = pace;
     for (int i = 0; i < pace.tellers(); i++) {
       start(this::pay);
     }
-    start(this::relay);
+    if (relays) {
+      start(this::relay);
+    }
     start(this::receive);
   }
 

@@ -49,7 +49,7 @@ final class BackupRun {
             each -> dumps.put(each.database().name(), DatabaseDump.prepare(each.database())));
       }
       progress.accept("Looking for a cut ...");
-      String found = cut.find(configuration.timeout);
+      String found = cut.findAndSaveOutboxes(configuration.timeout, backup);
       Instant at = Instant.now();
       progress.accept(found);
       Map<String, Manifest.Topic> topics = cut.topics();
@@ -60,7 +60,7 @@ final class BackupRun {
           databases,
           topics,
           inFlight,
-          outside(),
+          configuration.outside(),
           files);
     } catch (BackupException e) {
       throw explained(e);
@@ -96,7 +96,7 @@ final class BackupRun {
                   progress.accept(
                       "Saved %s so far ..."
                           .formatted(
-                              megabytes(requireNonNull(backup.directory().toFile().listFiles())))),
+                              size(requireNonNull(backup.directory().toFile().listFiles())))),
               seconds,
               seconds,
               TimeUnit.SECONDS);
@@ -108,6 +108,9 @@ final class BackupRun {
       throws BackupException, IOException, InterruptedException {
     Database database = survey.database();
     String name = database.name();
+    if (survey.outbox() != null) {
+      files.put(Manifest.outboxFile(name), backup.digest(Manifest.outboxFile(name)));
+    }
     if (dumps.get(name) instanceof DatabaseDump dump) {
       String file = Manifest.dumpFile(name);
       String snapshot =
@@ -116,13 +119,20 @@ final class BackupRun {
       databases.put(
           name,
           new Manifest.Database(
-              survey.origin(), survey.version(), dump.save(snapshot, backup.file(file)), null));
+              survey.origin(),
+              survey.version(),
+              dump.save(snapshot, backup.file(file)),
+              null,
+              survey.outbox()));
       files.put(file, backup.digest(file));
-      progress.accept("Dumped %s (%s).".formatted(database, megabytes(backup.file(file).toFile())));
+      progress.accept("Dumped %s (%s).".formatted(database, size(backup.file(file).toFile())));
     } else {
       Manifest.LogPosition position =
           ArchivedLog.await(cut.database(name).session(), cut.lsn(name));
-      databases.put(name, new Manifest.Database(survey.origin(), survey.version(), null, position));
+      databases.put(
+          name,
+          new Manifest.Database(
+              survey.origin(), survey.version(), null, position, survey.outbox()));
       progress.accept("The log of %s is archived beyond %s.".formatted(database, position.lsn()));
     }
   }
@@ -135,15 +145,10 @@ final class BackupRun {
     progress.accept("Copied %s from Kafka.".formatted(Manifest.count(inFlight, "record")));
   }
 
-  private List<String> outside() {
-    return Stream.concat(
-            configuration.outsideTopics.patterns().stream().map(name -> "topic " + name),
-            configuration.outsideGroups.patterns().stream().map(name -> "group " + name))
-        .toList();
-  }
-
-  private static String megabytes(File... files) {
-    return String.format(
-        Locale.ROOT, "%,.1f MB", Stream.of(files).mapToLong(File::length).sum() / 1e6);
+  private static String size(File... files) {
+    long bytes = Stream.of(files).mapToLong(File::length).sum();
+    return bytes < 1e6
+        ? Math.ceilDiv(bytes, 1_000) + " kB"
+        : String.format(Locale.ROOT, "%,.1f MB", bytes / 1e6);
   }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -26,7 +27,7 @@ public final class Configuration {
 
   private static final int DEFAULT_TIMEOUT_SECONDS = 60;
 
-  /** Topics or groups, each given by its name or by a regular expression. */
+  /** Topics, groups or slots, each given by its name or by a regular expression. */
   record Names(List<Pattern> patterns) {
     boolean contains(String name) {
       return patterns.stream().anyMatch(pattern -> pattern.matcher(name).matches());
@@ -39,9 +40,13 @@ public final class Configuration {
   final SortedMap<String, Database> databases = new TreeMap<>();
   final Map<String, String> kafka = new TreeMap<>();
   final Map<String, Group> groups = new TreeMap<>();
+  final Map<String, Manifest.Outbox> outboxes = new TreeMap<>();
   final Names topics;
+  final Names wholeTopics;
   final Names outsideTopics;
   final Names outsideGroups;
+  final Names outsideSlots;
+  final boolean areHiddenGroupsOutside;
   final Duration timeout;
 
   /**
@@ -90,6 +95,7 @@ public final class Configuration {
         "databases",
         "kafka",
         "topics",
+        "wholeTopics",
         "groups",
         "outside",
         "timeoutSeconds");
@@ -104,7 +110,13 @@ public final class Configuration {
       databases.put(
           name,
           Database.parse(
-              name, object(each.getValue(), "database " + name, "url").path("url").asString("")));
+              name,
+              object(each.getValue(), "database " + name, "url", "debezium")
+                  .path("url")
+                  .asString("")));
+      if (each.getValue().get("debezium") instanceof JsonNode debezium) {
+        outboxes.put(name, outbox(debezium, "\"debezium\" in database " + name));
+      }
     }
     require(!databases.isEmpty(), "\"databases\" must list at least one database");
 
@@ -115,7 +127,8 @@ public final class Configuration {
       kafka.put(each.getKey(), each.getValue().asString());
     }
     topics = names(root, "topics");
-    if (root.has("kafka") || root.has("topics")) {
+    wholeTopics = names(root, "wholeTopics");
+    if (root.has("kafka") || root.has("topics") || !outboxes.isEmpty()) {
       require(
           kafka.containsKey("bootstrap.servers"), "\"kafka\" must contain \"bootstrap.servers\"");
     }
@@ -123,7 +136,10 @@ public final class Configuration {
       groups.put(each.getKey(), group(each.getValue(), "group " + each.getKey()));
     }
 
-    JsonNode outside = object(root.path("outside"), "\"outside\"", "topics", "groups");
+    JsonNode outside =
+        object(root.path("outside"), "\"outside\"", "topics", "groups", "slots", "hiddenGroups");
+    outsideSlots = names(outside, "slots");
+    areHiddenGroupsOutside = outside.path("hiddenGroups").asBoolean(false);
     outsideTopics = names(outside, "topics");
     outsideGroups = names(outside, "groups");
 
@@ -132,6 +148,31 @@ public final class Configuration {
         seconds.isMissingNode() || (seconds.isInt() && seconds.asInt() > 0),
         "\"timeoutSeconds\" must be a positive whole number");
     timeout = Duration.ofSeconds(seconds.asInt(DEFAULT_TIMEOUT_SECONDS));
+  }
+
+  /** The defaults are Debezium's. */
+  private static Manifest.Outbox outbox(JsonNode debezium, String what) throws BackupException {
+    object(debezium, what, "table", "slot", "publication");
+    String table = debezium.path("table").asString("");
+    String slot = debezium.path("slot").asString("debezium");
+    require(table.contains("."), what + " needs a \"table\" like public.outbox");
+    require(
+        slot.matches("[a-z0-9_]{1,63}"),
+        what + " needs a \"slot\" of lowercase letters, digits and _");
+    return new Manifest.Outbox(
+        table, slot, debezium.path("publication").asString("dbz_publication"));
+  }
+
+  /** Describes what is left out on purpose. */
+  List<String> outside() {
+    List<String> outside = new ArrayList<>();
+    outsideTopics.patterns().forEach(name -> outside.add("topic " + name));
+    outsideGroups.patterns().forEach(name -> outside.add("group " + name));
+    outsideSlots.patterns().forEach(name -> outside.add("slot " + name));
+    if (areHiddenGroupsOutside) {
+      outside.add("groups that Kafka's user may not describe");
+    }
+    return outside;
   }
 
   private static Group group(JsonNode group, String what) throws BackupException {

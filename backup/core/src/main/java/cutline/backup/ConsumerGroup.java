@@ -17,6 +17,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
@@ -26,13 +27,20 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  */
 record ConsumerGroup(String name, Set<String> topics, boolean hasMembers, boolean isShareGroup) {
 
-  /** Returns the cluster's groups that {@code isWanted} accepts. */
-  static List<ConsumerGroup> discover(Kafka kafka, Predicate<String> isWanted)
+  private static final String OR_SKIP =
+      " (if it may describe all of your own groups, set \"outside\": {\"hiddenGroups\": true})";
+
+  /**
+   * Returns the cluster's groups that {@code isWanted} accepts. Hidden groups are those that the
+   * user may not describe.
+   */
+  static List<ConsumerGroup> discover(Kafka kafka, Predicate<String> isWanted, boolean skipsHidden)
       throws BackupException, InterruptedException {
     // Without this right, Kafka silently leaves out the groups that the user may not describe.
-    String right = "Describe on the cluster, to find all consumer groups";
-    if (!Kafka.allows(
-        kafka.get(kafka.cluster().authorizedOperations(), right), AclOperation.DESCRIBE)) {
+    String right = "Describe on the cluster, to find all consumer groups" + OR_SKIP;
+    if (!skipsHidden
+        && !Kafka.allows(
+            kafka.get(kafka.cluster().authorizedOperations(), right), AclOperation.DESCRIBE)) {
       throw Kafka.lacks(right);
     }
     List<ConsumerGroup> groups = new ArrayList<>();
@@ -42,7 +50,8 @@ record ConsumerGroup(String name, Set<String> topics, boolean hasMembers, boolea
           groups.add(describe(kafka, listing));
         }
       } catch (BackupException e) {
-        if (!(e.getCause() instanceof GroupIdNotFoundException)) { // It may have just expired.
+        boolean hasExpired = e.getCause() instanceof GroupIdNotFoundException;
+        if (!hasExpired && !(skipsHidden && e.getCause() instanceof AuthorizationException)) {
           throw e;
         }
       }
@@ -54,8 +63,7 @@ record ConsumerGroup(String name, Set<String> topics, boolean hasMembers, boolea
   private static ConsumerGroup describe(Kafka kafka, GroupListing listing)
       throws BackupException, InterruptedException {
     String name = listing.groupId();
-    String right =
-        "Describe on group %s (or list it in \"outside\": {\"groups\": [...]})".formatted(name);
+    String right = "Describe on group " + name + OR_SKIP;
     Admin admin = kafka.admin();
     boolean isShareGroup = listing.type().equals(Optional.of(GroupType.SHARE));
     boolean hasMembers = !listing.groupState().equals(Optional.of(GroupState.EMPTY));

@@ -2,14 +2,19 @@ package cutline.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import cutline.backup.BackupException.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /** All sources of an application. After {@link #find}, they describe one instant. */
 final class Cut implements AutoCloseable {
@@ -17,6 +22,7 @@ final class Cut implements AutoCloseable {
   private final Survey survey;
   private final Queue<Session> sessions = new ConcurrentLinkedQueue<>();
   private final SortedMap<String, PinnedDatabase> databases = new ConcurrentSkipListMap<>();
+  private final Map<String, SlotCopy> slots = new ConcurrentHashMap<>();
   private final EndOffsets ends;
   private final GroupOffsets groups;
   private final Brake brake;
@@ -29,10 +35,13 @@ final class Cut implements AutoCloseable {
     try {
       Parallel.each(
           survey.databases(),
-          each ->
-              databases.put(
-                  each.database().name(),
-                  new PinnedDatabase(open(each.database()), open(each.database()))));
+          each -> {
+            Database database = each.database();
+            databases.put(database.name(), new PinnedDatabase(open(database), open(database)));
+            if (each.outbox() instanceof Manifest.Outbox outbox) {
+              slots.put(database.name(), new SlotCopy(open(database), outbox));
+            }
+          });
     } catch (BackupException | InterruptedException e) {
       close();
       throw e;
@@ -48,6 +57,34 @@ final class Cut implements AutoCloseable {
   /** Returns a sentence that says what it took to find the cut. */
   String find(Duration timeout) throws BackupException, IOException, InterruptedException {
     return new DoubleCollect(sources(), brake).find(timeout);
+  }
+
+  /** Finds a cut that no Debezium is ahead of, and saves the events in flight to Debezium. */
+  String findAndSaveOutboxes(Duration timeout, Backup backup)
+      throws BackupException, IOException, InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      String found = find(timeout);
+      Set<String> ahead = new ConcurrentSkipListSet<>();
+      Parallel.each(
+          slots.entrySet(),
+          slot -> {
+            if (!slot.getValue()
+                .save(database(slot.getKey()), backup.file(Manifest.outboxFile(slot.getKey())))) {
+              ahead.add(slot.getKey());
+            }
+          });
+      if (ahead.isEmpty()) {
+        slots.values().forEach(SlotCopy::close);
+        return found;
+      }
+      if (System.nanoTime() - start > timeout.toNanos()) {
+        throw new BackupException(
+            Kind.BUSY,
+            "no cut was found, because commits to the outbox of %s were in the log but not yet visible: check its synchronous standbys, or install the brake"
+                .formatted(String.join(", ", ahead)));
+      }
+    }
   }
 
   List<DoubleCollect.Source> sources() {

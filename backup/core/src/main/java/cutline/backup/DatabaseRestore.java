@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Restores one database, or checks that its server was recovered to the backup's log position.
@@ -21,7 +22,7 @@ record DatabaseRestore(RestoreRun run, Database database) {
       """
       (SELECT coalesce(sum(s.n_tup_ins + s.n_tup_upd + s.n_tup_del + x.n_tup_ins + x.n_tup_upd + x.n_tup_del), 0)
         FROM pg_stat_user_tables s JOIN pg_stat_xact_user_tables x USING (relid) JOIN pg_class c ON c.oid = relid
-        WHERE relkind = 'r')
+        WHERE relkind = 'r' AND coalesce(pg_partition_root(relid), relid) IS DISTINCT FROM %s)
       """;
 
   /** Changes with every write, truncation or new column. Without statistics, it never repeats. */
@@ -30,8 +31,7 @@ record DatabaseRestore(RestoreRun run, Database database) {
       md5(concat(%s, CASE WHEN NOT current_setting('track_counts')::boolean THEN random() END,
         ARRAY(SELECT (relname, relfilenode, attname)::text FROM %s JOIN pg_attribute ON attrelid = c.oid
           WHERE relkind = 'r' ORDER BY c.oid, attnum)))
-      """
-          .formatted(WRITES, DatabaseSurvey.RELATIONS);
+      """;
 
   /**
    * Whether {@link #WRITES} has counted since this timeline began. A crash resets the statistics.
@@ -70,8 +70,12 @@ record DatabaseRestore(RestoreRun run, Database database) {
     return requireNonNull(run.manifest().databases().get(database.name()));
   }
 
-  /** Throws unless the database can be restored, and returns the identity of its server. */
-  String check() throws BackupException, InterruptedException {
+  /**
+   * Throws unless the database can be restored.
+   *
+   * @param taken the databases and slots that this restore is going to create, with their servers
+   */
+  void check(Map<List<String>, Database> taken) throws BackupException, InterruptedException {
     Database entrance = saved().dump() == null ? database : database.maintenance();
     entrance.refusePooler();
     try (Session server = Session.open(entrance)) {
@@ -89,7 +93,20 @@ record DatabaseRestore(RestoreRun run, Database database) {
         checkServer(server, dump);
         checkRights(server, dump);
       }
-      return server.text(Session.SERVER);
+      String identity = server.text(Session.SERVER);
+      if (taken.put(List.of(identity, "database", database.dbname()), database)
+          instanceof Database same) {
+        throw database.refused("is the same as %s: correct its url".formatted(same));
+      }
+      if (saved().debezium() instanceof Manifest.Outbox outbox) {
+        if (taken.put(List.of(identity, "slot", replay(outbox).outbox().slot()), database)
+            instanceof Database same) {
+          throw database.refused(
+              "needs the same slot as %s: choose another \"slot\" for this restore and its connector"
+                  .formatted(same));
+        }
+        replay(outbox).check(server, saved().dump() == null || isRestored(server));
+      }
     }
   }
 
@@ -105,7 +122,7 @@ record DatabaseRestore(RestoreRun run, Database database) {
         WAS_RECOVERED.formatted(position.system(), position.timeline(), position.lsn()))) {
       throw database.refused("is not at the backup's position" + advice);
     }
-    if (session.is(WRITES + " > 0") || !session.is(HAS_COUNTED)) {
+    if (session.is(writes() + " > 0") || !session.is(HAS_COUNTED)) {
       throw database.refused("may have been changed since its recovery" + advice);
     }
   }
@@ -175,7 +192,7 @@ record DatabaseRestore(RestoreRun run, Database database) {
     }
     try (Session session = Session.open(database)) {
       String comment = session.text("SELECT " + COMMENT);
-      boolean isMarked = comment.endsWith(mark() + session.text("SELECT " + FINGERPRINT));
+      boolean isMarked = comment.endsWith(mark() + session.text("SELECT " + fingerprint()));
       if (!isMarked && session.is("EXISTS (SELECT FROM %s)".formatted(DatabaseSurvey.RELATIONS))) {
         throw database.refused(
             (comment.contains(mark())
@@ -184,6 +201,37 @@ record DatabaseRestore(RestoreRun run, Database database) {
                 + ": rename it, or restore to another database");
       }
       return isMarked;
+    }
+  }
+
+  /** Leaves out the outbox, because replaying its events counts as writing. */
+  private String writes() {
+    return WRITES.formatted(
+        saved().debezium() instanceof Manifest.Outbox outbox ? outbox.oid() : "NULL");
+  }
+
+  private String fingerprint() {
+    return FINGERPRINT.formatted(writes(), DatabaseSurvey.RELATIONS);
+  }
+
+  /** The target may choose another name for the slot. */
+  private OutboxReplay replay(Manifest.Outbox outbox) {
+    String slot = run.target().outboxes.getOrDefault(database.name(), outbox).slot();
+    return new OutboxReplay(
+        database, new Manifest.Outbox(outbox.table(), slot, outbox.publication()));
+  }
+
+  /**
+   * Call this after all dumps are restored, because a new slot waits for its server's transactions.
+   */
+  void replayOutbox() throws BackupException, IOException {
+    if (saved().debezium() instanceof Manifest.Outbox outbox) {
+      OutboxReplay replay = replay(outbox);
+      long events = replay.run(run.backup().file(Manifest.outboxFile(database.name())));
+      run.progress()
+          .accept(
+              "Replayed %s into the slot %s of %s. Erase its connector's offsets, and start it with snapshot.mode=no_data."
+                  .formatted(Manifest.count(events, "event"), replay.outbox().slot(), database));
     }
   }
 
@@ -215,7 +263,7 @@ record DatabaseRestore(RestoreRun run, Database database) {
         restore.database(!exists(server));
         restore.content(
             "DO $$ BEGIN EXECUTE format('COMMENT ON DATABASE %%I IS %%L', current_database(), concat_ws(' ', %s, '%s' || %s)); END $$;"
-                .formatted(COMMENT, mark(), FINGERPRINT));
+                .formatted(COMMENT, mark(), fingerprint()));
       }
       restore.analyze();
     }

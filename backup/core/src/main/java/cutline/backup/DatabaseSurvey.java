@@ -1,12 +1,14 @@
 package cutline.backup;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a database contains, and why it can't be backed up. Each query returns refusals. */
 record DatabaseSurvey(
     Database database,
     String server,
     String origin,
+    Manifest.@Nullable Outbox outbox,
     int version,
     int tables,
     int brakedTables,
@@ -31,12 +33,6 @@ record DatabaseSurvey(
   /** A new, empty database at the same address must not make {@code --keep} delete good backups. */
   private static final String IDENTITY =
       "SELECT system_identifier || ' ' || oid FROM pg_control_system(), pg_database WHERE datname = current_database()";
-
-  private static final String SLOTS =
-      """
-      SELECT 'has the logical replication slot ' || slot_name || ', whose unread changes a backup would lose: drop it if it is unused'
-      FROM pg_replication_slots WHERE database = current_database()
-      """;
 
   private static final String FOR_DUMPS =
       """
@@ -69,7 +65,7 @@ record DatabaseSurvey(
         WHERE NOT has_function_privilege('pg_switch_wal()', 'EXECUTE')
       """;
 
-  static DatabaseSurvey of(Database database, Pin pin)
+  static DatabaseSurvey of(Database database, Configuration configuration, Pin pin)
       throws BackupException, InterruptedException {
     database.refusePooler();
     try (Session session = Session.open(database)) {
@@ -85,14 +81,28 @@ record DatabaseSurvey(
       if (pin == Pin.DUMP) {
         new PostgresTool(database, version).path("pg_dump");
       }
-      List<String> refusals =
-          session.run(SLOTS + ";" + (pin == Pin.DUMP ? FOR_DUMPS : FOR_LOG_POSITIONS));
+      List<String> refusals = session.run(pin == Pin.DUMP ? FOR_DUMPS : FOR_LOG_POSITIONS);
+      List<String> slots =
+          session.run(
+              "SELECT slot_name FROM pg_replication_slots WHERE database = current_database() AND NOT temporary");
+      slots.removeIf(configuration.outsideSlots::contains);
+      Manifest.Outbox outbox = configuration.outboxes.get(database.name());
+      if (outbox != null) {
+        slots.remove(outbox.slot());
+        refusals.addAll(SlotCopy.refusals(session, outbox));
+      }
+      for (String slot : slots) {
+        refusals.add(
+            "has the logical replication slot %s, whose unread changes would be lost: describe its outbox in \"debezium\", or list it in \"outside\": {\"slots\": [...]}"
+                .formatted(slot));
+      }
       refusals.replaceAll(why -> database + " " + why);
       List<Integer> tables = session.run(TABLES).stream().map(Integer::valueOf).toList();
       return new DatabaseSurvey(
           database,
           session.text(Session.SERVER),
           database.address() + " " + session.text(IDENTITY),
+          outbox,
           version,
           tables.getFirst(),
           tables.getLast(),
@@ -101,11 +111,12 @@ record DatabaseSurvey(
   }
 
   String finding() {
-    return "%s: PostgreSQL %d, %s, %s"
+    return "%s: PostgreSQL %d, %s, %s%s"
         .formatted(
             database,
             version,
             Manifest.count(tables, "table"),
-            brakedTables == 0 ? "no brake" : "brake on " + brakedTables);
+            brakedTables == 0 ? "no brake" : "brake on " + brakedTables,
+            outbox == null ? "" : ", Debezium outbox " + outbox.table());
   }
 }

@@ -62,15 +62,11 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
                       .formatted(Pattern.quote(create.group(1))),
                   Pattern.MULTILINE)
               .matcher(isMissing ? sql : create.replaceFirst(""))
-              .replaceAll("$1" + Matcher.quoteReplacement(quoted(database)));
+              .replaceAll("$1" + Matcher.quoteReplacement(Session.identifier(database)));
       run(MAINTENANCE, out -> out.write(renamed.getBytes(StandardCharsets.UTF_8)));
     } finally {
       Files.delete(entries);
     }
-  }
-
-  private static String quoted(String identifier) {
-    return '"' + identifier.replace("\"", "\"\"") + '"';
   }
 
   /** Restores the content in one transaction, whose last statement is {@code last}. */

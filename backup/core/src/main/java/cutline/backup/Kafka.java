@@ -30,6 +30,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
+import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -61,6 +63,10 @@ final class Kafka implements AutoCloseable {
     all.put("request.timeout.ms", (int) TIMEOUT.toMillis() / 2);
     all.put("enable.metrics.push", false);
     all.put("metric.reporters", "");
+    // Lets any setting contain ${env:NAME} or ${directory:PATH:FILE}.
+    all.put("config.providers", "env,directory");
+    all.put("config.providers.env.class", EnvVarConfigProvider.class.getName());
+    all.put("config.providers.directory.class", DirectoryConfigProvider.class.getName());
     all.putAll(settings);
     all.remove("group.id");
     all.putAll(overrides);
@@ -101,7 +107,8 @@ final class Kafka implements AutoCloseable {
   }
 
   static BackupException lacks(String right) {
-    return BackupException.refused("Kafka's user needs the right " + right);
+    return new BackupException(
+        Kind.REFUSED, "Kafka's user needs the right " + right, new AuthorizationException(right));
   }
 
   BackupException failed(Exception e) {

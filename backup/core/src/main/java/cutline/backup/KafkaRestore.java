@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Every run fences earlier runs, deletes what they have appended, and starts over. So a
  * partition never holds more than a prefix of the backup's records. That is how a run recognizes
  * the work of earlier ones: it compares the content, and refuses anything else.
+ *
+ * <p>Kafka can't delete from a compacted topic. There, a run appends after the earlier ones, which
+ * leaves each key with the same value.
  */
 final class KafkaRestore implements AutoCloseable {
 
@@ -52,6 +55,11 @@ final class KafkaRestore implements AutoCloseable {
   private final String transactionalId;
   private final KafkaProducer<byte[], byte[]> producer;
   private final Map<TopicPartition, RecordsToDelete> leftovers = new HashMap<>();
+
+  /** Where this run's records start in the existing topics. */
+  private Map<TopicPartition, Long> bases = Map.of();
+
+  private Map<String, TopicDescription> existing = Map.of();
 
   KafkaRestore(RestoreRun run, Kafka kafka)
       throws BackupException, IOException, InterruptedException {
@@ -111,7 +119,7 @@ final class KafkaRestore implements AutoCloseable {
   void check() throws BackupException, IOException, InterruptedException {
     Set<String> names = kafka.topicNames();
     names.retainAll(saved.keySet());
-    Map<String, TopicDescription> existing = kafka.describe(names);
+    existing = kafka.describe(names);
     for (var each : saved.entrySet()) {
       TopicSettings.Backlog backlog = requireNonNull(backlogs.get(each.getKey()));
       if (existing.get(each.getKey()) instanceof TopicDescription topic) {
@@ -125,7 +133,7 @@ final class KafkaRestore implements AutoCloseable {
     checkGroups();
     checkRightsToCommit();
     fence();
-    findLeftovers(existing);
+    findLeftovers();
   }
 
   private static void checkRights(TopicDescription topic) throws BackupException {
@@ -144,7 +152,9 @@ final class KafkaRestore implements AutoCloseable {
     Set<String> own = run.manifest().groups();
     for (ConsumerGroup group :
         ConsumerGroup.discover(
-            kafka, name -> own.contains(name) || !run.target().outsideGroups.contains(name))) {
+            kafka,
+            name -> own.contains(name) || !run.target().outsideGroups.contains(name),
+            run.target().areHiddenGroupsOutside)) {
       if (own.contains(group.name()) && group.hasMembers()) {
         throw BackupException.refused(
             "group %s has members: stop the application, and give Kafka up to a minute to notice"
@@ -194,11 +204,10 @@ final class KafkaRestore implements AutoCloseable {
     }
   }
 
-  private void findLeftovers(Map<String, TopicDescription> existing)
-      throws BackupException, IOException, InterruptedException {
+  private void findLeftovers() throws BackupException, IOException, InterruptedException {
     List<TopicPartition> partitions = partitions(existing.keySet());
     Map<TopicPartition, Long> starts = kafka.startOffsets(partitions);
-    Map<TopicPartition, Long> ends = settledEnds(partitions);
+    bases = settledEnds(partitions);
     try (RecordFile file = records();
         PartitionReader reader = new PartitionReader(kafka)) {
       for (TopicPartition partition : partitions) {
@@ -206,19 +215,21 @@ final class KafkaRestore implements AutoCloseable {
         boolean hasSurvived =
             topic.topicId().toString().equals(requireNonNull(saved.get(topic.name())).id());
         long start = requireNonNull(starts.get(partition));
-        long end = requireNonNull(ends.get(partition));
+        long end = requireNonNull(bases.get(partition));
         reader.open(partition, start, end);
         for (var found = reader.next(); found != null; found = reader.next()) {
-          SavedRecord record = file.next(partition);
-          if (record == null
-              || !record.isCopiedBy(found)
-              || (hasSurvived && found.offset() == record.offset())) {
+          SavedRecord record = file.original(found, isCompacted(partition));
+          if (record == null && isCompacted(partition)) { // The next run's records may start here.
+            file.rewind();
+            record = file.original(found, true);
+          }
+          if (record == null || (hasSurvived && found.offset() == record.offset())) {
             throw BackupException.refused(
                 "topic %s is not empty, and may be the only trace of later work: save it and delete it, as in step 4 of docs/backup/runbook.md"
                     .formatted(topic.name()));
           }
         }
-        if (start < end) {
+        if (start < end && !isCompacted(partition)) {
           requireRight(topic, AclOperation.DELETE, "Delete");
           leftovers.put(partition, RecordsToDelete.beforeOffset(end));
         }
@@ -237,6 +248,9 @@ final class KafkaRestore implements AutoCloseable {
   }
 
   void restore() throws BackupException, IOException, InterruptedException {
+    if (!leftovers.isEmpty()) {
+      run.progress().accept("Replacing the records of an earlier run of this restore ...");
+    }
     kafka.get(kafka.admin().deleteRecords(leftovers).all(), "Delete on the topics");
     append();
     Map<String, Map<TopicPartition, Long>> positions = verifyRecords();
@@ -294,16 +308,14 @@ final class KafkaRestore implements AutoCloseable {
       throws BackupException, IOException, InterruptedException {
     List<TopicPartition> partitions = partitions(saved.keySet());
     Map<TopicPartition, Long> ends = settledEnds(partitions);
-    Map<TopicPartition, Long> starts = kafka.startOffsets(partitions);
     Map<String, Map<TopicPartition, Long>> positions = new TreeMap<>();
     try (RecordFile file = records();
         PartitionReader reader = new PartitionReader(kafka)) {
       for (TopicPartition partition : partitions) {
+        // A partition that the backup doesn't have is empty, so any positions lead to its end.
+        List<Manifest.Partition> known = requireNonNull(saved.get(partition.topic())).partitions();
         Map<String, Long> groups =
-            requireNonNull(saved.get(partition.topic()))
-                .partitions()
-                .get(partition.partition())
-                .groups();
+            known.get(Math.min(partition.partition(), known.size() - 1)).groups();
         BiConsumer<Long, Long> moved =
             (before, now) ->
                 groups.forEach((group, position) -> {
@@ -314,16 +326,15 @@ final class KafkaRestore implements AutoCloseable {
                   }
                 });
         long end = requireNonNull(ends.get(partition));
-        reader.open(partition, requireNonNull(starts.get(partition)), end);
-        SavedRecord record = file.next(partition);
-        for (var found = reader.next(); found != null || record != null; found = reader.next()) {
-          if (found == null || record == null || !record.isCopiedBy(found)) {
-            throw BackupException.refused(
-                "topic %s was changed during the restore: stop its producers, and restore again"
-                    .formatted(partition.topic()));
+        reader.open(partition, bases.getOrDefault(partition, 0L), end);
+        for (var found = reader.next(); found != null; found = reader.next()) {
+          if (!(file.original(found, isCompacted(partition)) instanceof SavedRecord record)) {
+            throw changed(partition);
           }
           moved.accept(record.offset(), found.offset());
-          record = file.next(partition);
+        }
+        if (file.next(partition) != null && !isCompacted(partition)) {
+          throw changed(partition);
         }
         moved.accept(Long.MAX_VALUE, end);
       }
@@ -373,8 +384,23 @@ final class KafkaRestore implements AutoCloseable {
     return names.stream()
         .sorted()
         .flatMap(name ->
-            Kafka.partitions(name, requireNonNull(saved.get(name)).partitions().size()).stream())
+            Kafka.partitions(
+                name,
+                existing.get(name) instanceof TopicDescription topic
+                    ? topic.partitions().size()
+                    : requireNonNull(saved.get(name)).partitions().size())
+                .stream())
         .toList();
+  }
+
+  private boolean isCompacted(TopicPartition partition) {
+    return TopicSettings.isCompacted(requireNonNull(saved.get(partition.topic())).settings());
+  }
+
+  private static BackupException changed(TopicPartition partition) {
+    return BackupException.refused(
+        "topic %s was changed during the restore: stop its producers, and restore again"
+            .formatted(partition.topic()));
   }
 
   private RecordFile records() throws IOException {

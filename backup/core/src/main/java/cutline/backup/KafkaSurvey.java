@@ -27,6 +27,8 @@ import org.apache.kafka.common.acl.AclOperation;
 final class KafkaSurvey {
 
   private static final int MAX_NAMED = 20;
+  private static final Pattern CONNECT =
+      Pattern.compile(".*connect.*[-._](offsets?|configs?|status(es)?)");
   private static final Pattern STREAMS = Pattern.compile(".*-(changelog|repartition)");
 
   /** Spring and others name a retry or dead-letter topic after its main topic. */
@@ -60,7 +62,10 @@ final class KafkaSurvey {
           "the configuration has \"kafka\", but no \"topics\": list the application's topics");
     }
     List<ConsumerGroup> known =
-        ConsumerGroup.discover(kafka, group -> !configuration.outsideGroups.contains(group));
+        ConsumerGroup.discover(
+            kafka,
+            group -> !configuration.outsideGroups.contains(group),
+            configuration.areHiddenGroupsOutside);
     unlisted.addAll(kafka.topicNames());
     unlisted.removeIf(configuration.outsideTopics::contains);
     topics.putAll(
@@ -90,6 +95,7 @@ final class KafkaSurvey {
             "topic %s seems to hold failed records of %s".formatted(topic, retry.group(1)));
       }
     }
+    matching(configuration.wholeTopics, topics.keySet(), "in \"topics\"");
     starts = kafka.startOffsets(partitions());
     return refusals;
   }
@@ -114,9 +120,10 @@ final class KafkaSurvey {
       refusals.add(
           "topic %s belongs to Kafka Streams, whose state can't be backed up: leave out that application"
               .formatted(name));
-    } else if (TopicSettings.isCompacted(TopicSettings.of(config))) {
+    } else if (CONNECT.matcher(name).matches()
+        && TopicSettings.isCompacted(TopicSettings.of(config))) {
       refusals.add(
-          "topic %s is compacted, so its consumed records are state, which a backup would lose: leave it out"
+          "topic %s seems to belong to Kafka Connect, which would skip events with its old offsets: leave it out"
               .formatted(name));
     }
     if (config.get("unclean.leader.election.enable") instanceof ConfigEntry unclean
@@ -156,6 +163,11 @@ final class KafkaSurvey {
         .forEach(topic -> groups.computeIfAbsent(group, _ -> new TreeSet<>()).add(topic));
   }
 
+  private boolean isWhole(String topic) {
+    return configuration.wholeTopics.contains(topic)
+        || TopicSettings.isCompacted(settings.getOrDefault(topic, Map.of()));
+  }
+
   List<TopicPartition> partitions() {
     return partitions(topics.keySet());
   }
@@ -190,6 +202,7 @@ final class KafkaSurvey {
           new Manifest.Topic(
               topic.topicId().toString(),
               replicas,
+              isWhole(topic.name()),
               requireNonNull(settings.get(topic.name())),
               partitions));
     }
@@ -211,7 +224,8 @@ final class KafkaSurvey {
       }
     }
     // If no group reads a topic, such as a dead-letter topic, none of its records is finished.
-    return new Manifest.Partition(positions.isEmpty() ? start : from, end, positions);
+    return new Manifest.Partition(
+        positions.isEmpty() || isWhole(partition.topic()) ? start : from, end, positions);
   }
 
   /** Returns where a group without a valid offset would start after a crash. */
@@ -261,13 +275,12 @@ final class KafkaSurvey {
               .map(Map.Entry::getKey)
               .toList();
       findings.add(
-          "topic %s: %s, read by %s"
+          "topic %s: %s, read by %s%s"
               .formatted(
                   name,
                   Manifest.count(topic.partitions().size(), "partition"),
-                  readers.isEmpty()
-                      ? "no group, so all its records are saved"
-                      : String.join(", ", readers)));
+                  readers.isEmpty() ? "no group" : String.join(", ", readers),
+                  readers.isEmpty() || isWhole(name) ? "; all its records are saved" : ""));
     });
     if (!unlisted.isEmpty()) {
       findings.add(

@@ -62,6 +62,9 @@ public record Manifest(
     Set<String> expected = new HashSet<>(topics.isEmpty() ? Set.of() : Set.of(RecordFile.NAME));
     databases.forEach((name, database) -> {
       require(cutline.backup.Database.NAME.matcher(name).matches());
+      if (database.debezium() != null) {
+        expected.add(outboxFile(name));
+      }
       if (database.dump() != null) {
         expected.add(dumpFile(name));
       }
@@ -76,10 +79,15 @@ public record Manifest(
    * @param version PostgreSQL's major version
    * @param dump {@code null} with {@link Pin#LSN}
    * @param recovery {@code null} with {@link Pin#DUMP}
+   * @param debezium {@code null} if it has no Debezium outbox
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Database(
-      String origin, int version, @Nullable Dump dump, @Nullable LogPosition recovery) {
+      String origin,
+      int version,
+      @Nullable Dump dump,
+      @Nullable LogPosition recovery,
+      @Nullable Outbox debezium) {
     /** Requires either a dump or a log position. */
     public Database {
       require(origin != null && (dump == null) != (recovery == null));
@@ -142,15 +150,46 @@ public record Manifest(
   }
 
   /**
+   * An outbox that Debezium publishes. Its events in flight are in {@code NAME.outbox.ndjson.gz}.
+   *
+   * @param table as in {@code public.outbox}, without quotes
+   * @param slot the connector's {@code slot.name}
+   * @param publication the connector's {@code publication.name}
+   */
+  public record Outbox(String table, String slot, String publication) {
+    /** Requires all three names. */
+    public Outbox {
+      require(table != null && slot != null && publication != null);
+    }
+
+    /** Returns an SQL expression for the table's oid. */
+    String oid() {
+      return "(SELECT t.oid FROM pg_class t JOIN pg_namespace n ON n.oid = t.relnamespace WHERE nspname || '.' || t.relname = %s)"
+          .formatted(Session.literal(table));
+    }
+
+    /** Returns a query for the table's columns in {@code pg_attribute}. */
+    String columns(String select, String where) {
+      return "SELECT %s FROM pg_attribute WHERE attrelid = %s AND attnum > 0 AND NOT attisdropped AND %s"
+          .formatted(select, oid(), where);
+    }
+  }
+
+  /**
    * A saved topic.
    *
    * @param id Kafka's id of the topic
    * @param replicas its replication factor
+   * @param whole whether finished records were saved, too, because they are state
    * @param settings its own settings, and the broker's limits on its records
    * @param partitions in order, starting with partition 0
    */
   public record Topic(
-      String id, int replicas, Map<String, String> settings, List<Partition> partitions) {
+      String id,
+      int replicas,
+      boolean whole,
+      Map<String, String> settings,
+      List<Partition> partitions) {
     /** Copies the collections. */
     public Topic {
       settings = sorted(settings);
@@ -225,11 +264,26 @@ public record Manifest(
     if (topics.isEmpty()) {
       lines.add("topics     none");
     } else {
+      List<String> whole =
+          topics.entrySet().stream()
+              .filter(each -> each.getValue().whole())
+              .map(Map.Entry::getKey)
+              .toList();
       lines.add(
-          "topics     %s (%s in flight; finished records aren't saved)"
-              .formatted(names(topics.keySet()), count(inFlight, "record")));
+          "topics     %s (%s saved: those that some group hadn't finished%s)"
+              .formatted(
+                  names(topics.keySet()),
+                  count(inFlight, "record"),
+                  whole.isEmpty() ? "" : ", and all of " + names(whole)));
       lines.add("groups     " + names(groups()));
     }
+    databases.forEach((name, database) -> {
+      if (database.debezium() instanceof Outbox outbox) {
+        lines.add(
+            "outbox     %s in %s (the events that Debezium hadn't confirmed)"
+                .formatted(outbox.table(), name));
+      }
+    });
     if (!outside.isEmpty()) {
       lines.add("left out   " + names(outside));
     }
@@ -239,6 +293,10 @@ public record Manifest(
   /** {@return the manifest as a single line of JSON} */
   public String json() {
     return JsonMapper.shared().writeValueAsString(this);
+  }
+
+  static String outboxFile(String database) {
+    return database + ".outbox.ndjson.gz";
   }
 
   static String dumpFile(String database) {

@@ -14,9 +14,9 @@ final class PinnedDatabase implements DoubleCollect.Source {
       "ROLLBACK AND CHAIN; SELECT pg_current_snapshot(), pg_current_wal_insert_lsn()";
 
   /**
-   * Asks whether a transaction has ended since a snapshot. A rollback is harmless, unless the transaction
-   * may have been prepared: a recovery would bring that one back. Planning takes longer than running, so
-   * it is done once.
+   * Asks whether a transaction has ended since a snapshot. A rollback is harmless, unless the
+   * transaction may have been prepared: a recovery would bring that one back. Planning takes longer
+   * than running, so it is done once.
    */
   private static final String PREPARE =
       """
@@ -30,13 +30,15 @@ final class PinnedDatabase implements DoubleCollect.Source {
       """;
 
   /** In the other order, a prepared transaction could commit unnoticed in between. */
-  private static final String PROBE = "EXECUTE has_prepared; EXECUTE has_moved('%s')";
+  private static final String PROBE =
+      "EXECUTE has_prepared; SELECT pg_current_wal_insert_lsn(); EXECUTE has_moved('%s')";
 
   private final Session pin;
   private final Session probe;
   private final String server;
   private String snapshot = "";
   private String lsn = "";
+  private String secondLsn = "";
 
   PinnedDatabase(Session pin, Session probe) throws BackupException {
     this.pin = pin;
@@ -48,7 +50,7 @@ final class PinnedDatabase implements DoubleCollect.Source {
     }
     probe.run(PREPARE);
     // If this process freezes, its snapshot must not hold back vacuum forever.
-    pin.run("SET idle_in_transaction_session_timeout = '2min'");
+    pin.run("SET idle_in_transaction_session_timeout = " + SlotCopy.TIMEOUT.toMillis());
     pin.run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
   }
 
@@ -62,6 +64,7 @@ final class PinnedDatabase implements DoubleCollect.Source {
   @Override
   public Set<String> readAgain() throws BackupException {
     List<String> answers = probe.run(PROBE.formatted(snapshot));
+    secondLsn = answers.get(1);
     if (answers.getFirst().equals("t")) { // A dump would leave it out.
       return Set.of(pin.database() + " had a prepared transaction");
     }
@@ -81,6 +84,22 @@ final class PinnedDatabase implements DoubleCollect.Source {
 
   String lsn() {
     return lsn;
+  }
+
+  /** Returns a position past every commit that Debezium could have published before the cut. */
+  String secondLsn() {
+    return secondLsn;
+  }
+
+  /**
+   * Returns whether the first reading sees a committed transaction, given the low half of its id.
+   */
+  boolean sees(int transaction) {
+    String[] parts = snapshot.split(":", -1); // xmin:xmax:running,running
+    long xmax = Long.parseLong(parts[1]);
+    int distance = transaction - (int) xmax;
+    return distance < 0
+        && !List.of(parts[2].split(",", -1)).contains(Long.toString(xmax + distance));
   }
 
   void close() {

@@ -1,5 +1,6 @@
 package cutline.backup;
 
+import cutline.backup.BackupException.Kind;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.MappingIterator;
@@ -24,13 +26,14 @@ final class RecordFile implements Closeable {
   static final String NAME = "records.ndjson.gz";
   private static final int BUFFER_SIZE = 1 << 16;
 
-  private final InputStream in;
-  private final MappingIterator<SavedRecord> records;
+  private final Path file;
+  private InputStream in;
+  private MappingIterator<SavedRecord> records;
   private @Nullable SavedRecord next;
 
   /** Copies the records from Kafka, and returns their number. */
   static long write(Path file, Kafka kafka, Map<String, Manifest.Topic> topics)
-      throws BackupException, IOException {
+      throws BackupException, IOException, InterruptedException {
     long count = 0;
     ObjectWriter json = JsonMapper.shared().writerFor(SavedRecord.class);
     try (PartitionReader reader = new PartitionReader(kafka);
@@ -50,12 +53,34 @@ final class RecordFile implements Closeable {
             count++;
           }
         }
+        if (TopicSettings.isCompacted(topic.getValue().settings())) {
+          requireUnchanged(kafka, topic.getKey(), partitions);
+        }
       }
     }
     return count;
   }
 
+  /** A record after the cut lets compaction remove the value that its key had at the cut. */
+  private static void requireUnchanged(
+      Kafka kafka, String topic, List<Manifest.Partition> partitions)
+      throws BackupException, InterruptedException {
+    for (var end : kafka.highWatermarks(Kafka.partitions(topic, partitions.size())).entrySet()) {
+      if (end.getValue() != partitions.get(end.getKey().partition()).end()) {
+        throw new BackupException(
+            Kind.CHANGED,
+            "the compacted topic %s changed before it was copied: pause its producers, or leave it out"
+                .formatted(topic));
+      }
+    }
+  }
+
   RecordFile(Path file) throws IOException {
+    this.file = file;
+    open();
+  }
+
+  private void open() throws IOException {
     in = new GZIPInputStream(Files.newInputStream(file), BUFFER_SIZE);
     records = JsonMapper.shared().readerFor(SavedRecord.class).readValues(in);
     next();
@@ -80,6 +105,27 @@ final class RecordFile implements Closeable {
       }
     }
     return null;
+  }
+
+  /**
+   * Returns the next record if {@code found} is its copy, and {@code null} otherwise. In a
+   * compacted topic, it skips the records that are missing.
+   */
+  @Nullable SavedRecord original(ConsumerRecord<byte[], byte[]> found, boolean isCompacted) {
+    while (next(new TopicPartition(found.topic(), found.partition()))
+        instanceof SavedRecord record) {
+      if (record.isCopiedBy(found)) {
+        return record;
+      } else if (!isCompacted) {
+        break;
+      }
+    }
+    return null;
+  }
+
+  void rewind() throws IOException {
+    in.close();
+    open();
   }
 
   @Override

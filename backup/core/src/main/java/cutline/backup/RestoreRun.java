@@ -21,12 +21,10 @@ record RestoreRun(
       throw BackupException.refused("the backup has topics, so the configuration needs \"kafka\"");
     }
     List<DatabaseRestore> databases = new ArrayList<>();
-    Map<String, Database> places = new HashMap<>();
+    Map<List<String>, Database> taken = new HashMap<>();
     for (Database database : target.databases.values()) {
       DatabaseRestore restore = new DatabaseRestore(this, database);
-      if (places.put(restore.check() + database.dbname(), database) instanceof Database same) {
-        throw database.refused("is the same as %s: correct its url".formatted(same));
-      }
+      restore.check(taken);
       databases.add(restore);
     }
     if (manifest.topics().isEmpty()) {
@@ -39,6 +37,9 @@ record RestoreRun(
       topics.prepare();
       Parallel.each(databases, DatabaseRestore::restore);
       topics.restore();
+    }
+    for (DatabaseRestore database : databases) {
+      database.replayOutbox();
     }
   }
 }

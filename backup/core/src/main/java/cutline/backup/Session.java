@@ -7,6 +7,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A connection whose errors name the database. It never reconnects. */
 record Session(Database database, Connection connection) implements AutoCloseable {
@@ -43,6 +44,7 @@ record Session(Database database, Connection connection) implements AutoCloseabl
   List<String> run(String sql) throws BackupException {
     List<String> values = new ArrayList<>();
     try (Statement statement = connection.createStatement()) {
+      statement.setEscapeProcessing(false);
       for (boolean hasRows = statement.execute(sql);
           hasRows || statement.getUpdateCount() != -1;
           hasRows = statement.getMoreResults()) {
@@ -74,8 +76,12 @@ record Session(Database database, Connection connection) implements AutoCloseabl
     return Integer.parseInt(text("SHOW server_version_num")) / 10_000;
   }
 
-  static String literal(String text) {
-    return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
+  static String identifier(String name) {
+    return '"' + name.replace("\"", "\"\"") + '"';
+  }
+
+  static String literal(@Nullable String text) {
+    return text == null ? "NULL" : "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
   }
 
   @Override

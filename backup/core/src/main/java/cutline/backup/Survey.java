@@ -31,7 +31,8 @@ record Survey(List<DatabaseSurvey> databases, KafkaSurvey kafka, List<BackupExce
         parts.add(() -> {
           // The lock watch recognizes this backup's connections by their name.
           DatabaseSurvey survey =
-              DatabaseSurvey.of(database.as("cutline backup " + UUID.randomUUID()), pin);
+              DatabaseSurvey.of(
+                  database.as("cutline backup " + UUID.randomUUID()), configuration, pin);
           databases.put(name, survey);
           return survey.refusals();
         }));

@@ -52,20 +52,24 @@ final class TargetTopics {
   void planExisting(TopicDescription topic, Manifest.Topic saved, TopicSettings.Backlog backlog)
       throws BackupException, InterruptedException {
     String name = topic.name();
-    // With more partitions, a key's new records could overtake its restored ones.
-    if (topic.partitions().size() != saved.partitions().size()) {
+    if (topic.partitions().size() > saved.partitions().size()) {
+      notes.add(
+          "Topic %s has more partitions than before. Let its consumers catch up first, or a key's new records may overtake its restored ones."
+              .formatted(name));
+    }
+    if (topic.partitions().size() < saved.partitions().size()) {
       throw BackupException.refused(
-          "topic %s has %s: delete it, or create it again with %d"
+          "topic %s has %s: give it %d"
               .formatted(
                   name,
                   Manifest.count(topic.partitions().size(), "partition"),
                   saved.partitions().size()));
     }
     Map<String, String> settings = TopicSettings.of(kafka.config(name));
-    if (TopicSettings.isCompacted(settings) && !TopicSettings.isCompacted(saved.settings())) {
+    if (TopicSettings.isCompacted(settings) != TopicSettings.isCompacted(saved.settings())) {
       throw BackupException.refused(
-          "topic %s is compacted, so it would lose records: set cleanup.policy=delete"
-              .formatted(name));
+          "topic %s would lose records: set cleanup.policy=%s"
+              .formatted(name, saved.settings().get("cleanup.policy")));
     }
     Map<String, String> lifted = TopicSettings.lifted(settings, backlog);
     if (!lifted.isEmpty()) {

@@ -92,6 +92,9 @@ final class TopicSettings {
         lifted.put(MAX_LEAD, Long.toString(Long.MAX_VALUE));
       }
     }
+    if (!settings.getOrDefault(CLEANUP, "delete").contains("delete")) {
+      lifted.keySet().removeAll(Set.of(RETENTION, RETENTION_SIZE));
+    }
     return lifted;
   }
 }

@@ -26,7 +26,9 @@ class BrakeTest {
 
   private Brake brake() throws Exception {
     return new Brake(
-        List.of(DatabaseSurvey.of(app.source().databases.firstEntry().getValue(), Pin.LSN)));
+        List.of(
+            DatabaseSurvey.of(
+                app.source().databases.firstEntry().getValue(), app.source(), Pin.LSN)));
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -20,6 +21,10 @@ record Child(Process process) implements AutoCloseable {
 
   /** Starts {@link #main} with a heap of 256 MB. */
   static Child start(Object... arguments) throws IOException {
+    return startWith(Map.of(), arguments);
+  }
+
+  static Child startWith(Map<String, String> environment, Object... arguments) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -32,7 +37,9 @@ record Child(Process process) implements AutoCloseable {
                 System.getProperty("java.class.path"),
                 Child.class.getName()));
     Stream.of(arguments).map(Object::toString).forEach(command::add);
-    return new Child(PostgresCluster.program(command).start());
+    ProcessBuilder program = PostgresCluster.program(command);
+    program.environment().putAll(environment);
+    return new Child(program.start());
   }
 
   static void main(String[] arguments) throws Exception {

@@ -106,6 +106,8 @@ class DatabaseRulesTest {
         postgres().url(app.name, SUPERUSER),
         "SELECT pg_create_logical_replication_slot('feed', 'pgoutput')");
     app.assertRefused("logical replication slot feed");
+    app.extra = ", 'outside': {'slots': ['feed']}";
+    assertThat(app.take().manifest().outside()).containsExactly("slot feed");
   }
 
   @Test

@@ -61,6 +61,7 @@ final class Fixture {
       authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
       super.users=User:ANONYMOUS
       log.retention.check.interval.ms=500
+      log.cleaner.backoff.ms=200
       log.initial.task.delay.ms=0
       """
           .formatted(LOGIN);
@@ -92,7 +93,9 @@ final class Fixture {
 
   static synchronized PostgresCluster postgres() throws IOException {
     if (postgres == null) {
-      postgres = new PostgresCluster("wal_level = logical\nautovacuum = off\nfsync = off");
+      postgres =
+          new PostgresCluster(
+              "wal_level = logical\nautovacuum = off\nfsync = off\nmax_replication_slots = 30");
     }
     return postgres;
   }

@@ -20,11 +20,13 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -163,7 +165,7 @@ class KafkaRulesTest {
   @CsvSource(
       textBlock =
           """
-          _schemas,          cleanup.policy,                 compact, is compacted
+          _connect-offsets,  cleanup.policy,                 compact, belong to Kafka Connect
           _risky,            unclean.leader.election.enable, true,    can lose acknowledged records
           _sum-repartition,  cleanup.policy,                 delete,  belongs to Kafka Streams
           -sum-changelog,    cleanup.policy,                 compact, is a Kafka Streams application
@@ -359,5 +361,75 @@ class KafkaRulesTest {
         app.assertRestoreRefused(takeAndDestroy(), "needs the right", words.formatted(name));
       }
     }
+  }
+
+  private static void put(String topic, String key, @Nullable String value) throws Exception {
+    try (var producer = producer(Map.of())) {
+      producer.send(new ProducerRecord<>(topic, key, value)).get();
+    }
+  }
+
+  @Test
+  void aTopicThatIsStateComesBackWholeWithItsTombstones() throws Exception {
+    String schemas = name + "_schemas";
+    app.createTopic(
+        schemas,
+        1,
+        Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
+    put(schemas, "1", "first");
+    put(schemas, "2", "dropped");
+    put(schemas, "2", null);
+    commit(name, schemas, 0, 3);
+    app.extra = ", 'wholeTopics': ['%s']".formatted(name);
+    Backup backup =
+        app.takeWith(() -> {
+          put(schemas, "3", "late");
+          return true;
+        });
+    assertThat(app.said)
+        .anyMatch(sentence -> sentence.startsWith("Starting over: the compacted topic"));
+    deleteTopics(name);
+    for (int run = 0; run < 3; run++) {
+      app.restore(backup);
+      assertThat(unread("registry", schemas))
+          .filteredOn(value -> !"dropped".equals(value))
+          .endsWith("first", null, "late");
+      assertThat(unread(name, schemas)).containsExactly("late");
+    }
+    assertThat(unread("registry", name)).containsExactly("a", "b", "c");
+    Fixture.until(() -> unread("registry", schemas).size() < 9); // Compaction has run.
+    app.restore(backup);
+    put(schemas, "1", "foreign");
+    assertThatThrownBy(() -> app.restore(backup)).hasMessageContaining("is not empty");
+  }
+
+  @Test
+  void addedPartitionsKeepTheirRecords() throws Exception {
+    admin().createPartitions(Map.of(name, NewPartitions.increaseTo(3))).all().get();
+    try (var producer = producer(Map.of())) {
+      producer.send(new ProducerRecord<>(name, 2, "key", "added")).get();
+    }
+    app.extra = ", 'groups': {'%s': {'auto.offset.reset': 'earliest'}}".formatted(name);
+    Backup backup = takeAndDestroy();
+    app.createTopic(name, 4, Map.of());
+    app.restore(backup);
+    assertThat(unread(name, name)).containsExactly("b", "c");
+    assertThat(Fixture.records(name, name, 2))
+        .extracting(ConsumerRecord::value)
+        .containsExactly("added");
+    assertThat(admin().listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get())
+        .hasSize(4);
+  }
+
+  @Test
+  void anAbandonedGroupCanBeLeftOut() throws Exception {
+    commit(name + "-old", name, 0, 0);
+    admin()
+        .deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(1)))
+        .all()
+        .get();
+    app.assertRefused(name + "-old", "if it is abandoned");
+    app.extra = ", 'outside': {'groups': ['.*-old']}";
+    assertThat(app.take().manifest().groups()).containsExactly(name);
   }
 }

@@ -6,6 +6,7 @@ import cutline.backup.Brake;
 import cutline.backup.Check;
 import cutline.backup.Configuration;
 import cutline.backup.Manifest;
+import cutline.backup.Metrics;
 import cutline.backup.Pin;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.LibraryLog;
@@ -100,6 +101,11 @@ public final class BackupCommand implements Runnable {
               description =
                   "Afterwards, delete all but the newest N backups of these databases in DIR.")
           @Nullable Integer keep,
+      @Option(
+              names = "--metrics",
+              paramLabel = "FILE",
+              description = "Write metrics for Prometheus to FILE, even if the backup fails.")
+          @Nullable Path metrics,
       @Mixin BackupOutput out)
       throws Exception {
     Platform.requireUnix();
@@ -111,11 +117,13 @@ public final class BackupCommand implements Runnable {
       backup = Backup.take(Configuration.read(source.config), to, source.pin, out::progress);
     } catch (BackupException e) {
       out.printAborted(e);
+      writeMetrics(metrics, to, false, out);
       throw e;
     }
     out.print(
         "Saved %s, as if these had all crashed at one instant:".formatted(backup.directory()),
         backup.manifest());
+    writeMetrics(metrics, to, true, out);
     if (keep != null) {
       backup.keep(keep).forEach(old -> out.progress("Deleted " + old.directory()));
     }
@@ -175,7 +183,7 @@ public final class BackupCommand implements Runnable {
     Backup backup = new Backup(saved.directory);
     backup.restore(Configuration.read(config), saved.unsigned, out::progress);
     out.print(
-        "✓ Restored %s. You can start the application now.".formatted(saved.directory),
+        "✓ Restored %s. Continue with step 6 of docs/backup/runbook.md.".formatted(saved.directory),
         backup.manifest());
   }
 
@@ -192,5 +200,17 @@ public final class BackupCommand implements Runnable {
     spec.commandLine()
         .getOut()
         .println((remove ? Brake.removeScript() : Brake.installScript()).strip());
+  }
+
+  /** A failure here must not hide the backup's own result. Stale metrics raise the alert anyway. */
+  private static void writeMetrics(
+      @Nullable Path file, Path to, boolean hasSucceeded, BackupOutput out) {
+    try {
+      if (file != null) {
+        Metrics.write(file, to, hasSucceeded);
+      }
+    } catch (BackupException e) {
+      out.progress(String.valueOf(e.getMessage()));
+    }
   }
 }

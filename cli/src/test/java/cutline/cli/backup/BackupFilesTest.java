@@ -96,4 +96,20 @@ class BackupFilesTest {
     assertThat(check.exitCode()).isEqualTo(ExitCode.NETWORK);
     assertThat(check.out()).containsSubsequence("✗ database a: ", "acks=all").doesNotContain("✓");
   }
+
+  @Test
+  void aFailedBackupStillWritesMetrics() throws Exception {
+    Path file = directory.resolve("cutline.prom");
+    String[] take = {
+      "backup", "take", "--config=missing.json", "--to=" + directory, "--metrics=" + file
+    };
+    assertThat(Said.by(take).exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+    assertThat(file)
+        .content()
+        .containsPattern("run_success\\{.*} 0\n")
+        .containsPattern("timestamp_seconds\\{.*} 0\n");
+    write("1");
+    Said.by(take);
+    assertThat(file).content().containsPattern("timestamp_seconds\\{.*} 1767225600\n");
+  }
 }

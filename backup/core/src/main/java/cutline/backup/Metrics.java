@@ -1,0 +1,70 @@
+package cutline.backup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+
+/** Describes a directory of backups for the textfile collector of Prometheus's node exporter. */
+public final class Metrics {
+
+  private static final String GAUGE =
+      """
+      # HELP cutline_backup_%1$s %2$s
+      # TYPE cutline_backup_%1$s gauge
+      cutline_backup_%1$s{directory="%3$s"} %4$s
+      """;
+
+  private Metrics() {}
+
+  /**
+   * Replaces a metrics file in one step. All users can read it.
+   *
+   * @param file should end in {@code .prom}
+   * @param parent the directory for all backups; if it has no readable backup, the time is 0
+   * @param hasSucceeded whether the latest attempt has succeeded
+   * @throws BackupException if the file can't be written
+   */
+  public static void write(Path file, Path parent, boolean hasSucceeded) throws BackupException {
+    String label = parent.toAbsolutePath().normalize().toString().replaceAll("[\\\\\"\n]", "_");
+    Optional<Manifest> newest = newest(parent);
+    String text =
+        GAUGE.formatted(
+                "last_run_success",
+                "Whether the latest attempt has succeeded.",
+                label,
+                hasSucceeded ? 1 : 0)
+            + GAUGE.formatted(
+                "last_success_timestamp_seconds",
+                "The time of the newest backup.",
+                label,
+                newest.map(each -> each.time().getEpochSecond()).orElse(0L))
+            + GAUGE.formatted(
+                "duration_seconds",
+                "How long the newest backup took.",
+                label,
+                newest.map(Manifest::durationMicros).orElse(0L) / 1e6);
+    try {
+      Path draft =
+          Files.writeString(
+              Files.createTempFile(file.toAbsolutePath().resolveSibling(""), "cutline", ".tmp"),
+              text);
+      Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-r--r--"));
+      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw BackupException.ofFile("the metrics can't be written to " + file, e);
+    }
+  }
+
+  private static Optional<Manifest> newest(Path parent) {
+    try {
+      List<Backup> backups = Backup.list(parent);
+      return backups.isEmpty() ? Optional.empty() : Optional.of(backups.getFirst().manifest());
+    } catch (BackupException e) {
+      return Optional.empty(); // This raises the alert, as it should.
+    }
+  }
+}

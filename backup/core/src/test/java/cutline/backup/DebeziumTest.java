@@ -1,0 +1,197 @@
+package cutline.backup;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.servers.KafkaCluster;
+import cutline.servers.PostgresCluster;
+import cutline.services.BranchService;
+import cutline.services.ServiceBank;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The bank sends through Debezium's outbox router. Branch A deletes each event in the transaction
+ * that inserts it, and B keeps them. {@code -Dcutline.restores} sets the number of restores.
+ */
+@Tag("long")
+class DebeziumTest {
+
+  private static final BranchService.Pace NO_PAYMENTS =
+      new BranchService.Pace(0, Duration.ZERO, Duration.ZERO);
+  private static final List<String> BRANCHES = List.of("A", "B");
+  private static final String CONNECTOR =
+      """
+      {"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput",
+       "database.hostname": "127.0.0.1", "database.port": "%s", "database.user": "app", "database.dbname": "bank",
+       "topic.prefix": "%s", "table.include.list": "public.outbox", "snapshot.mode": "no_data", "poll.interval.ms": "20",
+       "transforms": "outbox", "transforms.outbox.type": "io.debezium.transforms.outbox.EventRouter",
+       "transforms.outbox.table.field.event.key": "id", "transforms.outbox.table.field.event.payload": "amount",
+       "transforms.outbox.route.by.field": "receiver", "transforms.outbox.route.topic.replacement": "transfers-${routedByValue}"}
+      """;
+
+  private enum Connector {
+    FROZEN,
+    RUNNING,
+    STOPPED
+  }
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path directory;
+
+  @AutoClose private KafkaCluster kafka;
+  @AutoClose private BankServers servers;
+  @AutoClose private KafkaConnect connect;
+
+  @BeforeEach
+  void start() throws Exception {
+    Fixture.requireClientPrograms();
+    KafkaConnect.download();
+    kafka = new KafkaCluster(1, "");
+    connect = new KafkaConnect(kafka, directory);
+    servers = new BankServers(kafka, PostgresCluster.ARCHIVED + "wal_level = logical", "A", "B");
+    for (String branch : BRANCHES) {
+      server(branch).execute("ALTER ROLE app REPLICATION; ALTER ROLE backup REPLICATION");
+    }
+    servers.everywhere("CREATE PUBLICATION dbz_publication FOR TABLE outbox");
+    Fixture.sql(
+        server("A").url("bank", PostgresCluster.OWNER),
+        """
+        CREATE FUNCTION forget() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN DELETE FROM outbox WHERE id = NEW.id; RETURN NULL; END';
+        CREATE TRIGGER forget AFTER INSERT ON outbox FOR EACH ROW EXECUTE FUNCTION forget()
+        """);
+    startConnectors();
+  }
+
+  @Test
+  void allMoneyArrivesButOnlyWithTheCopyOfTheSlot() throws Exception {
+    String source = servers.json(PostgresCluster.BACKUP);
+    String withOutboxes =
+        source.replace("/bank\"", "/bank\", \"debezium\": {\"table\": \"public.outbox\"}");
+    for (int i = 0; i < Integer.getInteger("cutline.restores", 2); i++) {
+      Connector state = Connector.values()[i % 3];
+      Backup backup = takeUnderLoad(withOutboxes, Pin.values()[i % 2], state);
+      destroyAndRestore(backup, i % 5 == 1);
+      long onlyInTheLog = servers.bank.total() - servers.bank.audit().total();
+      System.out.printf(
+          "%s, connector %s: $%d only in the log%n", backup.manifest().pin(), state, onlyInTheLog);
+      assertThat(onlyInTheLog).isGreaterThanOrEqualTo(state == Connector.RUNNING ? 0 : 1);
+      assertThat(settle()).isEqualTo(servers.bank.total());
+    }
+
+    String withoutSlots =
+        source.replace("\"topics\"", "\"outside\": {\"slots\": [\".*\"]}, \"topics\"");
+    destroyAndRestore(takeUnderLoad(withoutSlots, Pin.DUMP, Connector.STOPPED), false);
+    assertThat(settle()).isLessThan(servers.bank.total());
+  }
+
+  private Backup takeUnderLoad(String json, Pin pin, Connector state) throws Exception {
+    try (var _ = run(BankServers.CALM)) {
+      awaitMore("SELECT count(*) FROM received");
+      if (state == Connector.FROZEN) {
+        connect.worker().signal("STOP");
+      } else if (state == Connector.STOPPED) {
+        stopConnectors();
+      }
+      awaitMore("SELECT count(*) FROM outbox");
+      Backup backup = Backup.take(Configuration.parse(json), directory, pin, _ -> {});
+      connect.worker().signal("CONT");
+      awaitMore("SELECT count(*) FROM outbox");
+      return backup;
+    }
+  }
+
+  /** Follows the runbook. If Kafka survives, so do the connectors' offsets. */
+  private void destroyAndRestore(Backup backup, boolean losesKafka) throws Exception {
+    stopConnectors();
+    if (losesKafka) {
+      connect.close();
+      kafka.wipe();
+      connect = new KafkaConnect(kafka, directory);
+    } else {
+      BRANCHES.forEach(branch -> connect.call("DELETE", branch + "/offsets", ""));
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
+        admin.deleteTopics(BRANCHES.stream().map(ServiceBank::topic).toList()).all().get();
+        Fixture.until(() ->
+            admin.listTopics().names().get().stream()
+                .noneMatch(topic -> topic.startsWith("transfers")));
+      }
+    }
+    for (String branch : BRANCHES) {
+      if (backup.manifest().pin() == Pin.DUMP) {
+        server(branch).execute("DROP DATABASE bank WITH (FORCE)");
+      } else {
+        server(branch).recover(LogPositionTest.position(backup, branch).postgresql());
+      }
+    }
+    backup.restore(Configuration.parse(servers.json(PostgresCluster.SUPERUSER)), false, _ -> {});
+  }
+
+  /**
+   * Returns the money in accounts and in Kafka, after Debezium has published all that it ever will.
+   */
+  private long settle() throws Exception {
+    startConnectors();
+    String last = UUID.randomUUID().toString();
+    for (String branch : BRANCHES) { // Enough empty transfers to end every partition.
+      Fixture.sql(
+          server(branch).url("bank", PostgresCluster.OWNER),
+          "INSERT INTO outbox SELECT '%s' || gen_random_uuid(), '%s', 0 FROM generate_series(1, 30); DELETE FROM outbox"
+              .formatted(last, branch.equals("A") ? "B" : "A"));
+    }
+    try (var _ = run(NO_PAYMENTS)) {
+      Fixture.until(() ->
+          servers
+              .everywhere("SELECT count(*) FROM received WHERE id ^@ '%s'".formatted(last))
+              .equals(List.of("30", "30")));
+    }
+    return servers.bank.audit().total();
+  }
+
+  private void startConnectors() {
+    for (String branch : BRANCHES) {
+      connect.call("PUT", branch + "/config", CONNECTOR.formatted(server(branch).port(), branch));
+      connect.call("PUT", branch + "/resume", "");
+    }
+    awaitActiveSlots(BRANCHES.size());
+  }
+
+  private void stopConnectors() {
+    BRANCHES.forEach(branch -> connect.call("PUT", branch + "/stop", ""));
+    awaitActiveSlots(0);
+  }
+
+  private void awaitActiveSlots(int count) {
+    Fixture.until(() ->
+        servers
+                .everywhere(
+                    "SELECT slot_name FROM pg_replication_slots WHERE active AND confirmed_flush_lsn IS NOT NULL")
+                .size()
+            == count);
+  }
+
+  /** Waits until a count in branch B has grown. */
+  private void awaitMore(String count) throws Exception {
+    long before = Long.parseLong(servers.everywhere(count).getLast());
+    Fixture.until(() -> Long.parseLong(servers.everywhere(count).getLast()) > before + 20);
+  }
+
+  private ServiceBank.Running run(BranchService.Pace pace) {
+    return new ServiceBank.Running(
+        BRANCHES.stream().map(name -> new BranchService(servers.bank, name, pace, false)).toList());
+  }
+
+  private PostgresCluster server(String branch) {
+    return requireNonNull(servers.servers.get(branch));
+  }
+}

@@ -1,0 +1,17 @@
+# Rules for Prometheus. With several applications, copy the first rule for each directory.
+# For the CronJob, use kube_cronjob_status_last_successful_time{cronjob="cutline-backup"} instead.
+groups:
+  - name: cutline
+    rules:
+      # This also fires if there has never been a backup, or if the metrics are missing.
+      - alert: BackupIsMissing
+        expr: >
+          absent(cutline_backup_last_success_timestamp_seconds{directory="/var/lib/cutline/backups"}
+          > time() - 30 * 3600)
+        for: 15m
+        annotations:
+          summary: There is no backup from the last 30 hours.
+      - alert: BackupHasFailed
+        expr: cutline_backup_last_run_success == 0
+        annotations:
+          summary: The latest backup has failed. Its log says why.
