@@ -9,7 +9,6 @@ module cutline.runtime {
 
   exports cutline.runtime to
       cutline.api,
-      cutline.backup,
       cutline.bank,
       cutline.cli,
       cutline.grader,
@@ -20,7 +19,6 @@ module cutline.runtime {
       cutline.tcp;
   exports cutline.runtime.files to
       cutline.api,
-      cutline.backup,
       cutline.bank,
       cutline.operations,
       cutline.rocksdb,
