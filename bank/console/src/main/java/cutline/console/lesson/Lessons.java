@@ -36,7 +36,7 @@ public final class Lessons {
     if (known == null) {
       known = new LinkedHashMap<>();
       for (String line : text("lessons.txt").lines().toList()) {
-        if (!line.startsWith("#")) {
+        if (!line.isBlank() && !line.startsWith("#")) {
           String[] words = line.split(" ", 3);
           known.put(words[1], lesson(words[0], words[1], words[2]));
         }
