@@ -22,13 +22,14 @@ record DatabaseRestore(RestoreRun run, Database database) {
       """
       (SELECT coalesce(sum(s.n_tup_ins + s.n_tup_upd + s.n_tup_del + x.n_tup_ins + x.n_tup_upd + x.n_tup_del), 0)
         FROM pg_stat_user_tables s JOIN pg_stat_xact_user_tables x USING (relid) JOIN pg_class c ON c.oid = relid
-        WHERE relkind = 'r' AND coalesce(pg_partition_root(relid), relid) IS DISTINCT FROM %s)
+        WHERE relkind = 'r' AND relpersistence <> 't' AND coalesce(pg_partition_root(relid), relid) IS DISTINCT FROM %s)
       """;
 
   /** Changes with every write, truncation or new column. Without statistics, it never repeats. */
   private static final String FINGERPRINT =
       """
-      md5(concat(%s, CASE WHEN NOT current_setting('track_counts')::boolean THEN random() END,
+      md5(concat(%s, query_to_xml('SELECT count(*) FROM ' || %s::regclass, true, true, ''),
+        CASE WHEN NOT current_setting('track_counts')::boolean THEN random() END,
         ARRAY(SELECT (relname, relfilenode, attname)::text FROM %s JOIN pg_attribute ON attrelid = c.oid
           WHERE relkind = 'r' ORDER BY c.oid, attnum)))
       """;
@@ -76,9 +77,8 @@ record DatabaseRestore(RestoreRun run, Database database) {
    * @param taken the databases and slots that this restore is going to create, with their servers
    */
   void check(Map<List<String>, Database> taken) throws BackupException, InterruptedException {
-    Database entrance = saved().dump() == null ? database : database.maintenance();
-    entrance.refusePooler();
-    try (Session server = Session.open(entrance)) {
+    entrance().refusePooler();
+    try (Session server = Session.open(entrance())) {
       if (server.is("pg_is_in_recovery()")) {
         throw database.refused(
             "is still recovering, or is a standby: try again when pg_is_in_recovery() returns false");
@@ -206,19 +206,22 @@ record DatabaseRestore(RestoreRun run, Database database) {
 
   /** Leaves out the outbox, because replaying its events counts as writing. */
   private String writes() {
-    return WRITES.formatted(
-        saved().debezium() instanceof Manifest.Outbox outbox ? outbox.oid() : "NULL");
+    return WRITES.formatted(outboxOid());
+  }
+
+  private String outboxOid() {
+    return saved().debezium() instanceof Manifest.Outbox outbox ? outbox.oid() : "NULL";
   }
 
   private String fingerprint() {
-    return FINGERPRINT.formatted(writes(), DatabaseSurvey.RELATIONS);
+    return FINGERPRINT.formatted(writes(), outboxOid(), DatabaseSurvey.RELATIONS);
   }
 
   /** The target may choose another name for the slot. */
   private OutboxReplay replay(Manifest.Outbox outbox) {
     String slot = run.target().outboxes.getOrDefault(database.name(), outbox).slot();
     return new OutboxReplay(
-        database, new Manifest.Outbox(outbox.table(), slot, outbox.publication()));
+        writer(), new Manifest.Outbox(outbox.table(), slot, outbox.publication()));
   }
 
   /**
@@ -240,6 +243,24 @@ record DatabaseRestore(RestoreRun run, Database database) {
         .formatted(database.name(), run.manifest().id());
   }
 
+  private Database writer() {
+    return database.as(APPLICATION);
+  }
+
+  /** An earlier run may be frozen, or its last statement may still be running. */
+  void fence() throws BackupException {
+    try (Session server = Session.open(entrance())) {
+      server.run(
+          "SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity WHERE application_name = '%s' AND datname = %s"
+              .formatted(APPLICATION, Session.literal(database.dbname())));
+    }
+  }
+
+  /** Returns a database that exists before the restore. */
+  private Database entrance() {
+    return saved().dump() == null ? database : database.maintenance();
+  }
+
   void restore() throws BackupException, IOException, InterruptedException {
     if (!(saved().dump() instanceof Manifest.Dump dump)) {
       run.progress().accept("The server of %s is at the backup's position.".formatted(database));
@@ -247,12 +268,7 @@ record DatabaseRestore(RestoreRun run, Database database) {
     }
     run.progress().accept("Restoring %s ...".formatted(database));
     try (Session server = Session.open(database.maintenance())) {
-      // An earlier run may be frozen, or its last statement may still be running.
-      server.run(
-          "SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity WHERE application_name = '%s' AND datname = %s"
-              .formatted(APPLICATION + " " + database.name(), Session.literal(database.dbname())));
-      PostgresTool tool =
-          new PostgresTool(database.as(APPLICATION + " " + database.name()), server.version());
+      PostgresTool tool = new PostgresTool(writer(), server.version());
       DumpRestore restore =
           new DumpRestore(
               tool, database.dbname(), run.backup().file(Manifest.dumpFile(database.name())));

@@ -28,7 +28,7 @@ final class KafkaSurvey {
 
   private static final int MAX_NAMED = 20;
   private static final Pattern CONNECT =
-      Pattern.compile(".*connect.*[-._](offsets?|configs?|status(es)?)");
+      Pattern.compile("(.*[-._])?connect[-._](.*[-._])?(offsets?|configs?|status(es)?)");
   private static final Pattern STREAMS = Pattern.compile(".*-(changelog|repartition)");
 
   /** Spring and others name a retry or dead-letter topic after its main topic. */
@@ -121,9 +121,10 @@ final class KafkaSurvey {
           "topic %s belongs to Kafka Streams, whose state can't be backed up: leave out that application"
               .formatted(name));
     } else if (CONNECT.matcher(name).matches()
+        && !configuration.wholeTopics.contains(name)
         && TopicSettings.isCompacted(TopicSettings.of(config))) {
       refusals.add(
-          "topic %s seems to belong to Kafka Connect, which would skip events with its old offsets: leave it out"
+          "topic %s seems to belong to Kafka Connect, which would skip events with its old offsets: leave it out, or, if it is yours, add it to \"wholeTopics\""
               .formatted(name));
     }
     if (config.get("unclean.leader.election.enable") instanceof ConfigEntry unclean

@@ -4,37 +4,38 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.MappingIterator;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Creates Debezium's slot, and writes the saved events to the log again, without changing the
- * outbox's content. A repeated restore writes them once more, and consumers ignore the duplicates.
+ * outbox's content. A repeated restore starts over with a new slot.
  */
 record OutboxReplay(Database database, Manifest.Outbox outbox) {
 
   /** Turns off the table's triggers and foreign keys. */
   private static final String BEGIN = "BEGIN; SET LOCAL session_replication_role = replica";
 
+  /**
+   * A row that is still in the table could violate a unique index together with an earlier event.
+   */
+  private static final String SET_ASIDE =
+      "WITH gone AS (DELETE FROM %1$s WHERE %2$s RETURNING *) INSERT INTO pg_temp.kept TABLE gone";
+
+  /** Inserts an event, and then deletes or updates its row as the application did. */
   private static final String REPLAY =
       """
-      DECLARE cutline_kept %1$s; cutline_was_kept boolean;
-      BEGIN
-        DELETE FROM %1$s WHERE %2$s RETURNING * INTO cutline_kept;
-        cutline_was_kept := FOUND;
-        INSERT INTO %1$s (%3$s) OVERRIDING SYSTEM VALUE VALUES (%4$s);
-        IF cutline_was_kept THEN -- The application may have updated the row after inserting it.
-          UPDATE %1$s cutline_row SET %5$s WHERE %2$s AND cutline_row::text <> cutline_kept::text;
-        ELSE
-          DELETE FROM %1$s WHERE %2$s;
-        END IF;
-      END
+      DELETE FROM %1$s WHERE %2$s;
+      INSERT INTO %1$s (%3$s) OVERRIDING SYSTEM VALUE VALUES (%4$s);
+      DELETE FROM %1$s WHERE %2$s AND NOT EXISTS (SELECT FROM pg_temp.kept WHERE %2$s);
+      UPDATE %1$s t SET (%5$s) = (SELECT %5$s FROM pg_temp.kept WHERE %2$s)
+        WHERE %2$s AND ROW(t.*)::text <> (SELECT ROW(k.*)::text FROM pg_temp.kept k WHERE %2$s)
       """;
 
   /** If the database {@code isRestored} already, an earlier run may have created the slot. */
@@ -62,47 +63,67 @@ record OutboxReplay(Database database, Manifest.Outbox outbox) {
 
   /** Returns the number of events. */
   long run(Path file) throws BackupException, IOException {
-    try (Session session = Session.open(database);
-        InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+    try (Session session = Session.open(database)) {
       session.run(
-          "SELECT pg_create_logical_replication_slot(%s, 'pgoutput') WHERE NOT EXISTS (SELECT %s AND database = current_database())"
-              .formatted(Session.literal(outbox.slot()), fromSlot()));
+          "SELECT pg_drop_replication_slot(slot_name) %s AND database = current_database()"
+              .formatted(fromSlot()));
+      session.run(
+          "SELECT pg_create_logical_replication_slot(%s, 'pgoutput')"
+              .formatted(Session.literal(outbox.slot())));
       String table = session.text("SELECT %s::regclass".formatted(outbox.oid()));
       List<String> key =
           session.run(
               outbox.columns(
                   "attname",
                   "attnum IN (SELECT unnest(conkey) FROM pg_constraint WHERE conrelid = attrelid AND contype = 'p')"));
-      String assignments =
-          String.join(
-              ", ",
-              session.run(
-                  outbox.columns(
-                      "format('%1$I = cutline_kept.%1$I', attname)",
-                      "attgenerated = '' AND attidentity <> 'a'")));
-      MappingIterator<Map<String, @Nullable String>> rows =
-          JsonMapper.shared().readerFor(new TypeReference<Map<String, String>>() {}).readValues(in);
-      session.run("RESET search_path; " + BEGIN);
-      long count = 0;
-      for (; rows.hasNextValue(); count++) {
-        Map<String, @Nullable String> row = rows.nextValue();
-        String where =
-            key.stream()
-                .map(
-                    column -> Session.identifier(column) + " = " + Session.literal(row.get(column)))
-                .collect(Collectors.joining(" AND "));
-        String columns =
-            row.keySet().stream().map(Session::identifier).collect(Collectors.joining(", "));
-        String values =
-            row.keySet().stream()
-                .map(column -> Session.literal(row.get(column)))
-                .collect(Collectors.joining(", "));
-        session.run(
-            "DO " + Session.literal(REPLAY.formatted(table, where, columns, values, assignments)));
-      }
+      String updatable =
+          names(session.run(outbox.columns("attname", "attgenerated = '' AND attidentity <> 'a'")));
+      session.run(
+          "%s; RESET search_path; CREATE TEMPORARY TABLE kept (LIKE %s, PRIMARY KEY (%s))"
+              .formatted(BEGIN, table, names(key)));
+      runForEach(file, session, row -> SET_ASIDE.formatted(table, where(key, row)));
+      long count =
+          runForEach(
+              file,
+              session,
+              row ->
+                  REPLAY.formatted(
+                      table,
+                      where(key, row),
+                      names(row.keySet()),
+                      values(row.keySet(), row),
+                      updatable));
       session.run("COMMIT");
       return count;
     }
+  }
+
+  private static long runForEach(
+      Path file, Session session, Function<Map<String, String>, String> sql)
+      throws BackupException, IOException {
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+      MappingIterator<Map<String, String>> rows =
+          JsonMapper.shared().readerForMapOf(String.class).readValues(in);
+      long count = 0;
+      for (; rows.hasNextValue(); count++) {
+        session.run(sql.apply(rows.nextValue()));
+      }
+      return count;
+    }
+  }
+
+  private static String where(List<String> key, Map<String, String> row) {
+    return "(%s) = (%s)".formatted(names(key), values(key, row));
+  }
+
+  private static String names(Collection<String> columns) {
+    return columns.stream().map(Session::identifier).collect(Collectors.joining(", "));
+  }
+
+  private static String values(Collection<String> columns, Map<String, String> row) {
+    return columns.stream()
+        .map(column -> Session.literal(row.get(column)))
+        .collect(Collectors.joining(", "));
   }
 
   private String fromSlot() {

@@ -28,6 +28,7 @@ record RestoreRun(
       databases.add(restore);
     }
     if (manifest.topics().isEmpty()) {
+      Parallel.each(databases, DatabaseRestore::fence);
       Parallel.each(databases, DatabaseRestore::restore);
       return;
     }
@@ -35,6 +36,7 @@ record RestoreRun(
       topics.check();
       // Kafka reports the rights on a topic only once it exists, so this comes first.
       topics.prepare();
+      Parallel.each(databases, DatabaseRestore::fence);
       Parallel.each(databases, DatabaseRestore::restore);
       topics.restore();
     }

@@ -11,7 +11,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.zip.GZIPOutputStream;
 import org.postgresql.PGConnection;
@@ -82,7 +81,7 @@ final class SlotCopy {
     this.session = session;
     this.outbox = outbox;
     session.run(
-        "SET intervalstyle = postgres; SET extra_float_digits = 3; SET idle_session_timeout = "
+        "SET intervalstyle = postgres; SET extra_float_digits = 3; SET tcp_user_timeout = 60000; SET idle_session_timeout = "
             + TIMEOUT.toMillis());
     session.run(
         "SELECT pg_copy_logical_replication_slot(%s, '%s', true)"
@@ -98,6 +97,8 @@ final class SlotCopy {
     awaitFlush(pinned.secondLsn());
     List<String> columns = pinned.session().run(outbox.columns("attname", "attgenerated = ''"));
     List<String> generated = pinned.session().run(outbox.columns("attname", "attgenerated <> ''"));
+    List<String> required =
+        pinned.session().run(outbox.columns("attname", "attnotnull AND NOT atthasdef"));
     OutboxDecoder decoder = new OutboxDecoder(outbox.table());
     boolean isValid = true;
     try (OutputStream plain = Files.newOutputStream(file);
@@ -115,7 +116,8 @@ final class SlotCopy {
         if (decoder.decode(HexFormat.of().parseHex(new String(line, UTF_8).strip()))
             instanceof OutboxDecoder.Insert insert) {
           generated.forEach(insert.row()::remove);
-          if (!insert.row().keySet().equals(Set.copyOf(columns))) {
+          if (!columns.containsAll(insert.row().keySet())
+              || !insert.row().keySet().containsAll(required)) {
             throw session
                 .database()
                 .refused(

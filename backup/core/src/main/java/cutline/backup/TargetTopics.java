@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -66,10 +67,18 @@ final class TargetTopics {
                   saved.partitions().size()));
     }
     Map<String, String> settings = TopicSettings.of(kafka.config(name));
-    if (TopicSettings.isCompacted(settings) != TopicSettings.isCompacted(saved.settings())) {
+    if (saved.whole() && topic.partitions().size() != saved.partitions().size()) {
       throw BackupException.refused(
-          "topic %s would lose records: set cleanup.policy=%s"
-              .formatted(name, saved.settings().get("cleanup.policy")));
+          "topic %s holds state, so its keys must stay in their partitions: create it with %d"
+              .formatted(name, saved.partitions().size()));
+    }
+    for (String key : TopicSettings.essential(saved)) {
+      if (!Objects.equals(settings.get(key), saved.settings().get(key))
+          && !"-1".equals(settings.get(key))) {
+        throw BackupException.refused(
+            "topic %s could lose records: set %s=%s"
+                .formatted(name, key, saved.settings().get(key)));
+      }
     }
     Map<String, String> lifted = TopicSettings.lifted(settings, backlog);
     if (!lifted.isEmpty()) {

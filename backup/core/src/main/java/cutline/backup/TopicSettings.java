@@ -1,6 +1,7 @@
 package cutline.backup;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,20 @@ final class TopicSettings {
         .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
   }
 
+  /**
+   * Returns the settings in which an existing topic must match the saved one, unless it has no
+   * limit.
+   */
+  static List<String> essential(Manifest.Topic saved) {
+    return saved.whole() && expires(saved.settings())
+        ? List.of(CLEANUP, RETENTION, RETENTION_SIZE)
+        : List.of(CLEANUP);
+  }
+
+  private static boolean expires(Map<String, String> settings) {
+    return settings.getOrDefault(CLEANUP, "delete").contains("delete");
+  }
+
   static boolean isCompacted(Map<String, String> settings) {
     return settings.getOrDefault(CLEANUP, "").contains("compact");
   }
@@ -92,7 +107,7 @@ final class TopicSettings {
         lifted.put(MAX_LEAD, Long.toString(Long.MAX_VALUE));
       }
     }
-    if (!settings.getOrDefault(CLEANUP, "delete").contains("delete")) {
+    if (!expires(settings)) {
       lifted.keySet().removeAll(Set.of(RETENTION, RETENTION_SIZE));
     }
     return lifted;

@@ -34,7 +34,8 @@ class DebeziumTest {
       """
       {"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput",
        "database.hostname": "127.0.0.1", "database.port": "%s", "database.user": "app", "database.dbname": "bank",
-       "topic.prefix": "%s", "table.include.list": "public.outbox", "snapshot.mode": "no_data", "poll.interval.ms": "20",
+       "database.password": "%s", "topic.prefix": "%s",
+       "table.include.list": "public.outbox", "snapshot.mode": "no_data", "poll.interval.ms": "20",
        "transforms": "outbox", "transforms.outbox.type": "io.debezium.transforms.outbox.EventRouter",
        "transforms.outbox.table.field.event.key": "id", "transforms.outbox.table.field.event.payload": "amount",
        "transforms.outbox.route.by.field": "receiver", "transforms.outbox.route.topic.replacement": "transfers-${routedByValue}"}
@@ -160,7 +161,10 @@ class DebeziumTest {
 
   private void startConnectors() {
     for (String branch : BRANCHES) {
-      connect.call("PUT", branch + "/config", CONNECTOR.formatted(server(branch).port(), branch));
+      connect.call(
+          "PUT",
+          branch + "/config",
+          CONNECTOR.formatted(server(branch).port(), PostgresCluster.PASSWORD, branch));
       connect.call("PUT", branch + "/resume", "");
     }
     awaitActiveSlots(BRANCHES.size());

@@ -389,6 +389,9 @@ class KafkaRulesTest {
     assertThat(app.said)
         .anyMatch(sentence -> sentence.startsWith("Starting over: the compacted topic"));
     deleteTopics(name);
+    app.createTopic(name, 2, Map.of("retention.ms", "1000"));
+    app.assertRestoreRefused(backup, "set retention.ms=604800000");
+    deleteTopics(name);
     for (int run = 0; run < 3; run++) {
       app.restore(backup);
       assertThat(unread("registry", schemas))

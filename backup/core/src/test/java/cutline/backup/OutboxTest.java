@@ -43,7 +43,7 @@ class OutboxTest {
     shop(
         """
         CREATE TABLE "Outbox" (id integer GENERATED ALWAYS AS IDENTITY PRIMARY KEY, "Event" text, payload jsonb DEFAULT '{"a": 1}',
-          size integer GENERATED ALWAYS AS (length("Event")) STORED);
+          size integer GENERATED ALWAYS AS (length("Event")) STORED UNIQUE);
         CREATE TABLE sale (id integer); CREATE PUBLICATION dbz_publication FOR TABLE "Outbox", sale;
         """
             + insert("published"));
@@ -80,11 +80,17 @@ class OutboxTest {
     String odd = "it's \\ $$ {fn é} ?\n" + "long".repeat(100_000);
     try (Session early = Fixture.session(server.url("shop", OWNER))) {
       early.run("BEGIN; SAVEPOINT a;" + insert("began early"));
-      shop(insert(odd) + insert(null) + "DELETE FROM \"Outbox\"; INSERT INTO sale VALUES (1)");
+      shop(
+          insert("7 chars")
+              + insert(odd)
+              + insert(null)
+              + "DELETE FROM \"Outbox\"; INSERT INTO sale VALUES (1)");
       shop(insert("kept") + "UPDATE \"Outbox\" SET \"Event\" = 'updated'");
       early.run("COMMIT; BEGIN;" + insert("never committed"));
     }
+    shop("ALTER TABLE \"Outbox\" ADD trace text");
     Backup backup = take();
+    app.restore(backup);
     app.restore(backup);
 
     OutboxDecoder decoder = new OutboxDecoder("public.Outbox");
@@ -98,8 +104,7 @@ class OutboxTest {
         events.add(insert.row().get("Event"));
       }
     }
-    assertThat(events).containsExactly(odd, null, "kept", "began early");
-    app.restore(backup);
+    assertThat(events).containsExactly("7 chars", odd, null, "kept", "began early");
     assertThat(app.sqlInCopy("TABLE \"Outbox\" ORDER BY id"))
         .isEqualTo(shop("TABLE \"Outbox\" ORDER BY id"));
 

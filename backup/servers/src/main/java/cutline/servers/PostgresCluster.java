@@ -47,7 +47,7 @@ public final class PostgresCluster implements Closeable {
   private static final String KILL = "kill -QUIT $server; wait $server; true";
 
   /** A random password, so that other users of this machine can't connect to the servers. */
-  private static final String PASSWORD = UUID.randomUUID().toString();
+  public static final String PASSWORD = UUID.randomUUID().toString();
 
   /** This script runs in {@code template1}, from which new databases are copied. */
   private static final String ROLES =
