@@ -12,11 +12,13 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
@@ -81,6 +83,23 @@ final class JsonCodec<S, M> implements Codec<S, M> {
   @Override
   public <V> V decodeValue(byte[] bytes, Class<V> type) throws IOException {
     return read(bytes, type);
+  }
+
+  /** Parses JSON into maps. An array becomes the count of each of its elements. */
+  Object unordered(byte[] json) {
+    return unordered(
+        mapper.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).readTree(json));
+  }
+
+  private static Object unordered(JsonNode node) {
+    if (node.isArray()) {
+      return node.valueStream()
+          .collect(Collectors.groupingBy(each -> unordered(each), Collectors.counting()));
+    }
+    return node.isObject()
+        ? node.propertyStream()
+            .collect(Collectors.toMap(Map.Entry::getKey, each -> unordered(each.getValue())))
+        : node;
   }
 
   /** Skips what Jackson has written for a getter without a field, such as {@code isEmpty()}. */

@@ -3,6 +3,7 @@ package cutline.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
@@ -33,6 +34,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -432,5 +435,32 @@ class JsonCodecTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(value.getClass().getSimpleName())
         .hasMessageContaining("can't be written and read back");
+  }
+
+  static final class Visits {
+    private transient int count;
+
+    public int getCount() {
+      return count;
+    }
+  }
+
+  @Test
+  void aLossIsFoundEvenIfTheEncodingKeepsItsLength() {
+    Visits visits = new Visits();
+    visits.count = 7;
+    refused(visits);
+  }
+
+  static final class Shelf {
+    @JsonIgnore final Object lock = new Object();
+    HashSet<String> goods = new HashSet<>(1024);
+  }
+
+  @Test
+  void aSetMayChangeItsOrderBesideAnIgnoredField() throws Exception {
+    Shelf shelf = new Shelf();
+    shelf.goods.addAll(List.of("tea", "coffee", "rice", "sugar", "salt"));
+    start(new Keeper<>(shelf), Shelf.class, new MemoryStore());
   }
 }

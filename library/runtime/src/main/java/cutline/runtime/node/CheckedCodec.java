@@ -4,6 +4,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.snapshot.Immutable;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +93,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
     T decode(byte[] bytes) throws MalformedException;
   }
 
-  private static final class Format<T> {
+  private final class Format<T> {
 
     private final String what;
     private final Function<T, byte[]> encoder;
@@ -147,9 +148,13 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
      */
     private boolean hasSameEncoding(T value, byte[] encoded, T copy) {
       byte[] again = encoder.apply(copy);
-      return Arrays.equals(encoded, again)
-          || !Arrays.equals(encoded, encoder.apply(value))
-          || (encoded.length == again.length && SameContent.inEveryField(value, copy));
+      if (Arrays.equals(encoded, again) || !Arrays.equals(encoded, encoder.apply(value))) {
+        return true;
+      }
+      Optional<Object> content = codec.unordered(encoded);
+      return content.isPresent()
+          ? content.equals(codec.unordered(again))
+          : encoded.length == again.length && SameContent.inEveryField(value, copy);
     }
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,12 @@ public final class Immutable {
               BigDecimal.class,
               UUID.class));
 
+  /** The collections that nobody can modify, not even through a view. */
+  private static final Set<Class<?>> FROZEN =
+      Stream.<Object>of(List.of(), List.of(1), Set.of(), Set.of(1), Map.of(), Map.of(1, 1))
+          .map(Object::getClass)
+          .collect(Collectors.toUnmodifiableSet());
+
   private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
         @Override
@@ -55,9 +62,10 @@ public final class Immutable {
       case Record record ->
           FIELDS.get(record.getClass()).stream()
               .allMatch(field -> field.trySetAccessible() && is(read(field, record)));
-      case Collection<?> all -> isFrozen(all) && all.stream().allMatch(Immutable::is);
+      case Collection<?> all ->
+          FROZEN.contains(all.getClass()) && all.stream().allMatch(Immutable::is);
       case Map<?, ?> map ->
-          isFrozen(map)
+          FROZEN.contains(map.getClass())
               && map.entrySet().stream().allMatch(each -> is(each.getKey()) && is(each.getValue()));
       case Enum<?> unused -> true;
       default ->
@@ -95,23 +103,6 @@ public final class Immutable {
     Iterator<?> next = values.iterator();
     return immutable.size() == values.size()
         && immutable.stream().allMatch(each -> isSame(each, next.next()));
-  }
-
-  /**
-   * {@code copyOf} may return its argument only if nobody can modify it, not even through a view.
-   */
-  @SuppressWarnings("ReferenceEquality")
-  private static boolean isFrozen(Object collection) {
-    try {
-      return switch (collection) {
-        case List<?> list -> List.copyOf(list) == list;
-        case Set<?> set -> Set.copyOf(set) == set;
-        case Map<?, ?> map -> Map.copyOf(map) == map;
-        default -> false;
-      };
-    } catch (NullPointerException | IllegalArgumentException e) {
-      return false; // The result of copyOf never contains null or duplicate keys.
-    }
   }
 
   private static @Nullable Object read(Field field, Object record) {
