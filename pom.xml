@@ -102,6 +102,7 @@
     <!-- Static checks -->
     <error-prone.version>2.50.0</error-prone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
+    <lint.options />
     <nullaway.version>0.14.3</nullaway.version>
     <!-- Only the benchmarks set this to `full`, for JMH's annotation processor. -->
     <maven.compiler.proc>none</maven.compiler.proc>
@@ -653,7 +654,7 @@
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${lint.options}</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>

@@ -14,6 +14,11 @@
   <name>Cutline: backups</name>
   <description>Backs up PostgreSQL databases and the Kafka records between them at one instant</description>
 
+  <properties>
+    <!-- This module gives its SQL names, and uses patterns to name values that may be null. -->
+    <lint.options>-Xep:InlineFormatString:OFF -Xep:BadInstanceof:OFF</lint.options>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>

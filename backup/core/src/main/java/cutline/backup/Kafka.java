@@ -35,6 +35,7 @@ import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of one Kafka cluster. Nothing connects until it is used, so Kafka is optional. */
@@ -46,6 +47,7 @@ final class Kafka implements AutoCloseable {
   /** The offset of a group that has never committed one for a partition. */
   static final long NO_OFFSET = -1;
 
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
 
   private final Map<String, String> settings;
@@ -212,6 +214,32 @@ final class Kafka implements AutoCloseable {
       }
     }
     return offsets;
+  }
+
+  interface Poll<T> {
+    @Nullable T result() throws BackupException, InterruptedException;
+  }
+
+  /** Polls until there is a result. */
+  static <T> T await(String otherwise, Poll<T> poll) throws BackupException, InterruptedException {
+    for (long start = System.nanoTime();
+        System.nanoTime() - start < TIMEOUT.toNanos();
+        Thread.sleep(POLL_INTERVAL)) {
+      try {
+        if (poll.result() instanceof T result) {
+          return result;
+        }
+      } catch (BackupException e) { // Not every broker knows a new topic at once.
+        requireUnknownPartition(e);
+      }
+    }
+    throw new BackupException(Kind.SERVER, otherwise);
+  }
+
+  static void requireUnknownPartition(BackupException e) throws BackupException {
+    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+      throw e;
+    }
   }
 
   @Override

@@ -14,18 +14,13 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.serialization.VoidDeserializer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restores topics, records and the groups' positions.
@@ -39,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KafkaRestore implements AutoCloseable {
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
   /** Far below the minute after which Kafka aborts a transaction. */
   private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(5);
 
@@ -51,6 +44,7 @@ final class KafkaRestore implements AutoCloseable {
   private final Map<String, Manifest.Topic> saved;
   private final Map<String, TopicSettings.Backlog> backlogs = new HashMap<>();
   private final TargetTopics topics;
+  private final TargetGroups groups;
   private final int brokers;
   private final String transactionalId;
   private final KafkaProducer<byte[], byte[]> producer;
@@ -67,6 +61,7 @@ final class KafkaRestore implements AutoCloseable {
     this.kafka = kafka;
     saved = run.manifest().topics();
     topics = new TargetTopics(kafka);
+    groups = new TargetGroups(run, kafka);
     brokers = kafka.get(kafka.cluster().nodes(), "Describe on the cluster").size();
     int bufferSize = Math.toIntExact(Math.max(MIN_BUFFER_SIZE, measureRecords()));
     // Unrelated applications have other topics, so their restores don't fence each other.
@@ -130,8 +125,8 @@ final class KafkaRestore implements AutoCloseable {
       }
     }
     topics.apply(true);
-    checkGroups();
-    checkRightsToCommit();
+    groups.requireUnused();
+    groups.checkRights();
     fence();
     findLeftovers();
   }
@@ -145,46 +140,6 @@ final class KafkaRestore implements AutoCloseable {
       throws BackupException {
     if (!Kafka.allows(topic.authorizedOperations(), operation)) {
       throw Kafka.lacks(name + " on topic " + topic.name());
-    }
-  }
-
-  private void checkGroups() throws BackupException, InterruptedException {
-    Set<String> own = run.manifest().groups();
-    for (ConsumerGroup group :
-        ConsumerGroup.discover(
-            kafka,
-            name -> own.contains(name) || !run.target().outsideGroups.contains(name),
-            run.target().areHiddenGroupsOutside)) {
-      if (own.contains(group.name()) && group.hasMembers()) {
-        throw BackupException.refused(
-            "group %s has members: stop the application, and give Kafka up to a minute to notice"
-                .formatted(group.name()));
-      }
-      for (String topic : group.topics()) {
-        if (saved.get(topic) instanceof Manifest.Topic known
-            && !known.groups().contains(group.name())) {
-          throw BackupException.refused(
-              "group %s reads topic %s, but isn't in the backup, so it would see records twice: delete the group, or list it in \"outside\": {\"groups\": [...]}"
-                  .formatted(group.name(), topic));
-        }
-      }
-    }
-  }
-
-  /** Kafka checks the rights for a commit before it notices that the partition doesn't exist. */
-  private void checkRightsToCommit() throws BackupException, InterruptedException {
-    for (var topic : saved.entrySet()) {
-      var nowhere =
-          Map.of(new TopicPartition(topic.getKey(), Integer.MAX_VALUE), new OffsetAndMetadata(0));
-      for (String group : topic.getValue().groups()) {
-        try {
-          kafka.get(
-              kafka.admin().alterConsumerGroupOffsets(group, nowhere).all(),
-              "Read on group %s and on topic %s".formatted(group, topic.getKey()));
-        } catch (BackupException e) {
-          requireUnknownPartition(e);
-        }
-      }
     }
   }
 
@@ -242,7 +197,8 @@ final class KafkaRestore implements AutoCloseable {
     topics.apply(false);
     topics.notes().forEach(run.progress());
     for (TopicDescription topic :
-        await("the new topics haven't appeared", () -> kafka.describe(saved.keySet())).values()) {
+        Kafka.await("the new topics haven't appeared", () -> kafka.describe(saved.keySet()))
+            .values()) {
       checkRights(topic);
     }
   }
@@ -254,35 +210,14 @@ final class KafkaRestore implements AutoCloseable {
     kafka.get(kafka.admin().deleteRecords(leftovers).all(), "Delete on the topics");
     append();
     Map<String, Map<TopicPartition, Long>> positions = verifyRecords();
-    commit(positions);
-    checkGroups(); // A member may have joined meanwhile.
+    groups.commit(producer, positions);
+    groups.requireUnused(); // A member may have joined meanwhile.
     run.progress()
         .accept(
             "Restored and verified %s, and the positions of %s."
                 .formatted(
                     Manifest.count(run.manifest().inFlight(), "record"),
                     Manifest.count(positions.size(), "group")));
-  }
-
-  /** Commits in a transaction, so that a fenced run can't overwrite a later run's positions. */
-  private void commit(Map<String, Map<TopicPartition, Long>> positions)
-      throws BackupException, InterruptedException {
-    Map<String, List<TopicPartition>> subscriptions = new HashMap<>();
-    producer.beginTransaction();
-    positions.forEach((group, own) -> {
-      Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-      own.forEach((partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset)));
-      var settings = kafka.settings(Map.of("group.id", group, "enable.auto.commit", false));
-      try (var member =
-          new KafkaConsumer<>(settings, new VoidDeserializer(), new VoidDeserializer())) {
-        producer.sendOffsetsToTransaction(offsets, member.groupMetadata());
-      }
-      subscriptions.put(group, List.copyOf(own.keySet()));
-    });
-    producer.commitTransaction();
-    await(
-        "a consumer has changed the restored offsets: stop the application, and restore again",
-        () -> kafka.stableOffsets(subscriptions).equals(positions) ? positions : null);
   }
 
   private void append() throws IOException {
@@ -314,11 +249,11 @@ final class KafkaRestore implements AutoCloseable {
       for (TopicPartition partition : partitions) {
         // A partition that the backup doesn't have is empty, so any positions lead to its end.
         List<Manifest.Partition> known = requireNonNull(saved.get(partition.topic())).partitions();
-        Map<String, Long> groups =
+        Map<String, Long> offsets =
             known.get(Math.min(partition.partition(), known.size() - 1)).groups();
         BiConsumer<Long, Long> moved =
             (before, now) ->
-                groups.forEach((group, position) -> {
+                offsets.forEach((group, position) -> {
                   if (before >= position) {
                     positions
                         .computeIfAbsent(group, _ -> new HashMap<>())
@@ -346,38 +281,12 @@ final class KafkaRestore implements AutoCloseable {
   private Map<TopicPartition, Long> settledEnds(List<TopicPartition> partitions)
       throws BackupException, InterruptedException {
     EndOffsets ends = new EndOffsets(kafka, partitions);
-    return await(
+    return Kafka.await(
         "a producer is still writing to the topics: stop it",
         () -> {
           ends.read();
           return ends.readAgain().isEmpty() ? ends.ends() : null;
         });
-  }
-
-  private interface Poll<T> {
-    @Nullable T result() throws BackupException, InterruptedException;
-  }
-
-  private static <T> T await(String otherwise, Poll<T> poll)
-      throws BackupException, InterruptedException {
-    for (long start = System.nanoTime();
-        System.nanoTime() - start < Kafka.TIMEOUT.toNanos();
-        Thread.sleep(POLL_INTERVAL)) {
-      try {
-        if (poll.result() instanceof T result) {
-          return result;
-        }
-      } catch (BackupException e) { // Not every broker knows a new topic at once.
-        requireUnknownPartition(e);
-      }
-    }
-    throw new BackupException(Kind.SERVER, otherwise);
-  }
-
-  private static void requireUnknownPartition(BackupException e) throws BackupException {
-    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-      throw e;
-    }
   }
 
   private List<TopicPartition> partitions(Set<String> names) {

@@ -37,11 +37,11 @@ final class KafkaSurvey {
 
   private final Configuration configuration;
   private final Kafka kafka;
-  private final SortedMap<String, TopicDescription> topics = new TreeMap<>();
+  private final Map<String, TopicDescription> topics = new TreeMap<>();
   private final Map<String, Map<String, String>> settings = new HashMap<>();
 
   /** For each group, the listed topics that it reads. */
-  private final SortedMap<String, Set<String>> groups = new TreeMap<>();
+  private final Map<String, Set<String>> groups = new TreeMap<>();
 
   private final Set<String> unlisted = new TreeSet<>();
   private final List<String> refusals = new ArrayList<>();

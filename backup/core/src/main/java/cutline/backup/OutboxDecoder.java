@@ -2,6 +2,7 @@ package cutline.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,19 +63,23 @@ final class OutboxDecoder {
     skip(message, 1 + Short.BYTES); // A tag, and the number of columns.
     Map<String, @Nullable String> row = new LinkedHashMap<>();
     for (String name : names) {
-      row.put(name, message.get() == 'n' ? null : text(message, message.getInt()));
+      row.put(name, message.get() == 'n' ? null : text(message));
     }
     return new Insert(transaction, row);
   }
 
   private static String name(ByteBuffer message) {
-    int start = message.position();
-    while (message.get() != 0) {}
-    return new String(message.array(), start, message.position() - start - 1, UTF_8);
+    ByteArrayOutputStream name = new ByteArrayOutputStream();
+    for (byte next = message.get(); next != 0; next = message.get()) {
+      name.write(next);
+    }
+    return name.toString(UTF_8);
   }
 
-  private static String text(ByteBuffer message, int length) {
-    return new String(message.array(), skip(message, length).position() - length, length, UTF_8);
+  private static String text(ByteBuffer message) {
+    byte[] text = new byte[message.getInt()];
+    message.get(text);
+    return new String(text, UTF_8);
   }
 
   private static ByteBuffer skip(ByteBuffer message, int bytes) {

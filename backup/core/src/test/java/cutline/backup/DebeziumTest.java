@@ -80,8 +80,8 @@ class DebeziumTest {
     String withOutboxes =
         source.replace("/bank\"", "/bank\", \"debezium\": {\"table\": \"public.outbox\"}");
     for (int i = 0; i < Integer.getInteger("cutline.restores", 2); i++) {
-      Connector state = Connector.values()[i % 3];
-      Backup backup = takeUnderLoad(withOutboxes, Pin.values()[i % 2], state);
+      Connector state = List.of(Connector.values()).get(i % 3);
+      Backup backup = takeUnderLoad(withOutboxes, i % 2 == 0 ? Pin.DUMP : Pin.LSN, state);
       destroyAndRestore(backup, i % 5 == 1);
       long onlyInTheLog = servers.bank.total() - servers.bank.audit().total();
       System.out.printf(

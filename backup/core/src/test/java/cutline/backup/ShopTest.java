@@ -66,7 +66,7 @@ class ShopTest {
       }
       start(kafka);
       for (int i = 0; i < Integer.getInteger("cutline.restores", 2); i++) {
-        Backup backup = takeUnderLoad(kafka, Pin.values()[i % 2]);
+        Backup backup = takeUnderLoad(kafka, i % 2 == 0 ? Pin.DUMP : Pin.LSN);
         int lost = rows("orders").size();
         destroyAndRestore(kafka, backup);
         List<String> orders = rows("orders");

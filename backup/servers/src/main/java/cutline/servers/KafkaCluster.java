@@ -19,6 +19,8 @@ public final class KafkaCluster implements Closeable {
   private static final String JAVA =
       "\"$2\" -Xmx400m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp \"$3\" ";
   private static final String START = JAVA + "kafka.Kafka server.properties & server=$!";
+
+  @SuppressWarnings("InlineFormatString")
   private static final String SETTINGS =
       """
       process.roles=broker,controller
