@@ -1,10 +1,12 @@
 package cutline.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /**
  * Restores one database, or checks that its server was recovered to the backup's log position.
@@ -14,8 +16,6 @@ import java.util.Map;
  * database is done. So no database is ever dropped.
  */
 record DatabaseRestore(RestoreRun run, Database database) {
-
-  private static final String APPLICATION = "cutline restore";
 
   /** The rows written since the server's last recovery, including those of this transaction. */
   private static final String WRITES =
@@ -42,6 +42,13 @@ record DatabaseRestore(RestoreRun run, Database database) {
       current_setting('track_counts')::boolean AND modification + interval '1s' >
         CASE WHEN current_setting('server_version_num')::integer < 150000 THEN pg_postmaster_start_time() ELSE stats_reset END
       FROM pg_stat_archiver, pg_stat_file('pg_wal/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '.history')
+      """;
+
+  /** An earlier run may be frozen, or its last statement may still be running. */
+  private static final String FENCE =
+      """
+      SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity
+      WHERE application_name = current_setting('application_name') AND pid <> pg_backend_pid()
       """;
 
   private static final String COMMENT =
@@ -77,8 +84,9 @@ record DatabaseRestore(RestoreRun run, Database database) {
    * @param taken the databases and slots that this restore is going to create, with their servers
    */
   void check(Map<List<String>, Database> taken) throws BackupException, InterruptedException {
-    entrance().refusePooler();
-    try (Session server = Session.open(entrance())) {
+    Database entrance = saved().dump() == null ? database : database.maintenance();
+    entrance.refusePooler();
+    try (Session server = Session.open(entrance)) {
       if (server.is("pg_is_in_recovery()")) {
         throw database.refused(
             "is still recovering, or is a standby: try again when pg_is_in_recovery() returns false");
@@ -227,13 +235,13 @@ record DatabaseRestore(RestoreRun run, Database database) {
   /**
    * Call this after all dumps are restored, because a new slot waits for its server's transactions.
    */
-  void replayOutbox() throws BackupException, IOException {
+  void replayOutbox(Session server) throws BackupException, IOException {
     if (saved().debezium() instanceof Manifest.Outbox outbox) {
       OutboxReplay replay = replay(outbox);
-      long events = replay.run(run.backup().file(Manifest.outboxFile(database.name())));
+      long events = replay.run(server, run.backup().file(Manifest.outboxFile(database.name())));
       run.progress()
           .accept(
-              "Replayed %s into the slot %s of %s. Erase its connector's offsets, and start it with snapshot.mode=no_data."
+              "Replayed %s into the slot %s of %s. Create its connector under a new name, with snapshot.mode=no_data."
                   .formatted(Manifest.count(events, "event"), replay.outbox().slot(), database));
     }
   }
@@ -244,45 +252,38 @@ record DatabaseRestore(RestoreRun run, Database database) {
   }
 
   private Database writer() {
-    return database.as(APPLICATION);
+    return database.as(
+        "cutline restore " + UUID.nameUUIDFromBytes(database.dbname().getBytes(UTF_8)));
   }
 
-  /** An earlier run may be frozen, or its last statement may still be running. */
-  void fence() throws BackupException {
-    try (Session server = Session.open(entrance())) {
-      server.run(
-          "SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity WHERE application_name = '%s' AND datname = %s"
-              .formatted(APPLICATION, Session.literal(database.dbname())));
-    }
+  /**
+   * Opens the session that a later run ends to fence this one. Keep it until the restore is done.
+   */
+  Session connect() throws BackupException {
+    return Session.open(saved().dump() == null ? writer() : writer().maintenance());
   }
 
-  /** Returns a database that exists before the restore. */
-  private Database entrance() {
-    return saved().dump() == null ? database : database.maintenance();
-  }
-
-  void restore() throws BackupException, IOException, InterruptedException {
+  void restore(Session server) throws BackupException, IOException, InterruptedException {
+    server.run(FENCE);
     if (!(saved().dump() instanceof Manifest.Dump dump)) {
       run.progress().accept("The server of %s is at the backup's position.".formatted(database));
       return;
     }
     run.progress().accept("Restoring %s ...".formatted(database));
-    try (Session server = Session.open(database.maintenance())) {
-      PostgresTool tool = new PostgresTool(writer(), server.version());
-      DumpRestore restore =
-          new DumpRestore(
-              tool, database.dbname(), run.backup().file(Manifest.dumpFile(database.name())));
-      if (!isRestored(server)) {
-        synchronized (run) { // Databases on one server may need the same role.
-          DumpedRoles.restore(server, dump.roles(), run.progress());
-        }
-        restore.database(!exists(server));
-        restore.content(
-            "DO $$ BEGIN EXECUTE format('COMMENT ON DATABASE %%I IS %%L', current_database(), concat_ws(' ', %s, '%s' || %s)); END $$;"
-                .formatted(COMMENT, mark(), fingerprint()));
+    PostgresTool tool = new PostgresTool(writer(), server.version());
+    DumpRestore restore =
+        new DumpRestore(
+            tool, database.dbname(), run.backup().file(Manifest.dumpFile(database.name())));
+    if (!isRestored(server)) {
+      synchronized (run) { // Databases on one server may need the same role.
+        DumpedRoles.restore(server, dump.roles(), run.progress());
       }
-      restore.analyze();
+      restore.database(!exists(server));
+      restore.content(
+          "DO $$ BEGIN EXECUTE format('COMMENT ON DATABASE %%I IS %%L', current_database(), concat_ws(' ', %s, '%s' || %s)); END $$;"
+              .formatted(COMMENT, mark(), fingerprint()));
     }
+    restore.analyze();
     run.progress().accept("Restored and analyzed %s.".formatted(database));
   }
 }

@@ -50,7 +50,7 @@ record DumpRestore(PostgresTool tool, String database, Path dump) {
       String sql =
           tool.run("pg_restore", "--create", "--use-list=" + entries, "--file=-", dump.toString())
               .lines()
-              .filter(line -> !line.startsWith("\\")) // Leave out commands such as \connect.
+              .filter(line -> !line.matches("\\\\(connect|encoding|restrict|unrestrict) .*"))
               .collect(Collectors.joining("\n"));
       Matcher create = CREATE_DATABASE.matcher(sql);
       if (!create.find()) {

@@ -79,7 +79,7 @@ final class KafkaRestore implements AutoCloseable {
             "max.block.ms",
             Kafka.TIMEOUT.toMillis(),
             "batch.size",
-            256 << 10,
+            saved.values().stream().mapToInt(TopicSettings::batchSize).min().orElseThrow(),
             "max.request.size",
             bufferSize,
             "buffer.memory",

@@ -23,10 +23,13 @@ final class OutboxDecoder {
   record Insert(int transaction, Map<String, @Nullable String> row) {}
 
   private final String table;
+  private final List<String> oids;
   private final Map<Integer, List<String>> columns = new HashMap<>();
   private int transaction;
 
-  OutboxDecoder(String table) {
+  /** {@code oids} finds the events that were logged under an earlier name, or a partition's. */
+  OutboxDecoder(String table, List<String> oids) {
+    this.oids = oids;
     this.table = table;
   }
 
@@ -49,7 +52,8 @@ final class OutboxDecoder {
   private void readRelation(ByteBuffer message) {
     int id = message.getInt();
     columns.remove(id);
-    if (table.equals(name(message) + "." + name(message))) {
+    if (table.equals(name(message) + "." + name(message))
+        || oids.contains(Integer.toUnsignedString(id))) {
       List<String> names = new ArrayList<>();
       for (int left = skip(message, 1).getShort(); left > 0; left--) {
         names.add(name(skip(message, 1))); // After its flags.

@@ -62,8 +62,9 @@ record OutboxReplay(Database database, Manifest.Outbox outbox) {
   }
 
   /** Returns the number of events. */
-  long run(Path file) throws BackupException, IOException {
+  long run(Session server, Path file) throws BackupException, IOException {
     try (Session session = Session.open(database)) {
+      server.run("SELECT"); // Throws if this run has been fenced.
       session.run(
           "SELECT pg_drop_replication_slot(slot_name) %s AND database = current_database()"
               .formatted(fromSlot()));

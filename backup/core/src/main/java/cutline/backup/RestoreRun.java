@@ -27,21 +27,25 @@ record RestoreRun(
       restore.check(taken);
       databases.add(restore);
     }
-    if (manifest.topics().isEmpty()) {
-      Parallel.each(databases, DatabaseRestore::fence);
-      Parallel.each(databases, DatabaseRestore::restore);
-      return;
-    }
-    try (KafkaRestore topics = new KafkaRestore(this, kafka)) {
-      topics.check();
-      // Kafka reports the rights on a topic only once it exists, so this comes first.
-      topics.prepare();
-      Parallel.each(databases, DatabaseRestore::fence);
-      Parallel.each(databases, DatabaseRestore::restore);
-      topics.restore();
-    }
-    for (DatabaseRestore database : databases) {
-      database.replayOutbox();
+    Map<DatabaseRestore, Session> servers = new HashMap<>();
+    try (KafkaRestore topics = manifest.topics().isEmpty() ? null : new KafkaRestore(this, kafka)) {
+      for (DatabaseRestore database : databases) {
+        servers.put(database, database.connect());
+      }
+      if (topics != null) {
+        topics.check();
+        // Kafka reports the rights on a topic only once it exists, so this comes first.
+        topics.prepare();
+      }
+      Parallel.each(servers.entrySet(), each -> each.getKey().restore(each.getValue()));
+      if (topics != null) {
+        topics.restore();
+      }
+      for (var each : servers.entrySet()) {
+        each.getKey().replayOutbox(each.getValue());
+      }
+    } finally {
+      servers.values().forEach(Session::close);
     }
   }
 }

@@ -48,6 +48,8 @@ final class SlotCopy {
         WHERE NOT EXISTS (SELECT FROM pg_publication_tables WHERE pubname = %2$s AND schemaname || '.' || tablename = %3$s);
       SELECT 'needs a primary key on ' || %3$s || ', so that its events can be replayed'
         FROM pg_class c WHERE oid = %4$s AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary);
+      SELECT 'would fire the trigger ' || tgname || ' again when it replays events: enable it without ALWAYS or REPLICA'
+        FROM pg_trigger WHERE tgrelid = %4$s AND tgenabled IN ('A', 'R');
       """;
 
   static final String NO_SPARE_SLOT =
@@ -99,7 +101,13 @@ final class SlotCopy {
     List<String> generated = pinned.session().run(outbox.columns("attname", "attgenerated <> ''"));
     List<String> required =
         pinned.session().run(outbox.columns("attname", "attnotnull AND NOT atthasdef"));
-    OutboxDecoder decoder = new OutboxDecoder(outbox.table());
+    List<String> oids =
+        pinned
+            .session()
+            .run(
+                "SELECT %1$s UNION SELECT relid::oid FROM pg_partition_tree(%1$s)"
+                    .formatted(outbox.oid()));
+    OutboxDecoder decoder = new OutboxDecoder(outbox.table(), oids);
     boolean isValid = true;
     try (OutputStream plain = Files.newOutputStream(file);
         OutputStream out = new GZIPOutputStream(plain)) {
@@ -117,7 +125,7 @@ final class SlotCopy {
             instanceof OutboxDecoder.Insert insert) {
           generated.forEach(insert.row()::remove);
           if (!columns.containsAll(insert.row().keySet())
-              || !insert.row().keySet().containsAll(required)) {
+              || required.stream().anyMatch(column -> insert.row().get(column) == null)) {
             throw session
                 .database()
                 .refused(

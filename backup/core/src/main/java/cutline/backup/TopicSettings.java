@@ -34,6 +34,8 @@ final class TopicSettings {
           MAX_LEAD,
           "message.timestamp.type");
 
+  private static final int MAX_BATCH_SIZE = 256 << 10;
+
   /** Consumers get at least this long to catch up. */
   private static final Duration GRACE = Duration.ofDays(1);
 
@@ -74,6 +76,13 @@ final class TopicSettings {
 
   private static boolean expires(Map<String, String> settings) {
     return settings.getOrDefault(CLEANUP, "delete").contains("delete");
+  }
+
+  /** Kafka's limit on a record's size also applies to a batch. */
+  static int batchSize(Manifest.Topic topic) {
+    return topic.settings().get(MAX_SIZE) instanceof String limit
+        ? Math.min(MAX_BATCH_SIZE, Integer.parseInt(limit))
+        : MAX_BATCH_SIZE;
   }
 
   static boolean isCompacted(Map<String, String> settings) {

@@ -101,6 +101,19 @@ class DatabaseRulesTest {
   }
 
   @Test
+  void refusesSettingsThatWouldChangeTheirEncoding() throws Exception {
+    postgres().execute("DROP DATABASE " + app.name);
+    postgres()
+        .execute(
+            "CREATE DATABASE %s OWNER app ENCODING LATIN1 TEMPLATE template0".formatted(app.name));
+    app.sql("CREATE TABLE sale AS SELECT 'Müller'");
+    app.restore(app.take());
+    assertThat(app.sqlInCopy("TABLE sale")).containsExactly("Müller");
+    app.sql("ALTER DATABASE %s SET search_path = bücher".formatted(app.name));
+    assertThatThrownBy(app::take).hasMessageContaining("must be ASCII");
+  }
+
+  @Test
   void refusesLogicalSlots() throws Exception {
     sql(
         postgres().url(app.name, SUPERUSER),

@@ -53,6 +53,7 @@ class DebeziumTest {
   @AutoClose private KafkaCluster kafka;
   @AutoClose private BankServers servers;
   @AutoClose private KafkaConnect connect;
+  private int starts;
 
   @BeforeEach
   void start() throws Exception {
@@ -120,7 +121,7 @@ class DebeziumTest {
       kafka.wipe();
       connect = new KafkaConnect(kafka, directory);
     } else {
-      BRANCHES.forEach(branch -> connect.call("DELETE", branch + "/offsets", ""));
+      BRANCHES.forEach(branch -> connect.call("DELETE", name(branch), ""));
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
         admin.deleteTopics(BRANCHES.stream().map(ServiceBank::topic).toList()).all().get();
         Fixture.until(() ->
@@ -160,18 +161,18 @@ class DebeziumTest {
   }
 
   private void startConnectors() {
+    starts++;
     for (String branch : BRANCHES) {
       connect.call(
           "PUT",
           branch + "/config",
           CONNECTOR.formatted(server(branch).port(), PostgresCluster.PASSWORD, branch));
-      connect.call("PUT", branch + "/resume", "");
     }
     awaitActiveSlots(BRANCHES.size());
   }
 
   private void stopConnectors() {
-    BRANCHES.forEach(branch -> connect.call("PUT", branch + "/stop", ""));
+    BRANCHES.forEach(branch -> connect.call("PUT", name(branch) + "/stop", ""));
     awaitActiveSlots(0);
   }
 
@@ -197,5 +198,10 @@ class DebeziumTest {
 
   private PostgresCluster server(String branch) {
     return requireNonNull(servers.servers.get(branch));
+  }
+
+  /** A connector with a new name has no offsets. */
+  private String name(String branch) {
+    return branch + starts;
   }
 }

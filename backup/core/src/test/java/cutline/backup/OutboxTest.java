@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,11 +90,31 @@ class OutboxTest {
       early.run("COMMIT; BEGIN;" + insert("never committed"));
     }
     shop("ALTER TABLE \"Outbox\" ADD trace text");
+    shop(
+        "ALTER TABLE \"Outbox\" RENAME TO old; INSERT INTO old (\"Event\") VALUES ('old name'); ALTER TABLE old RENAME TO \"Outbox\"");
     Backup backup = take();
-    app.restore(backup);
+    // A second run overtakes the first just before its replay.
+    FutureTask<?> overtake =
+        new FutureTask<>(() -> {
+          app.restore(backup);
+          return true;
+        });
+    Configuration target =
+        Configuration.parse(json(postgres().url(app.copy, SUPERUSER), "restorer"));
+    assertThatThrownBy(() ->
+            backup.restore(
+                target,
+                false,
+                sentence -> {
+                  if (sentence.startsWith("Restored and verified")) {
+                    overtake.run();
+                  }
+                }))
+        .isInstanceOf(BackupException.class);
+    overtake.get(0, TimeUnit.SECONDS);
     app.restore(backup);
 
-    OutboxDecoder decoder = new OutboxDecoder("public.Outbox");
+    OutboxDecoder decoder = new OutboxDecoder("public.Outbox", List.of());
     List<@Nullable String> events = new ArrayList<>();
     for (String hex :
         sql(
@@ -104,7 +125,7 @@ class OutboxTest {
         events.add(insert.row().get("Event"));
       }
     }
-    assertThat(events).containsExactly("7 chars", odd, null, "kept", "began early");
+    assertThat(events).containsExactly("7 chars", odd, null, "kept", "began early", "old name");
     assertThat(app.sqlInCopy("TABLE \"Outbox\" ORDER BY id"))
         .isEqualTo(shop("TABLE \"Outbox\" ORDER BY id"));
 

@@ -33,6 +33,7 @@ public final class LibraryLog extends Handler {
 
   public static void to(Consumer<String> lines) {
     LogManager.getLogManager().reset();
+    MUTED.forEach(logger -> logger.setLevel(Level.OFF)); // The reset has cleared all levels.
     Logger root = Logger.getLogger("");
     root.setLevel(Level.WARNING);
     root.addHandler(new LibraryLog(lines));
