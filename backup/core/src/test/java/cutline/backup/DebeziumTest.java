@@ -165,7 +165,7 @@ class DebeziumTest {
     for (String branch : BRANCHES) {
       connect.call(
           "PUT",
-          branch + "/config",
+          name(branch) + "/config",
           CONNECTOR.formatted(server(branch).port(), PostgresCluster.PASSWORD, branch));
     }
     awaitActiveSlots(BRANCHES.size());
