@@ -314,8 +314,8 @@ class ArchitectureTest {
             access ->
                 access.getTargetOwner().isEquivalentTo(owner)
                     && forbidden.contains(access.getName())
-                    // This method never iterates over its copies.
-                    && !access.getOrigin().getFullName().contains(".Immutable.isFrozen(")));
+                    // Immutable only asks these collections for their classes.
+                    && !access.getOrigin().getFullName().contains(".Immutable.<clinit>(")));
   }
 
   private static void forbidAccess(String packages, DescribedPredicate<JavaAccess<?>> access) {

@@ -48,7 +48,7 @@ record DatabaseSurvey(
         FROM pg_roles WHERE rolname = current_user AND NOT rolsuper AND (EXISTS (SELECT FROM pg_user_mappings WHERE umoptions IS NULL)
         OR EXISTS (SELECT FROM pg_subscription s JOIN pg_database d ON d.oid = s.subdbid WHERE datname = current_database()));
       SELECT 'isn''t in UTF-8, so its roles and settings must be ASCII: rename them, or use --pin lsn'
-        FROM pg_database d WHERE datname = current_database() AND getdatabaseencoding() NOT IN ('UTF8', 'SQL_ASCII')
+        FROM pg_database d WHERE datname = current_database() AND getdatabaseencoding() <> 'UTF8'
         AND concat(datdba::regrole, datacl, ARRAY(SELECT DISTINCT refobjid::regrole FROM pg_shdepend WHERE dbid = d.oid),
           ARRAY(SELECT setconfig::text FROM pg_db_role_setting WHERE setdatabase = d.oid)) ~ '[^[:ascii:]]';
       SELECT 'stores transaction ids in ' || min(c.oid::regclass || '.' || attname) || ', which mean nothing in a restored dump: use --pin lsn'

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import cutline.backup.BackupException.Kind;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -53,7 +55,7 @@ final class KafkaRestore implements AutoCloseable {
   /** Where this run's records start in the existing topics. */
   private Map<TopicPartition, Long> bases = Map.of();
 
-  private Map<String, TopicDescription> existing = Map.of();
+  private final Map<String, TopicDescription> existing;
 
   KafkaRestore(RestoreRun run, Kafka kafka)
       throws BackupException, IOException, InterruptedException {
@@ -63,6 +65,9 @@ final class KafkaRestore implements AutoCloseable {
     topics = new TargetTopics(kafka);
     groups = new TargetGroups(run, kafka);
     brokers = kafka.get(kafka.cluster().nodes(), "Describe on the cluster").size();
+    Set<String> names = kafka.topicNames();
+    names.retainAll(saved.keySet());
+    existing = kafka.describe(names);
     int bufferSize = Math.toIntExact(Math.max(MIN_BUFFER_SIZE, measureRecords()));
     // Unrelated applications have other topics, so their restores don't fence each other.
     transactionalId = "cutline-restore-" + saved.keySet().iterator().next();
@@ -79,7 +84,7 @@ final class KafkaRestore implements AutoCloseable {
             "max.block.ms",
             Kafka.TIMEOUT.toMillis(),
             "batch.size",
-            saved.values().stream().mapToInt(TopicSettings::batchSize).min().orElseThrow(),
+            batchSize(),
             "max.request.size",
             bufferSize,
             "buffer.memory",
@@ -87,6 +92,18 @@ final class KafkaRestore implements AutoCloseable {
     producer =
         new KafkaProducer<>(
             kafka.settings(settings), new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  private int batchSize() throws BackupException, InterruptedException {
+    int size = Integer.MAX_VALUE;
+    for (var topic : saved.entrySet()) {
+      var settings =
+          existing.containsKey(topic.getKey())
+              ? TopicSettings.of(kafka.config(topic.getKey()))
+              : topic.getValue().settings();
+      size = Math.min(size, TopicSettings.batchSize(settings));
+    }
+    return size;
   }
 
   /** Fills in the backlogs, and returns the size of the largest record. */
@@ -112,9 +129,6 @@ final class KafkaRestore implements AutoCloseable {
 
   /** Throws unless the restore can work. Changes nothing, apart from fencing earlier runs. */
   void check() throws BackupException, IOException, InterruptedException {
-    Set<String> names = kafka.topicNames();
-    names.retainAll(saved.keySet());
-    existing = kafka.describe(names);
     for (var each : saved.entrySet()) {
       TopicSettings.Backlog backlog = requireNonNull(backlogs.get(each.getKey()));
       if (existing.get(each.getKey()) instanceof TopicDescription topic) {
@@ -289,17 +303,17 @@ final class KafkaRestore implements AutoCloseable {
         });
   }
 
+  /** Returns the saved partitions, and any further ones that the existing topics have. */
   private List<TopicPartition> partitions(Set<String> names) {
-    return names.stream()
-        .sorted()
-        .flatMap(name ->
-            Kafka.partitions(
-                name,
-                existing.get(name) instanceof TopicDescription topic
-                    ? topic.partitions().size()
-                    : requireNonNull(saved.get(name)).partitions().size())
-                .stream())
-        .toList();
+    List<TopicPartition> partitions = new ArrayList<>();
+    for (String name : new TreeSet<>(names)) {
+      int present =
+          existing.get(name) instanceof TopicDescription topic ? topic.partitions().size() : 0;
+      partitions.addAll(
+          Kafka.partitions(
+              name, Math.max(present, requireNonNull(saved.get(name)).partitions().size())));
+    }
+    return partitions;
   }
 
   private boolean isCompacted(TopicPartition partition) {

@@ -19,7 +19,7 @@ record Session(Database database, Connection connection) implements AutoCloseabl
   /** Like {@code pg_dump}, ignores the timeouts and the search path meant for the application. */
   private static final String SETTINGS =
       """
-      SET search_path = pg_catalog;
+      SET search_path = pg_catalog; SET tcp_keepalives_idle = 20;
       SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('jit', 'statement_timeout',
         'transaction_timeout', 'idle_session_timeout', 'idle_in_transaction_session_timeout')
       """;

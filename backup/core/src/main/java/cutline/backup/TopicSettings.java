@@ -79,8 +79,8 @@ final class TopicSettings {
   }
 
   /** Kafka's limit on a record's size also applies to a batch. */
-  static int batchSize(Manifest.Topic topic) {
-    return topic.settings().get(MAX_SIZE) instanceof String limit
+  static int batchSize(Map<String, String> settings) {
+    return settings.get(MAX_SIZE) instanceof String limit
         ? Math.min(MAX_BATCH_SIZE, Integer.parseInt(limit))
         : MAX_BATCH_SIZE;
   }

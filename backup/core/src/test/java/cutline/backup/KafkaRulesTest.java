@@ -435,4 +435,17 @@ class KafkaRulesTest {
     app.extra = ", 'outside': {'groups': ['.*-old']}";
     assertThat(app.take().manifest().groups()).containsExactly(name);
   }
+
+  @Test
+  void restoresManyRecordsIntoATopicWithASmallLimit() throws Exception {
+    try (var producer = producer(Map.of())) {
+      for (int i = 0; i < 40_000; i++) {
+        var _ = producer.send(new ProducerRecord<>(name, 0, null, "record " + i));
+      }
+    }
+    Backup backup = takeAndDestroy();
+    app.createTopic(name, 2, Map.of("max.message.bytes", "1000"));
+    app.restore(backup);
+    assertThat(unread(name, name)).hasSize(40_002);
+  }
 }

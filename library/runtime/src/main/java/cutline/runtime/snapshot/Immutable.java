@@ -41,7 +41,7 @@ public final class Immutable {
   private static final Set<Class<?>> FROZEN =
       Stream.<Object>of(List.of(), List.of(1), Set.of(), Set.of(1), Map.of(), Map.of(1, 1))
           .map(Object::getClass)
-          .collect(Collectors.toUnmodifiableSet());
+          .collect(Collectors.toSet());
 
   private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
