@@ -5,6 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if a backup can't be taken, read or restored. The message says why, and what to do. */
@@ -47,6 +48,7 @@ public final class BackupException extends Exception {
     String reason =
         switch (e) {
           case AccessDeniedException denied -> "permission denied for " + denied.getFile();
+          case NotDirectoryException _ -> "it is a file";
           case NoSuchFileException _ -> "no such file";
           case FileAlreadyExistsException exists -> exists.getFile() + " is a file";
           case FileSystemException failed when failed.getReason() != null -> failed.getReason();

@@ -27,8 +27,8 @@ public record Check(List<String> findings, List<BackupException> failures) {
   private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * Surveys the servers and tries a cut, for at most ten seconds. Changes nothing, but uses the
-   * brake if it is installed and needed.
+   * Surveys the servers and tries a cut, for about ten seconds. Changes nothing, but uses the brake
+   * if it is installed and needed.
    *
    * @param configuration the application
    * @param pin how the backup would save the databases

@@ -89,6 +89,7 @@ class BackupFilesTest {
       assertThat(said.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
       assertThat(said.err().lines()).last().asString().contains("is a file");
     }
+    assertThat(Said.by("backup", "list", file.toString()).err()).contains("it is a file");
     Said away = Said.by("backup", "take", "--config", "" + file, "--to", "" + directory);
     assertThat(away.exitCode()).isEqualTo(ExitCode.NETWORK);
     assertThat(away.err()).contains("database a: ").hasLineCount(1);
