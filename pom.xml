@@ -4,7 +4,7 @@
 
   <groupId>dev.cutline</groupId>
   <artifactId>cutline</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Cutline</name>
@@ -49,6 +49,9 @@
   </modules>
 
   <properties>
+    <!-- Cutline's version. VersionTest lists the documents and examples that must show it. -->
+    <revision>0.1.0</revision>
+
     <!-- The libraries lower this to 21, which many teams still use. Their tests don't have to. -->
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
@@ -609,6 +612,32 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <!-- Other projects get POMs with literal versions, and without a parent or test dependencies. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.9.0</version>
+        <configuration>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+          <updatePomFile>true</updatePomFile>
+          <pomElements>
+            <name>expand</name>
+            <description>expand</description>
+            <developers>expand</developers>
+            <profiles>remove</profiles>
+          </pomElements>
+        </configuration>
+        <executions>
+          <execution>
+            <id>flatten</id>
+            <!-- After `package`, so that the launcher's build doesn't download this plugin. -->
+            <phase>post-integration-test</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

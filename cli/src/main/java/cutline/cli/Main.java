@@ -45,7 +45,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     name = "cutline",
     description = "Consistent global snapshots of a distributed bank that never stops running.",
     mixinStandardHelpOptions = true,
-    version = "cutline 0.1.0-SNAPSHOT",
+    versionProvider = Version.class,
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
