@@ -55,7 +55,6 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
-              <skip>false</skip>
               <includes>
                 <include>cutline/runtime/contract/*.class</include>
               </includes>

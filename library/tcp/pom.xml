@@ -64,13 +64,6 @@
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.cutline</groupId>
-      <artifactId>cutline-runtime</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -86,7 +79,6 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
-              <skip>false</skip>
               <includes>
                 <include>cutline/tcp/Relay.class</include>
                 <include>cutline/tcp/Relay$*.class</include>
@@ -98,4 +90,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- A build without tests, such as a release, has no test jars. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.cutline</groupId>
+          <artifactId>cutline-runtime</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
