@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>dev.cutline</groupId>
@@ -20,6 +20,11 @@
       <name>The authors of Cutline</name>
     </developer>
   </developers>
+  <url>${repository.url}</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+    <url>${repository.url}</url>
+    <connection>scm:git:${repository.url}.git</connection>
+  </scm>
 
   <modules>
     <module>library/core</module>
@@ -51,6 +56,10 @@
   <properties>
     <!-- Cutline's version. VersionTest lists the documents and examples that must show it. -->
     <revision>0.1.0</revision>
+    <!-- See the profile `addresses`. -->
+    <repository.url />
+    <!-- The modules that we publish set this to false, and library/bom lists them. -->
+    <module.internal>true</module.internal>
 
     <!-- The libraries lower this to 21, which many teams still use. Their tests don't have to. -->
     <maven.compiler.release>25</maven.compiler.release>
@@ -101,6 +110,8 @@
     <test.excludedGroups>long,endurance</test.excludedGroups>
     <!-- Most tests end before the full JIT compiler would pay off. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <!-- Set by verification/coverage. -->
+    <test.agent />
 
     <!-- Static checks -->
     <error-prone.version>2.50.0</error-prone.version>
@@ -462,7 +473,7 @@
           <version>3.6.1</version>
           <configuration>
             <useModulePath>false</useModulePath>
-            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.compiler}</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.compiler} ${test.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
@@ -724,11 +735,55 @@
       </properties>
     </profile>
     <profile>
-      <!-- Builds the release: ./mvnw -Prelease -Dmaven.test.skip verify; the command is in cli/target.
-           With `install`, also installs the libraries' sources and Javadoc. -->
-      <id>release</id>
+      <!-- Maven Central requires the project's addresses. The release workflow passes its own repository's. -->
+      <id>addresses</id>
+      <activation>
+        <property>
+          <name>repository.url</name>
+        </property>
+      </activation>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <configuration>
+              <pomElements>
+                <url>expand</url>
+                <scm>expand</scm>
+              </pomElements>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- See "A release" in CONTRIBUTING.md. -->
+      <id>release</id>
+      <properties>
+        <maven.deploy.skip>${module.internal}</maven.deploy.skip>
+        <maven.javadoc.skip>${module.internal}</maven.javadoc.skip>
+        <maven.source.skip>${module.internal}</maven.source.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>directory</id>
+                <!-- Before `install`, so that building a release leaves your local repository alone. -->
+                <phase>verify</phase>
+                <goals>
+                  <goal>deploy</goal>
+                </goals>
+                <configuration>
+                  <altDeploymentRepository>directory::file:${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
@@ -766,6 +821,8 @@
             <artifactId>cyclonedx-maven-plugin</artifactId>
             <version>2.9.3</version>
             <configuration>
+              <skipAttach>true</skipAttach>
+              <skipNotDeployed>false</skipNotDeployed>
               <outputName>sbom</outputName>
               <outputFormat>json</outputFormat>
             </configuration>

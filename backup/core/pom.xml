@@ -15,6 +15,7 @@
   <description>Backs up PostgreSQL databases and the Kafka records between them at one instant</description>
 
   <properties>
+    <module.internal>false</module.internal>
     <!-- This module gives its SQL names, and uses patterns to name values that may be null. -->
     <lint.options>-Xep:InlineFormatString:OFF -Xep:BadInstanceof:OFF</lint.options>
   </properties>

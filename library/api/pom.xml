@@ -15,6 +15,7 @@
   <description>The API for your own processes, with consistent snapshots of all of them</description>
 
   <properties>
+    <module.internal>false</module.internal>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
 

@@ -15,6 +15,10 @@
   <name>Cutline: BOM</name>
   <description>Compatible versions of Cutline's libraries</description>
 
+  <properties>
+    <module.internal>false</module.internal>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -15,6 +15,7 @@
   <description>The snapshot algorithm, without any I/O</description>
 
   <properties>
+    <module.internal>false</module.internal>
     <maven.compiler.release>21</maven.compiler.release>
     <!-- The full JIT compiler pays off here: the tests try many schedules. -->
     <test.compiler />

@@ -15,6 +15,7 @@
   <description>Channels over UDP, using QUIC</description>
 
   <properties>
+    <module.internal>false</module.internal>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>A process's durable state, based on RocksDB</description>
 
   <properties>
+    <module.internal>false</module.internal>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>A single process: mailbox, commits, and channels that survive faults</description>
 
   <properties>
+    <module.internal>false</module.internal>
     <maven.compiler.release>21</maven.compiler.release>
     <mutation.tests>cutline.runtime.*</mutation.tests>
   </properties>
