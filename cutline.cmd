@@ -1,10 +1,10 @@
 @echo off
-rem Runs Cutline's jar on Windows. On other systems, .mvn/find-jdk.sh and .mvn/launch.sh do this.
+rem Runs Cutline on Windows, from a clone or the archive. On other systems, find-jdk.sh and launch.sh do this.
 setlocal DisableDelayedExpansion
 set "cutline_minimum=25"
 
-set "cutline_jar=%~dp0cli\target\cutline.jar"
-if not exist "%cutline_jar%" set "cutline_jar=%~dp0cutline.jar"
+set "cutline_jar=%~dp0cli\target\lib\cutline.jar"
+if not exist "%~dp0pom.xml" set "cutline_jar=%~dp0..\lib\cutline.jar"
 if not exist "%cutline_jar%" (
   echo cutline: Cutline isn't built yet: run ./cutline once in WSL 1>&2
   exit /b 70

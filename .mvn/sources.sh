@@ -1,6 +1,6 @@
 #!/bin/sh
 # Usage: sources.sh before-build | after-build | are-built
-# Tracks the sources from which cutline.jar was built. Maven calls before-build and after-build,
+# Tracks the sources from which cli/target/lib was built. Maven calls before-build and after-build,
 # and the launchers call are-built.
 set -eu
 CDPATH='' cd "${0%/*}/.."
@@ -8,7 +8,7 @@ started=target/source-checksum
 built=cli/target/source-checksum
 
 modules=$(sed -n 's|^    <module>\(.*\)</module>|\1|p' pom.xml)
-paths="pom.xml .mvn/*.sh teaching/lessons"
+paths="pom.xml .mvn/*.sh cli/src/launcher teaching/lessons"
 for module in $modules; do
   paths="$paths $module/pom.xml"
   [ ! -d "$module/src/main" ] || paths="$paths $module/src/main"
@@ -33,12 +33,12 @@ case $1 in
     echo "$checksum" >$started
     ;;
   after-build)
-    # If a file was edited during the build, the jar may contain either version.
-    if matches $started && [ -z "$(sources -newer $started ! -newer cli/target/cutline.jar)" ]; then
+    # If a file was edited during the build, the jars may contain either version.
+    if matches $started && [ -z "$(sources -newer $started ! -newer cli/target/lib/cutline.jar)" ]; then
       echo "$checksum" >$built
     else
       rm -f $started $built
     fi
     ;;
-  are-built) [ -f cli/target/cutline.jar ] && matches $built ;;
+  are-built) [ -f cli/target/lib/cutline.jar ] && matches $built ;;
 esac

@@ -14,7 +14,6 @@
   <description>The `cutline` command, which combines all modules</description>
 
   <properties>
-    <jar.main>cutline.cli.Main</jar.main>
     <!-- Even in the long tests, other processes do most of the work. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
   </properties>
@@ -120,6 +119,22 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
+            <id>default-jar</id>
+            <configuration>
+              <!-- Otherwise, the manifest might still name a dependency's old version. -->
+              <forceCreation>true</forceCreation>
+              <archive>
+                <manifest>
+                  <mainClass>cutline.cli.Main</mainClass>
+                  <addClasspath>true</addClasspath>
+                </manifest>
+                <manifestEntries>
+                  <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+          <execution>
             <!-- The test helpers, which the modules in verification need too. -->
             <id>testing</id>
             <goals>
@@ -134,27 +149,11 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>cutline-jar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <outputFile>${project.build.directory}/cutline.jar.new</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>finish-cutline-jar</id>
+            <id>collect-jars</id>
             <phase>package</phase>
             <goals>
               <goal>exec</goal>
@@ -165,8 +164,9 @@
                 <JAVA_HOME>${java.home}</JAVA_HOME>
               </environmentVariables>
               <arguments>
-                <argument>${maven.multiModuleProjectDirectory}/.mvn/finish-jar.sh</argument>
-                <argument>${project.build.directory}</argument>
+                <argument>${maven.multiModuleProjectDirectory}/.mvn/collect-jars.sh</argument>
+                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                <classpath />
               </arguments>
             </configuration>
           </execution>
@@ -194,7 +194,7 @@
                   <executable>${java.home}/bin/java</executable>
                   <arguments>
                     <argument>-jar</argument>
-                    <argument>${project.build.directory}/cutline.jar</argument>
+                    <argument>${project.build.directory}/lib/cutline.jar</argument>
                     <argument>export</argument>
                     <argument>${maven.multiModuleProjectDirectory}/teaching/scenarios/bank.ndjson</argument>
                     <argument>--format=site</argument>

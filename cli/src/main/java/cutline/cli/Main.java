@@ -11,6 +11,7 @@ import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.LibraryLog;
 import cutline.cli.command.Platform;
+import cutline.cli.command.ThisProgram;
 import cutline.cli.command.Usage;
 import cutline.cli.terminal.Colors;
 import cutline.cli.web.WebAddress;
@@ -69,6 +70,7 @@ public final class Main implements Runnable {
   private Main() {}
 
   public static void main(String[] args) {
+    ThisProgram.openJars();
     runAndExit(commandLine(args), args);
   }
 

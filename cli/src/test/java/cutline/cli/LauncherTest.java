@@ -208,7 +208,7 @@ class LauncherTest {
   @Nested
   class Launch {
     private static final String BUILD =
-        "sh .mvn/sources.sh before-build; : >cli/target/cutline.jar; sh .mvn/sources.sh after-build";
+        "sh .mvn/sources.sh before-build; : >cli/target/lib/cutline.jar; sh .mvn/sources.sh after-build";
     private static final String SOURCE = "core/src/main/A.java";
 
     private Path root;
@@ -218,6 +218,7 @@ class LauncherTest {
     void copyTheLaunchers() throws IOException {
       root = Files.createDirectory(temp.resolve("a checkout"));
       Files.createDirectory(root.resolve(".mvn"));
+      Files.createDirectories(root.resolve("cli/src/launcher"));
       for (String file :
           List.of(
               "cutline",
@@ -225,12 +226,14 @@ class LauncherTest {
               "controller",
               "client",
               ".mvn/find-jdk.sh",
-              ".mvn/launch.sh",
+              ".mvn/build.sh",
+              "cli/src/launcher/launch.sh",
               ".mvn/sources.sh",
               ".mvn/LockStandardInput.java")) {
         Files.copy(ROOT.resolve(file), root.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
       }
-      target = Files.createDirectories(root.resolve("cli/target"));
+      target = root.resolve("cli/target");
+      Files.createDirectories(target.resolve("lib"));
       fakeJdk(system.resolve("jdk"), "25");
       write("pom.xml", "    <module>core</module>\n");
       for (String file : List.of("core/pom.xml", SOURCE, "teaching/lessons/first")) {
@@ -248,7 +251,7 @@ class LauncherTest {
     private Path build() throws Exception {
       assertThat(start("/bin/sh", "-c", "cd \"$0\"; " + BUILD, root.toString()).result())
           .isEqualTo(new Result(0, "", ""));
-      return target.resolve("cutline.jar");
+      return target.resolve("lib/cutline.jar");
     }
 
     @ParameterizedTest
@@ -355,7 +358,7 @@ class LauncherTest {
       Path jar = build();
       assertThat(run("cutline").arguments()).noneMatch(s -> s.startsWith("-XX:AOTCache"));
 
-      Path cache = Files.createFile(target.resolve("cutline.aot"));
+      Path cache = Files.createFile(target.resolve("lib/cutline.aot"));
       Files.setLastModifiedTime(jar, FileTime.fromMillis(2_000_000));
       Files.setLastModifiedTime(cache, FileTime.fromMillis(1_000_000));
       assertThat(run("cutline").arguments()).noneMatch(s -> s.startsWith("-XX:AOTCache"));
@@ -416,7 +419,7 @@ class LauncherTest {
 
     @Test
     void saysWhereItCannotWrite() throws Exception {
-      Files.delete(target);
+      Files.move(target, root.resolve("moved"));
       Files.createFile(target);
       Result result = run("cutline", "--help");
       assertThat(result.exitCode()).isEqualTo(70);
@@ -462,14 +465,7 @@ class LauncherTest {
       assertThat(result.exitCode()).isEqualTo(4);
       assertThat(result.stderr())
           .hasLineCount(3)
-          .contains(" MB", "a download failed: artifact a:b: refused", "proxy");
-    }
-
-    @Test
-    void runsTheJarOfTheReleaseArchive() throws Exception {
-      Files.delete(root.resolve("pom.xml"));
-      Path jar = Files.createFile(root.resolve("cutline.jar"));
-      assertThat(run("cutline").arguments()).endsWith("-jar", "" + jar);
+          .contains("a download failed: artifact a:b: refused", "proxy");
     }
 
     private Result run(String launcher, String... arguments) throws Exception {

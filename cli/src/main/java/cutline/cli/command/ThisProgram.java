@@ -32,11 +32,19 @@ public final class ThisProgram {
     return command;
   }
 
+  /**
+   * Opens all of this program's jars, so that it keeps its code if a build replaces them. The JVM
+   * opens a jar when it first searches it, and a missing resource makes it search them all.
+   */
+  public static void openJars() {
+    var _ = ClassLoader.getSystemResource("cutline/missing");
+  }
+
   /** Returns the clone of Cutline's repository in which this program was built, if there is one. */
   public static Optional<Path> repository() {
     URL location = ThisProgram.class.getProtectionDomain().getCodeSource().getLocation();
     Path directory = Path.of(URI.create(location.toString())).resolveSibling("");
-    return Optional.of(directory.resolve("../..").normalize())
-        .filter(_ -> directory.endsWith("cli/target"));
+    return Optional.of(directory.resolve("../../..").normalize())
+        .filter(_ -> directory.endsWith("cli/target/lib"));
   }
 }

@@ -1,8 +1,11 @@
-# Runs Cutline's jar, and builds it first if it is missing or outdated. Sourced by the launchers.
+# Builds Cutline if it is missing or outdated. Sourced by the launchers in a clone.
 #
 # root  the directory that contains the launchers
 
-# Builds the jar. If several launchers start together, one builds and the others wait.
+launch_jar=$root/cli/target/lib/cutline.jar
+. "$root/cli/src/launcher/launch.sh"
+
+# If several launchers start together, one builds and the others wait.
 launch_build() (
   find_jdk_tool=javac
   . "$root/.mvn/find-jdk.sh"
@@ -19,7 +22,7 @@ launch_build() (
   if [ -f "$launch_jar" ]; then
     echo "Rebuilding Cutline, because its sources have changed ..." >&2
   else
-    echo "Building Cutline (first use; downloads about 195 MB, then takes a minute or two) ..." >&2
+    echo "Building Cutline (first use; with the downloads, this takes a minute or two) ..." >&2
   fi
   # Only people who change Cutline need tests and warnings.
   {
@@ -57,33 +60,15 @@ launch_build() (
   } >&2
 )
 
-# Sets JAVA_HOME and launch_jar. $1 is the JDK's program that is needed.
+# Sets JAVA_HOME, and builds if necessary. $1 is the JDK's program that is needed.
 launch_prepare() {
   find_jdk_tool=$1
   . "$root/.mvn/find-jdk.sh"
-
-  if [ -f "$root/pom.xml" ]; then
-    launch_jar=$root/cli/target/cutline.jar
-    sh "$root/.mvn/sources.sh" are-built || launch_build
-  else
-    launch_jar=$root/cutline.jar # the release archive
-  fi
+  sh "$root/.mvn/sources.sh" are-built || launch_build
 }
 
-# launch ARGUMENT...: replaces this process with `java -jar cutline.jar ARGUMENT...`.
-launch() {
-  launch_prepare java
-  # Long-running commands use the optimizing compiler. Their files hold a bank's state, so only this
-  # user may read them. All other commands start faster with the quick compiler (docs/internals/benchmarks.md).
-  case ${1:-} in
-    branch | controller | client | demo | simulate) umask 077 ;;
-    *) launch_compiler=-XX:TieredStopAtLevel=1 ;;
-  esac
-  launch_java -jar "$launch_jar" "$@"
-}
-
-# launch_tool MODULE CLASS ARGUMENT...: runs a program that uses Cutline's jar, but isn't part of it.
-# Compiles the module with javac, because Maven would replace Cutline's jar too.
+# launch_tool MODULE CLASS ARGUMENT...: runs a program that uses Cutline's jars, but isn't in them.
+# Compiles the module with javac, because Maven would replace Cutline's jars too.
 launch_tool() {
   launch_prepare javac
   launch_classes=$root/$1/target/launcher
@@ -97,24 +82,4 @@ launch_tool() {
   shift
   umask 077
   launch_java -cp "$launch_jar:$launch_classes" "$@"
-}
-
-launch_java() {
-  set -f # CUTLINE_JAVA_OPTS is split at blanks, but not expanded as patterns.
-  launch_opts="${launch_compiler:-} ${CUTLINE_JAVA_OPTS:-}"
-  case $launch_opts in
-    *-XX:+Use*GC*) ;; # the user has chosen a collector
-    *) launch_opts="-XX:+UseSerialGC $launch_opts" ;;
-  esac
-  # Loaded and linked classes, for a faster start. The build may have failed to create this file.
-  launch_cache=$root/cli/target/cutline.aot
-  # If the JVM can't use the cache, such as with a debugger, it must not print warnings about that.
-  if [ "$launch_cache" -nt "$launch_jar" ]; then
-    launch_opts="-Xlog:disable -Xlog:all=warning:stderr -Xlog:aot*=off:stderr $launch_opts"
-    set -- -XX:AOTCache="$launch_cache" "$@"
-  fi
-  # Without ExitOnOutOfMemoryError, a process that runs out of memory might hang.
-  # shellcheck disable=SC2086
-  exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-    -XX:+ExitOnOutOfMemoryError -XX:+UseCompactObjectHeaders $launch_opts "$@"
 }
