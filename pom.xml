@@ -725,7 +725,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Tests that take minutes or hours; run them by hand. -->
+      <!-- Tests that take minutes or hours; see verification/nightly. -->
       <id>endurance</id>
       <properties>
         <test.groups>endurance,repeated</test.groups>
@@ -841,7 +841,7 @@
     </profile>
     <profile>
       <id>mutation</id>
-      <!-- Use with -pl library/core,library/runtime and -Dmaven.test.skip.exec: PIT runs the tests itself. -->
+      <!-- For `verification/nightly mutants`. PIT runs the tests itself. -->
       <properties>
         <!-- The only seed for tests that usually try many; empty for all seeds. -->
         <mutation.seed />

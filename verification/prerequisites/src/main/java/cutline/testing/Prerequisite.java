@@ -8,7 +8,7 @@ import org.opentest4j.TestAbortedException;
 
 /**
  * Declares that a test needs more than a JDK. If the prerequisite is missing, the test is skipped,
- * {@code ./mvnw} says what to install, and CI fails. Add each new package to {@code .ci/run}.
+ * {@code ./mvnw} says what to install, and CI fails. Add new packages to {@code .ci/packages}.
  */
 public final class Prerequisite {
 
