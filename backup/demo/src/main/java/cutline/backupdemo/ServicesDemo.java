@@ -53,14 +53,14 @@ public final class ServicesDemo {
    * @param repository a clone of Cutline's repository, in which Maven fetches the servers
    */
   public boolean run(Path repository, int backups) throws Exception {
-    String jar = ServersJar.in(repository).toString();
+    String jars = ServerJars.classPath(repository);
     System.err.printf("Starting Kafka and %d PostgreSQL servers for this demo …%n", names.size());
-    FutureTask<KafkaCluster> starting = new FutureTask<>(() -> new KafkaCluster(jar, 1, ""));
+    FutureTask<KafkaCluster> starting = new FutureTask<>(() -> new KafkaCluster(jars, 1, ""));
     Thread.ofPlatform().daemon().start(starting);
     try {
       for (String name : names) {
         PostgresCluster server =
-            new PostgresCluster(PostgresCluster.programs(jar), PostgresCluster.ARCHIVED);
+            new PostgresCluster(PostgresCluster.programs(jars), PostgresCluster.ARCHIVED);
         servers.put(name, server);
         server.create(DATABASE);
       }

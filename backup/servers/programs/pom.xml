@@ -9,16 +9,10 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-servers-jar</artifactId>
+  <artifactId>cutline-servers-programs</artifactId>
 
   <name>Cutline: servers' programs</name>
-  <description>PostgreSQL and Kafka for `cutline demo --services`, which builds this when needed</description>
-
-  <properties>
-    <servers.jar>${project.build.directory}/servers.jar</servers.jar>
-    <!-- Kafka's libraries require two different versions of Scala. -->
-    <enforcer.skip>true</enforcer.skip>
-  </properties>
+  <description>PostgreSQL and Kafka for `cutline demo --services`, which downloads them when needed</description>
 
   <dependencies>
     <dependency>
@@ -30,28 +24,6 @@
       <artifactId>slf4j-nop</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <directory>../target/jar</directory>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>servers-jar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <outputFile>${servers.jar}</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 
   <profiles>
     <profile>
