@@ -1,6 +1,5 @@
 package cutline.cli;
 
-import cutline.operations.Protocol;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,19 +33,18 @@ final class StartUpTraining {
     }
     Path config = Files.createTempFile("cutline-training", ".json");
     config.toFile().deleteOnExit();
-    for (Protocol protocol : Protocol.values()) {
-      int port = freePort();
-      Files.writeString(
-          config,
-          """
-          {"clients": [{"id": 1, "host": "127.0.0.1", "port": %d}], "transport": "%s"}
-          """
-              .formatted(port, protocol.word()));
-      System.setIn(
-          new ByteArrayInputStream("snapshot\nsnapshot --json\n".getBytes(StandardCharsets.UTF_8)));
-      run("client", "1", "--config", "" + config, "--store", "memory", "--archive", "none");
-      run("status", "--bank", "127.0.0.1:" + port, "--transport", protocol.word());
-    }
+    // Only TCP: with UDP in the cache, every command would verify Bouncy Castle's signed jars.
+    int port = freePort();
+    Files.writeString(
+        config,
+        """
+        {"clients": [{"id": 1, "host": "127.0.0.1", "port": %d}]}
+        """
+            .formatted(port));
+    System.setIn(
+        new ByteArrayInputStream("snapshot\nsnapshot --json\n".getBytes(StandardCharsets.UTF_8)));
+    run("client", "1", "--config", "" + config, "--store", "memory", "--archive", "none");
+    run("status", "--bank", "127.0.0.1:" + port);
     Main.main(new String[] {"--help"});
   }
 
