@@ -33,13 +33,17 @@ public final class LibraryLog extends Handler {
 
   public static void to(Consumer<String> lines) {
     LogManager.getLogManager().reset();
+    mute("io.netty.util.internal.MacAddressUtil"); // It warns if the machine has no network card.
     MUTED.forEach(logger -> logger.setLevel(Level.OFF)); // The reset has cleared all levels.
     Logger root = Logger.getLogger("");
     root.setLevel(Level.WARNING);
     root.addHandler(new LibraryLog(lines));
   }
 
-  /** Turns off the loggers of libraries that log every failed attempt to connect. */
+  /**
+   * Turns off the loggers of noisy libraries, such as those that log every failed attempt to
+   * connect.
+   */
   public static void mute(String... names) {
     for (String name : names) {
       Logger logger = Logger.getLogger(name);
