@@ -497,31 +497,13 @@
         </plugin>
 
         <plugin>
+          <!-- Only for benchmarks, which we don't distribute. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
           <configuration>
             <createDependencyReducedPom>false</createDependencyReducedPom>
             <filters>
-              <filter>
-                <!-- Most of the jar's 90 MB is for platforms that hardly anyone uses. -->
-                <artifact>org.rocksdb:rocksdbjni</artifact>
-                <excludes>
-                  <exclude>librocksdbjni-*musl*</exclude>
-                  <exclude>librocksdbjni-*ppc64le*</exclude>
-                  <exclude>librocksdbjni-*s390x*</exclude>
-                  <exclude>librocksdbjni-*riscv64*</exclude>
-                  <exclude>librocksdbjni-linux32*</exclude>
-                </excludes>
-              </filter>
-              <filter>
-                <!-- Kafka's compression libraries: keep only Linux, macOS and Windows, on x86-64 and arm64. -->
-                <artifact>*:*</artifact>
-                <excludes>
-                  <exclude>%regex[(aix|freebsd|win/x86|linux/(?!amd64|aarch64)[^/]+)/.*zstd-jni.*]</exclude>
-                  <exclude>%regex[org/xerial/snappy/native/(?!(Linux|Mac|Windows)/(x86_64|aarch64)/).+/.+]</exclude>
-                </excludes>
-              </filter>
               <filter>
                 <artifact>*:*</artifact>
                 <excludes>
@@ -542,22 +524,9 @@
                   <Main-Class>${jar.main}</Main-Class>
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                   <Multi-Release>true</Multi-Release>
-                  <Implementation-Title>Cutline</Implementation-Title>
-                  <Implementation-Version>${project.version}</Implementation-Version>
                 </manifestEntries>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
-              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                <resource>META-INF/io.netty.versions.properties</resource>
-              </transformer>
-              <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer" />
-              <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                <resource>META-INF/LICENSE</resource>
-                <file>${maven.multiModuleProjectDirectory}/LICENSE</file>
-              </transformer>
-              <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                <addHeader>false</addHeader>
-              </transformer>
             </transformers>
           </configuration>
         </plugin>

@@ -151,6 +151,12 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
+        <configuration>
+          <executable>sh</executable>
+          <environmentVariables>
+            <JAVA_HOME>${java.home}</JAVA_HOME>
+          </environmentVariables>
+        </configuration>
         <executions>
           <execution>
             <id>collect-jars</id>
@@ -159,10 +165,6 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>sh</executable>
-              <environmentVariables>
-                <JAVA_HOME>${java.home}</JAVA_HOME>
-              </environmentVariables>
               <arguments>
                 <argument>${maven.multiModuleProjectDirectory}/.mvn/collect-jars.sh</argument>
                 <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
@@ -185,21 +187,26 @@
             <artifactId>exec-maven-plugin</artifactId>
             <executions>
               <execution>
-                <id>site</id>
+                <id>archive-files</id>
                 <phase>package</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <arguments>
-                    <argument>-jar</argument>
-                    <argument>${project.build.directory}/lib/cutline.jar</argument>
-                    <argument>export</argument>
-                    <argument>${maven.multiModuleProjectDirectory}/teaching/scenarios/bank.ndjson</argument>
-                    <argument>--format=site</argument>
-                    <argument>--output=${project.build.directory}/site</argument>
-                  </arguments>
+                  <commandlineArgs>src/assembly/generate.sh</commandlineArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>checksums</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>sha256sum</executable>
+                  <workingDirectory>${project.build.directory}</workingDirectory>
+                  <commandlineArgs>cutline-${project.version}.tar.gz cutline-${project.version}.zip</commandlineArgs>
+                  <outputFile>${project.build.directory}/SHA256SUMS</outputFile>
                 </configuration>
               </execution>
             </executions>
@@ -215,11 +222,13 @@
               <finalName>cutline-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
+              <tarLongFileMode>posix</tarLongFileMode>
             </configuration>
             <executions>
               <execution>
                 <id>archive</id>
-                <phase>verify</phase>
+                <!-- After its files are generated, and before its checksums. -->
+                <phase>pre-integration-test</phase>
                 <goals>
                   <goal>single</goal>
                 </goals>

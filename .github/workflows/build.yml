@@ -53,8 +53,9 @@ jobs:
         with:
           name: archives
           path: |
-            cli/target/cutline-*.zip*
-            cli/target/cutline-*.tar.gz*
+            cli/target/cutline-*.zip
+            cli/target/cutline-*.tar.gz
+            cli/target/SHA256SUMS
           retention-days: 7
       - uses: actions/upload-artifact@v7
         with:

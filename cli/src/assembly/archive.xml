@@ -1,48 +1,87 @@
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
-  <!-- The command for distribution: the jar, its launchers and the documentation. -->
+  <!-- The command for distribution. All modes are explicit, so that the umask makes no difference. -->
   <id>archive</id>
   <formats>
     <format>tar.gz</format>
     <format>zip</format>
   </formats>
   <baseDirectory>cutline-${project.version}</baseDirectory>
+  <files>
+    <file>
+      <source>src/launcher/cutline</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>src/launcher/launch.sh</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/.mvn/find-jdk.sh</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
   <fileSets>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}</directory>
-      <outputDirectory />
+      <outputDirectory>bin</outputDirectory>
       <includes>
-        <include>cutline</include>
         <include>branch</include>
         <include>client</include>
         <include>controller</include>
-        <include>.mvn/find-jdk.sh</include>
-        <include>.mvn/launch.sh</include>
+        <include>*.cmd</include>
       </includes>
       <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>target</directory>
+      <outputDirectory />
+      <includes>
+        <include>lib/*.jar</include>
+        <include>sbom.json</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>target/archive</directory>
+      <outputDirectory />
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory />
       <includes>
-        <include>*.cmd</include>
         <include>*.md</include>
-        <include>teaching/assignment/**</include>
-        <include>LICENSE</include>
         <include>branches.txt</include>
         <include>config.json</include>
         <include>docs/**</include>
+        <include>examples/nightly/**</include>
+        <include>teaching/assignment/**</include>
         <include>teaching/lessons/**</include>
         <include>teaching/scenarios/**</include>
       </includes>
+      <excludes>
+        <exclude>%regex[teaching/assignment/[^/]+/(branch|controller|run)]</exclude>
+        <exclude>**/.classes/**</exclude>
+        <exclude>**/__pycache__/**</exclude>
+        <exclude>**/cutline-report.txt</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}</directory>
+      <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory />
       <includes>
-        <include>cutline.jar</include>
-        <include>sbom.json</include>
-        <include>site/**</include>
+        <include>%regex[teaching/assignment/[^/]+/(branch|controller|run)]</include>
       </includes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
 </assembly>

@@ -58,9 +58,8 @@ final class NativeLibrary {
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
       if (resource == null) {
         throw new StoreException(
-            "%s isn't supported, because %s is missing; use a system such as Debian or Ubuntu, on x86-64 or arm64"
-                .formatted(
-                    PACKED.contains("musl") ? "Alpine Linux (musl)" : "this platform", PACKED),
+            "this platform isn't supported, because %s is missing; use a system such as Debian or Ubuntu, on x86-64 or arm64"
+                .formatted(PACKED),
             e);
       }
       throw new StoreException(
