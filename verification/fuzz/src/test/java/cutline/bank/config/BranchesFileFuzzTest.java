@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import cutline.fuzz.Texts;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,6 +20,7 @@ class BranchesFileFuzzTest {
             "\uFEFF# all of them\n\n  Zürich\thost-1.example 1 # comment\n",
             "A h 1\nA h 2",
             "A h 1\nB h 1",
+            "A h 1\nB,C h 2",
             "A h 0\n",
             "A h 99999999999\n",
             "A h x\n",
@@ -41,9 +44,14 @@ class BranchesFileFuzzTest {
       assertThat(e).message().startsWith("branches.txt:");
       return;
     }
+    Map<String, String> namesByAddress = new LinkedHashMap<>();
+    for (Member member : members) {
+      String address = member.host() + " " + member.port();
+      namesByAddress.merge(address, member.name(), (names, name) -> names + "," + name);
+    }
     String written =
-        members.stream()
-            .map(member -> "%s %s %d\n".formatted(member.name(), member.host(), member.port()))
+        namesByAddress.entrySet().stream()
+            .map(line -> line.getValue() + " " + line.getKey() + "\n")
             .collect(Collectors.joining());
     assertThat(BranchesFile.parse("again", written)).isEqualTo(members);
   }
