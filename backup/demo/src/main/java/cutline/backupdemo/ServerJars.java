@@ -40,7 +40,7 @@ final class ServerJars {
         .put("JAVA_HOME", System.getProperty("java.home"));
     Process process = maven.start();
     try {
-      List<String> output = process.inputReader(UTF_8).readAllLines();
+      List<String> output = process.inputReader(UTF_8).lines().toList();
       if (process.waitFor() != 0) {
         throw new IOException(
             "the servers can't be fetched: "
