@@ -6,6 +6,7 @@ import cutline.core.Topology;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.saved.SavedPeer;
+import cutline.runtime.wire.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,14 @@ public final class Peer {
 
   public static final String PEER = "peer ";
 
-  /** How long acknowledgements of entries other than messages may be delayed, in nanoseconds. */
+  /** How long the acknowledgement of a report or a decision may wait, in nanoseconds. */
   public static final long ACKNOWLEDGEMENT_DELAY = 5_000_000;
+
+  /**
+   * How long the acknowledgement of a marker may wait, in nanoseconds. Most snapshots are over by
+   * then, so they aren't slowed down by a second message on every channel.
+   */
+  public static final long MARKER_ACKNOWLEDGEMENT_DELAY = 250_000_000;
 
   /**
    * If more than this many markers and decisions are unacknowledged, the peer is left out of new
@@ -72,18 +79,12 @@ public final class Peer {
     return changed || outbox.isChanged();
   }
 
+  /** Also deletes acknowledged entries, and saves the number of the last one in the same commit. */
   public void save(Journal journal, SnapshotMachine<?> machine) {
-    if (isChanged()) {
+    if (isChanged() || outbox.hasAcknowledgedChunk()) {
       put(journal, machine);
       outbox.save(journal);
-    }
-  }
-
-  /** Deletes acknowledged entries, and saves the number of the last one in the same commit. */
-  public void truncate(Journal journal, SnapshotMachine<?> machine) {
-    if (outbox.hasAcknowledgedChunk()) {
       outbox.deleteAcknowledgedChunks(journal);
-      put(journal, machine);
     }
   }
 
@@ -170,8 +171,18 @@ public final class Peer {
    * Schedules an acknowledgement. Messages are acknowledged at once, because the sender may be
    * waiting for room in its channel.
    */
-  public void oweAcknowledgement(boolean isMessage, long now) {
-    acknowledgeBy = Math.min(acknowledgeBy, isMessage ? now : now + ACKNOWLEDGEMENT_DELAY);
+  public void oweAcknowledgement(Entry entry, long now) {
+    long delay =
+        switch (entry.getContentCase()) {
+          case MESSAGE -> 0;
+          case MARKER -> MARKER_ACKNOWLEDGEMENT_DELAY;
+          default -> ACKNOWLEDGEMENT_DELAY;
+        };
+    acknowledgeBy(now + delay);
+  }
+
+  public void acknowledgeBy(long deadline) {
+    acknowledgeBy = Math.min(acknowledgeBy, deadline);
   }
 
   boolean isOwedAcknowledgement() {

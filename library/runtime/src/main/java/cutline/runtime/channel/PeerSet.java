@@ -157,8 +157,8 @@ public final class PeerSet implements Iterable<Peer> {
     peers.forEach(peer -> peer.save(journal, machine));
   }
 
-  public void truncate(Journal journal, SnapshotMachine<?> machine) {
-    peers.forEach(peer -> peer.truncate(journal, machine));
+  public boolean isChanged() {
+    return peers.stream().anyMatch(Peer::isChanged);
   }
 
   public void committed() {

@@ -100,10 +100,9 @@ final class Epoch<S, M> {
     }
     Journal journal = context.journal();
     events.save();
-    peers.save(journal, snapshots.machine());
     snapshots.save();
-    if (!journal.isEmpty()) {
-      peers.truncate(journal, snapshots.machine());
+    if (!journal.isEmpty() || peers.isChanged()) {
+      peers.save(journal, snapshots.machine());
       journal.commit();
       peers.committed();
     }
@@ -136,7 +135,7 @@ final class Epoch<S, M> {
         return; // Nothing is lost, because the peer keeps unacknowledged entries.
       }
       Entry entry = numbered.entry();
-      peer.oweAcknowledgement(entry.hasMessage(), now);
+      peer.oweAcknowledgement(entry, now);
       if (peer.received().contains(entry.getNumber())) {
         continue;
       }

@@ -104,7 +104,7 @@ final class Handshakes {
       }
       if (offer.session().dialled != null) {
         establish(peer, offer);
-        peer.oweAcknowledgement(true, now);
+        peer.acknowledgeBy(now);
       } else if (!peer.link.isAnswered()) {
         peer.link.answered();
         greet(offer.session(), peer);

@@ -107,7 +107,7 @@ final class NodeUnderTest {
 
   /** Lets enough time pass for delayed commits and acknowledgements. */
   NodeUnderTest soon() {
-    return after(Peer.ACKNOWLEDGEMENT_DELAY);
+    return after(Peer.MARKER_ACKNOWLEDGEMENT_DELAY);
   }
 
   Transport.Dialer takeDial(String peer) {

@@ -86,8 +86,8 @@ class StepOrderTest {
     assertThat(b.entries()).hasSize(2);
     assertThat(b.acknowledgements()).containsExactly(1L);
     assertThat(c.acknowledgements()).isEmpty();
-    assertThat(one.node.nextStep()).isEqualTo(one.now + Peer.ACKNOWLEDGEMENT_DELAY);
-    one.soon();
+    assertThat(one.node.nextStep()).isEqualTo(one.now + Peer.MARKER_ACKNOWLEDGEMENT_DELAY);
+    one.after(Peer.MARKER_ACKNOWLEDGEMENT_DELAY);
     assertThat(c.acknowledgements()).containsExactly(1L);
     assertThat(d.acknowledgements()).containsExactly(1L);
     assertThat(one.node.nextStep()).isGreaterThan(one.now);
