@@ -1,12 +1,16 @@
 package cutline.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.BackupException.Kind;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Prints the figures for backups in the docs. Run it on an idle machine, with PostgreSQL installed.
+ * Measures the backups for {@code verification/benchmarks/report}, and appends the figures to the
+ * file that the property {@code cutline.figures} names.
  */
 class BackupBenchmark {
 
@@ -66,15 +71,16 @@ class BackupBenchmark {
         }
         try (Kafka kafka = new Kafka(configuration);
             Cut cut = new Cut(Survey.of(configuration, kafka, Pin.DUMP), kafka)) {
-          for (int interval : List.of(64, 28, 12, 5)) {
+          for (int interval : List.of(64, 28, 12)) {
             try (var _ =
                 servers.bank.start(
                     new BranchService.Pace(2, Duration.ofMillis(interval), Duration.ZERO))) {
               Thread.sleep(2_000);
-              double rate = commitsPerSecond(servers);
-              System.out.printf(
-                  "| %d databases | %.0f commits/s | %s | %s | %s |%n",
-                  databases, rate, cell(cut, 0), cell(cut, 1), cell(cut, 2));
+              String name = "cuts.%d.%d.".formatted(databases, interval);
+              print(name + "commits", "1/s", List.of(commitsPerSecond(servers)));
+              for (int roundTrip : List.of(0, 2)) {
+                print(name + roundTrip, "count", List.of(cuts(cut, roundTrip)));
+              }
             }
           }
         }
@@ -82,15 +88,15 @@ class BackupBenchmark {
     }
   }
 
-  /** Returns the mean time to a cut, including the time of a search that found none. */
-  private static String cell(Cut cut, int roundTrip) throws Exception {
+  /** Returns how many cuts are found in {@link #CELL_TIME} of searching. */
+  private static double cuts(Cut cut, int roundTrip) throws Exception {
     var sources =
         cut.sources().stream()
             .<DoubleCollect.Source>map(source -> new Distant(source, roundTrip))
             .toList();
     long searched = 0;
     int found = 0;
-    while (found < 20 && searched < CELL_TIME.toNanos()) {
+    while (searched < CELL_TIME.toNanos()) {
       Thread.sleep(30); // Don't find the same quiet moment twice.
       long start = System.nanoTime();
       try {
@@ -101,7 +107,7 @@ class BackupBenchmark {
       }
       searched += System.nanoTime() - start;
     }
-    return found == 0 ? "none" : "%d ms (%d cuts)".formatted(searched / found / 1_000_000, found);
+    return found;
   }
 
   private static double commitsPerSecond(BankServers servers) throws Exception {
@@ -133,12 +139,13 @@ class BackupBenchmark {
                 new BranchService.Pace(2, Duration.ofMillis(isBraked ? 0 : 14), Duration.ZERO))) {
       servers.everywhere(isBraked ? Brake.installScript() : "");
       Thread.sleep(3_000);
-      System.out.printf("brake %b, %.0f commits/s%n", isBraked, commitsPerSecond(servers));
+      String prefix = isBraked ? "braked." : "free.";
+      print(prefix + "commits", "1/s", List.of(commitsPerSecond(servers)));
       Map<String, List<Double>> millis = new TreeMap<>();
       Function<String, List<Double>> series =
           name -> millis.computeIfAbsent(name, _ -> new ArrayList<>());
       try (Cut cut = new Cut(Survey.of(servers.source(), kafka, Pin.DUMP), kafka)) {
-        for (long begin = System.nanoTime(); System.nanoTime() - begin < 30e9; ) {
+        for (long begin = System.nanoTime(); System.nanoTime() - begin < 20e9; ) {
           FutureTask<String> search = new FutureTask<>(() -> cut.find(Fixture.TIMEOUT));
           long start = System.nanoTime();
           Thread.ofPlatform().start(search);
@@ -146,14 +153,14 @@ class BackupBenchmark {
           long end = System.nanoTime();
           search.get();
           series.apply("search").add((end - start) / 1e6);
-          series.apply("commit during a search").addAll(during);
-          series.apply("slowest commit of a search").add(Collections.max(during));
+          series.apply("during").addAll(during);
+          series.apply("slowest").add(Collections.max(during));
           series
-              .apply("commit between searches")
+              .apply("between")
               .addAll(commits(customer, () -> System.nanoTime() - end > end - start));
         }
       }
-      millis.forEach((name, values) -> print(name + ", ms", values));
+      millis.forEach((name, values) -> print(prefix + name, "ms", values));
     }
   }
 
@@ -185,7 +192,7 @@ class BackupBenchmark {
       }
       ratios.add(rates[1] / rates[0]);
     }
-    print("pgbench's rate with the idle brake / without", ratios);
+    print("idle-brake.ratio", "ratio", ratios);
   }
 
   /** Cutline's time includes the start of its JVM. */
@@ -199,6 +206,7 @@ class BackupBenchmark {
       app.sql("VACUUM bulk");
       urls.put(app.name, Fixture.postgres().url(app.name, PostgresCluster.BACKUP));
     }
+    List<Double> ratios = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       long start = System.nanoTime();
       List<Child> dumps = new ArrayList<>();
@@ -211,9 +219,9 @@ class BackupBenchmark {
       }
       double plain = (System.nanoTime() - start) / 1e9;
       double own = seconds("take", Fixture.json(urls, ""), directory);
-      System.out.printf(
-          "1 GB: pg_dump %.1f s, Cutline %.1f s, ratio %.2f%n", plain, own, own / plain);
+      ratios.add(own / plain);
     }
+    print("gigabyte.ratio", "ratio", ratios);
   }
 
   @Test
@@ -235,9 +243,9 @@ class BackupBenchmark {
             "restore",
             app.json(app.copy, PostgresCluster.SUPERUSER, "restorer"),
             backup.directory());
-    System.out.printf(
-        "%,d records of 500 bytes: take %.1f s, restore %.1f s%n",
-        backup.manifest().inFlight(), take, restore);
+    assertThat(backup.manifest().inFlight()).isEqualTo(1_000_000);
+    print("records.take", "s", List.of(take));
+    print("records.restore", "s", List.of(restore));
   }
 
   private static double seconds(Object... arguments) throws Exception {
@@ -251,16 +259,17 @@ class BackupBenchmark {
     return new Child(PostgresCluster.program(List.of(command)).start());
   }
 
-  private static void print(String name, List<Double> values) {
+  /** Prints the median and the quartiles. */
+  private static void print(String name, String unit, List<Double> values) {
     List<Double> sorted = values.stream().sorted().toList();
     IntFunction<Double> percentile = percent -> sorted.get(sorted.size() * percent / 100);
-    System.out.printf(
-        "  %s: median %.3f, quartiles %.3f to %.3f, p99 %.3f, n = %d%n",
-        name,
-        percentile.apply(50),
-        percentile.apply(25),
-        percentile.apply(75),
-        percentile.apply(99),
-        sorted.size());
+    String file = System.getProperty("cutline.figures", "target/figures.ndjson");
+    try (PrintStream out = new PrintStream(new FileOutputStream(file, true), true, UTF_8)) {
+      out.printf(
+          "{\"name\":\"backup.%s\",\"unit\":\"%s\",\"value\":%s,\"low\":%s,\"high\":%s}%n",
+          name, unit, percentile.apply(50), percentile.apply(25), percentile.apply(75));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -36,9 +36,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,19 +142,16 @@ public final class BankProcess implements AutoCloseable {
   }
 
   public CompletableFuture<Optional<TransferRefusal>> transfer(String to, long amount) {
-    return node.call(access -> branch.transfer(to, amount, access));
+    return transfer(to, 0, 0, amount);
+  }
+
+  public CompletableFuture<Optional<TransferRefusal>> transfer(
+      String to, int fromAccount, int toAccount, long amount) {
+    return node.call(access -> branch.transfer(to, fromAccount, toAccount, amount, access));
   }
 
   public CompletableFuture<ProcessStatus> status() {
     return node.call(this::statusNow);
-  }
-
-  /**
-   * Passes all balances to {@code reader}, ordered by account number. The process does nothing else
-   * until {@code reader} returns.
-   */
-  public <T> CompletableFuture<T> accounts(Function<LongStream, T> reader) {
-    return node.call(access -> reader.apply(branch.accounts(access)));
   }
 
   public CompletableFuture<ProcessStatus> pause(boolean pause) {

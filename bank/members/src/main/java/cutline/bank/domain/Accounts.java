@@ -4,8 +4,6 @@ import cutline.runtime.Sender;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /**
  * The accounts of a branch, numbered from 0. Their sum is part of the branch's local state. If
@@ -64,14 +62,6 @@ final class Accounts {
   void restore(long earlierSum) {
     sum = earlierSum;
     cached.clear();
-  }
-
-  LongStream all(Sender<?> sender) {
-    if (size == 1) {
-      return LongStream.of(sum);
-    }
-    IntStream.range(0, Math.ceilDiv(size, BLOCK)).forEach(number -> load(number, sender));
-    return Arrays.stream(cache);
   }
 
   /** A block has no entry until one of its accounts changes. */

@@ -5,9 +5,9 @@ import cutline.runtime.Application;
 import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,10 +117,6 @@ public final class Branch implements Application<BranchState, Transfer> {
     return accounts.sum();
   }
 
-  public LongStream accounts(Sender<?> sender) {
-    return accounts.all(sender);
-  }
-
   public long sent() {
     return sent;
   }
@@ -134,7 +130,15 @@ public final class Branch implements Application<BranchState, Transfer> {
   }
 
   public Optional<TransferRefusal> transfer(String to, long amount, Sender<Transfer> sender) {
-    return refusal(to, amount, sender).or(() -> send(to, 0, 0, amount, sender));
+    return transfer(to, 0, 0, amount, sender);
+  }
+
+  public Optional<TransferRefusal> transfer(
+      String to, int fromAccount, int toAccount, long amount, Sender<Transfer> sender) {
+    Objects.checkIndex(fromAccount, accounts.size());
+    Objects.checkIndex(toAccount, accounts.size());
+    return refusal(to, fromAccount, amount, sender)
+        .or(() -> send(to, fromAccount, toAccount, amount, sender));
   }
 
   /**
@@ -161,7 +165,8 @@ public final class Branch implements Application<BranchState, Transfer> {
     return Optional.empty();
   }
 
-  private Optional<TransferRefusal> refusal(String to, long amount, Sender<Transfer> sender) {
+  private Optional<TransferRefusal> refusal(
+      String to, int fromAccount, long amount, Sender<Transfer> sender) {
     if (amount < 1) {
       return Optional.of(new TransferRefusal.InvalidAmount(amount));
     }
@@ -174,7 +179,7 @@ public final class Branch implements Application<BranchState, Transfer> {
     if (onlyToConnected && !sender.isConnected(to)) {
       return Optional.of(new TransferRefusal.NotConnected(to));
     }
-    long balance = accounts.balance(0, sender);
+    long balance = accounts.balance(fromAccount, sender);
     return amount > balance
         ? Optional.of(new TransferRefusal.InsufficientFunds(balance, amount))
         : Optional.empty();

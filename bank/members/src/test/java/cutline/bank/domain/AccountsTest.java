@@ -2,6 +2,8 @@ package cutline.bank.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class AccountsTest {
@@ -12,8 +14,10 @@ class AccountsTest {
   void aBalanceIsSharedEqually() {
     Accounts accounts = new Accounts(1_003, 200);
     assertThat(accounts.sum()).isEqualTo(1_003);
-    assertThat(accounts.all(sender).limit(4)).containsExactly(6L, 6L, 6L, 5L);
-    assertThat(accounts.all(sender).sum()).isEqualTo(1_003);
+    long[] all =
+        IntStream.range(0, accounts.size()).mapToLong(i -> accounts.balance(i, sender)).toArray();
+    assertThat(all).startsWith(6L, 6L, 6L, 5L);
+    assertThat(LongStream.of(all).sum()).isEqualTo(1_003);
     assertThat(new Accounts(2, 5).all(sender)).containsExactly(1L, 1L, 0L, 0L, 0L);
   }
 

@@ -54,8 +54,16 @@ public final class BenchCommand implements Callable<Integer> {
               SteadyTransfers::measure),
           new Benchmark(
               List.of("pause", "stop-the-world"),
-              "a branch's steps during snapshots; halting the bank to read all accounts",
+              "how long a snapshot or a halt holds up a branch with many accounts",
               PauseTimes::measure),
+          new Benchmark(
+              List.of("audit"),
+              "transfers lost to a snapshot or a halt, by the channels' delay",
+              HaltComparison::measure),
+          new Benchmark(
+              List.of("growth"),
+              "a snapshot's time, messages and memory, with 2 to 128 branches",
+              Growth::measure),
           new Benchmark(
               List.of("recovery"),
               "time until a killed branch is running again",
@@ -91,6 +99,15 @@ public final class BenchCommand implements Callable<Integer> {
   private int seconds;
 
   @Option(
+      names = "--warm-up",
+      paramLabel = "N",
+      defaultValue = "12000",
+      description =
+          "Snapshots to take before measuring (default: ${DEFAULT-VALUE}). With fewer, you also"
+              + " measure the JVM's compiler.")
+  private int warmUp;
+
+  @Option(
       names = "--data",
       paramLabel = "DIR",
       defaultValue = ".",
@@ -119,6 +136,8 @@ public final class BenchCommand implements Callable<Integer> {
       return 0;
     }
     Platform.requireUnix();
+    Usage.require(
+        spec, warmUp >= 0 && warmUp <= 1_000_000, "--warm-up must be between 0 and 1,000,000");
     Usage.require(spec, seconds >= 1 && seconds <= 3_600, "--seconds must be between 1 and 3,600");
     Usage.require(
         spec,
@@ -148,6 +167,7 @@ public final class BenchCommand implements Callable<Integer> {
             transportChoice.protocol(),
             tls,
             Duration.ofSeconds(seconds),
+            warmUp,
             files,
             new FigureOutput(System.out, json, transportChoice.protocol()));
     List<Benchmark> wanted =

@@ -2,14 +2,10 @@ package cutline.bench;
 
 import cutline.operations.Protocol;
 import java.io.PrintStream;
-import java.util.Arrays;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 final class FigureOutput {
-
-  /** The z-score for a 95% confidence interval. */
-  private static final double Z = 1.96;
 
   private final PrintStream out;
   private final boolean json;
@@ -25,29 +21,17 @@ final class FigureOutput {
     print(name, value, unit, samples, value, value);
   }
 
-  /**
-   * Prints the median with its 95% confidence interval. The interval is based on order statistics,
-   * so it is valid for any distribution (Conover 1999, section 3.2).
-   */
-  void printMedian(String name, double[] rounds, String unit, long samples) {
-    double[] sorted = rounds.clone();
-    Arrays.sort(sorted);
-    int n = sorted.length;
-    double spread = Z * Math.sqrt(n) / 2;
-    int low = Math.max(0, (int) Math.floor(n / 2.0 - spread) - 1);
-    int high = Math.min(n - 1, (int) Math.ceil(n / 2.0 + spread));
-    print(name, median(sorted), unit, samples, sorted[low], sorted[high]);
-  }
-
-  static double median(double[] values) {
-    double[] sorted = values.clone();
-    Arrays.sort(sorted);
-    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+  void print(String name, Rounds rounds, String unit) {
+    print(name, rounds.median(), unit, rounds.values().size(), rounds.low(), rounds.high());
   }
 
   void printPercentiles(String prefix, Histogram nanos) {
+    print(prefix + ".p50", nanos.getValueAtPercentile(50) / 1e3, "us", nanos.getTotalCount());
+    printTail(prefix, nanos);
+  }
+
+  void printTail(String prefix, Histogram nanos) {
     long samples = nanos.getTotalCount();
-    print(prefix + ".p50", nanos.getValueAtPercentile(50) / 1e3, "us", samples);
     print(prefix + ".p99", nanos.getValueAtPercentile(99) / 1e3, "us", samples);
     print(prefix + ".max", nanos.getMaxValue() / 1e3, "us", samples);
   }

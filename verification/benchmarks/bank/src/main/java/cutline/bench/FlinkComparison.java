@@ -1,25 +1,34 @@
 package cutline.bench;
 
-import cutline.cli.command.CommandException;
-import cutline.cli.command.ExitCode;
+import cutline.bank.BankProcess;
+import cutline.bank.ProcessStatus;
 import cutline.cli.command.ThisProgram;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Compares snapshots of a bank with checkpoints of an Apache Flink job ({@code
- * verification/benchmarks/flink}). The job implements the same bank, with a parallel task for each
- * branch.
+ * Compares snapshots with the checkpoints of the same bank as an Apache Flink job ({@code
+ * verification/benchmarks/flink}). Each side is one JVM, in which the caller runs, too.
  */
 final class FlinkComparison {
 
   private static final int BRANCHES = 4;
-  private static final int ACCOUNTS = 1_000;
+
+  /** Under load, each branch makes this many transfers in every {@link #BURST_INTERVAL}. */
+  private static final int BURST = 50;
+
+  private static final Duration BURST_INTERVAL = Duration.ofMillis(5);
+
+  /** The pause before a snapshot under load, so that transfers happen between two snapshots. */
+  private static final Duration PAUSE = Duration.ofMillis(17);
+
+  private static final Duration ROUND = Duration.ofMillis(500);
 
   private FlinkComparison() {}
 
@@ -31,56 +40,105 @@ final class FlinkComparison {
     if (jar == null || !Files.isRegularFile(jar)) {
       System.err.println(
           "peers.flink is skipped: to build it, run"
-              + " `./mvnw -Ppeers -pl verification/benchmarks/flink package`");
+              + " `./mvnw -Ppeers -pl verification/benchmarks/flink -am package`");
       return;
     }
-    Process flink = start(jar, Files.createTempDirectory(setting.directory(), "flink"));
-    try (BufferedReader answers = flink.inputReader(StandardCharsets.UTF_8);
-        PrintWriter commands = new PrintWriter(flink.outputWriter(StandardCharsets.UTF_8), true);
-        MeasuredBank bank =
-            new MeasuredBank(
-                setting, BRANCHES, BRANCHES, null, ACCOUNTS / BRANCHES, MeasuredBank.FULL_LOAD)) {
-      // Make transfers before taking snapshots, because the Flink job also makes transfers before
-      // its checkpoints.
-      Thread.sleep(setting.each().dividedBy(2));
-      bank.load(false);
-      double ratio =
-          SnapshotTimes.inTurns(
-              setting,
-              "peers.cutline.snapshot.idle.4",
+    try (Child flink =
+            new Child(
+                jar.toString(),
+                "cutline.peers.flink.FlinkBank",
+                BRANCHES,
+                BURST,
+                BURST_INTERVAL,
+                Files.createTempDirectory(setting.directory(), "flink"));
+        EmbeddedBank bank = new EmbeddedBank(setting.protocol(), BRANCHES, null)) {
+      Callable<Duration> checkpoint = () -> Duration.ofNanos(flink.ask("checkpoint"));
+      Latency.warmUp(setting.warmUp(), checkpoint);
+      Latency.warmUp(setting.warmUp(), bank::snapshot);
+      Latency.compare(
+          setting,
+          new Latency("peers.flink.checkpoint", checkpoint),
+          new Latency("peers.cutline.snapshot.idle.4", bank::snapshot));
+
+      compare(
+          setting,
+          new Loaded(
+              "peers.flink.loaded",
+              checkpoint,
+              () -> flink.ask("received"),
+              () -> {
+                var _ = flink.ask("start");
+                return () -> flink.ask("stop");
+              }),
+          new Loaded(
+              "peers.cutline.loaded",
               bank::snapshot,
-              "peers.flink.checkpoint",
-              () -> checkpoint(commands, answers));
-      setting.figures().print("peers.flink.checkpoint.ratio", ratio, "ratio", 1);
-    } finally {
-      flink.destroyForcibly().waitFor();
+              () -> bank.ask(BankProcess::status).stream().mapToLong(ProcessStatus::received).sum(),
+              () -> load(bank)));
     }
   }
 
-  private static Process start(Path jar, Path directory) throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--enable-native-access=ALL-UNNAMED",
-            "--sun-misc-unsafe-memory-access=allow",
-            "-Xlog:disable",
-            "-Xlog:all=warning:stderr",
-            "-jar",
-            jar.toString(),
-            "" + BRANCHES,
-            "" + ACCOUNTS,
-            directory.toString())
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
-        .start();
+  private static Customers load(EmbeddedBank bank) {
+    long[] due = new long[BRANCHES];
+    Arrays.fill(due, System.nanoTime());
+    return new Customers(
+        BRANCHES,
+        branch -> {
+          for (int i = 0; i < BURST; i++) {
+            var _ = bank.pay(branch);
+          }
+          due[branch] += BURST_INTERVAL.toNanos();
+          TimeUnit.NANOSECONDS.sleep(due[branch] - System.nanoTime());
+        });
   }
 
-  private static Duration checkpoint(PrintWriter commands, BufferedReader answers)
-      throws IOException, CommandException {
-    commands.println("checkpoint");
-    String nanos = answers.readLine();
-    if (nanos == null) {
-      throw new CommandException(
-          ExitCode.CONFIGURATION, "peers.flink: Flink has stopped; see the output above");
+  private static void compare(Setting setting, Loaded flink, Loaded cutline) throws Exception {
+    long rounds = setting.each().dividedBy(ROUND);
+    List<Callable<Double>> sides = List.of(flink::round, cutline::round);
+    var _ = Rounds.alternate(rounds, sides);
+    List<Rounds> medians = Rounds.alternate(rounds, sides);
+    flink.print(setting.figures(), medians.get(0));
+    cutline.print(setting.figures(), medians.get(1));
+    setting
+        .figures()
+        .print(flink.name + ".ratio", medians.get(0).dividedBy(medians.get(1)), "ratio");
+  }
+
+  /** One side, which is under load only during its own rounds. */
+  private record Loaded(
+      String name,
+      Callable<Duration> snapshot,
+      Callable<Long> received,
+      Callable<AutoCloseable> load,
+      Rounds rates) {
+
+    Loaded(
+        String name,
+        Callable<Duration> snapshot,
+        Callable<Long> received,
+        Callable<AutoCloseable> load) {
+      this(name, snapshot, received, load, new Rounds(new ArrayList<>()));
     }
-    return Duration.ofNanos(Long.parseLong(nanos));
+
+    double round() throws Exception {
+      Rounds micros = new Rounds(new ArrayList<>());
+      long before = received.call();
+      long start = System.nanoTime();
+      try (var _ = load.call()) {
+        while (System.nanoTime() - start < ROUND.toNanos()) {
+          Thread.sleep(PAUSE);
+          micros.values().add(snapshot.call().toNanos() / 1e3);
+        }
+      }
+      double seconds = (System.nanoTime() - start) / 1e9;
+      var _ = snapshot.call(); // Waits for the last transfers.
+      rates.values().add((received.call() - before) / seconds);
+      return micros.median();
+    }
+
+    void print(FigureOutput figures, Rounds medians) {
+      figures.print(name + ".p50", medians, "us");
+      figures.print(name + ".transfers", rates, "1/s");
+    }
   }
 }

@@ -27,7 +27,9 @@ final class MeasuredBank implements AutoCloseable {
 
   static final Traffic IDLE = Traffic.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 1);
   static final Traffic FULL_LOAD = Traffic.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final Traffic BUSY =
+      Traffic.irregular(Duration.ofNanos(100_000), DurationRange.NONE, 1, 1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(10);
   private static final long SHARE = 500_000_000L;
 
@@ -36,7 +38,6 @@ final class MeasuredBank implements AutoCloseable {
   private final List<BranchProcess> processes = new ArrayList<>();
   private final Network network;
   private final BankConnection connection;
-  private int snapshots;
 
   /** If {@code directory} is {@code null}, the branches keep their state in memory. */
   MeasuredBank(Setting setting, int branches, @Nullable Path directory, Traffic traffic)
@@ -117,13 +118,27 @@ final class MeasuredBank implements AutoCloseable {
     return List.copyOf(statuses.values());
   }
 
+  /** Takes most snapshots without load, because those are much quicker. */
+  void warmUp(boolean isLoaded) throws Exception {
+    load(false);
+    Latency.warmUp(setting.warmUp(), this::snapshot);
+    load(isLoaded);
+    Latency.warmUp(setting.warmUp() / 10, this::snapshot);
+  }
+
+  /** Returns the time from the request until this client has the snapshot. */
   Duration snapshot() throws InterruptedException {
-    List<String> names = connection.bank().names();
-    BankSnapshot snapshot = connection.snapshot(names.get(snapshots++ % names.size()), null);
+    long start = System.nanoTime();
+    return requireExact(connection.snapshot("B0", null), start);
+  }
+
+  /** Returns the time since {@code start}, not counting this check. */
+  static Duration requireExact(BankSnapshot snapshot, long start) {
+    Duration took = Duration.ofNanos(System.nanoTime() - start);
     if (!snapshot.snapshot().isComplete() || snapshot.isInconsistent()) {
       throw new IllegalStateException("a snapshot is not exact: " + snapshot);
     }
-    return snapshot.took();
+    return took;
   }
 
   Duration recover() throws Exception {

@@ -1,18 +1,13 @@
 package cutline.bench;
 
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.SynchronizedHistogram;
 
+/** Measures how long a branch with many accounts is unavailable while its total is read. */
 final class PauseTimes {
 
-  private static final Duration BUSY = Duration.ofNanos(100_000);
-
-  /**
-   * How many times to alternate between taking snapshots and halting the bank, so that changes in
-   * the machine's speed affect both measurements equally.
-   */
-  private static final int TURNS = 4;
+  private static final Duration INTERVAL = Duration.ofMillis(5);
 
   private PauseTimes() {}
 
@@ -25,46 +20,45 @@ final class PauseTimes {
   }
 
   private static void measure(Setting setting, int accounts) throws Exception {
-    Histogram without = new SynchronizedHistogram(3);
-    Histogram with = new SynchronizedHistogram(3);
-    Histogram halted = new Histogram(3);
-    try (BranchPair pair =
-        new BranchPair(setting.protocol(), setting.directory(), accounts, BUSY)) {
-      Duration warmUp = setting.each().dividedBy(2);
-      Duration turn = setting.each().dividedBy(TURNS);
-      Thread.sleep(warmUp);
-      // Measure the steps without snapshots first. After a snapshot, the first change to an account
-      // takes longer, because the old balance must be saved.
-      pair.timeSteps(without);
-      Thread.sleep(turn);
-      pair.timeSteps(new SynchronizedHistogram(3));
-      snapshots(pair, warmUp);
-      halts(pair, warmUp, new Histogram(3));
-      for (int i = 0; i < TURNS; i++) {
-        pair.timeSteps(with);
-        snapshots(pair, turn);
-        pair.timeSteps(new SynchronizedHistogram(3));
-        halts(pair, turn, halted);
-      }
+    try (EmbeddedBank bank =
+        new EmbeddedBank(setting.protocol(), 2, setting.directory(), accounts, null)) {
+      var _ = bank.ask(branch -> branch.changeTraffic(_ -> MeasuredBank.BUSY));
+      Thread.sleep(setting.each());
+      // Measure this first: after a snapshot, the first change to an account saves the old balance.
+      setting
+          .figures()
+          .printPercentiles(
+              "pause." + accounts + ".without-snapshot",
+              bank.steps.during(() -> repeat(setting, () -> Duration.ZERO, setting.each())));
+      Latency.warmUp(setting.warmUp(), bank::snapshot);
+      Latency.warmUp(setting.warmUp(), () -> halt(bank));
+      setting
+          .figures()
+          .printPercentiles(
+              "pause." + accounts,
+              bank.steps.during(() -> repeat(setting, bank::snapshot, Duration.ZERO)));
+      setting
+          .figures()
+          .printPercentiles(
+              "stop-the-world." + accounts, repeat(setting, () -> halt(bank), INTERVAL));
     }
-    setting.figures().printPercentiles("pause." + accounts, with);
-    setting.figures().printPercentiles("pause." + accounts + ".without-snapshot", without);
-    setting.figures().printPercentiles("stop-the-world." + accounts, halted);
   }
 
-  private static void snapshots(BranchPair pair, Duration time) throws Exception {
-    long end = System.nanoTime() + time.toNanos();
-    do {
-      var _ = pair.snapshot();
-    } while (System.nanoTime() < end);
+  private static Duration halt(EmbeddedBank bank) throws Exception {
+    long start = System.nanoTime();
+    var _ = bank.ask(branch -> branch.pause(true));
+    bank.readBalances();
+    var _ = bank.ask(branch -> branch.pause(false));
+    return Duration.ofNanos(System.nanoTime() - start);
   }
 
-  private static void halts(BranchPair pair, Duration time, Histogram nanos) throws Exception {
-    long end = System.nanoTime() + time.toNanos();
-    do {
-      Duration still = pair.halt();
-      nanos.recordValue(still.toNanos());
-      Thread.sleep(still);
-    } while (System.nanoTime() < end);
+  private static Histogram repeat(Setting setting, Callable<Duration> action, Duration interval)
+      throws Exception {
+    Histogram nanos = new Histogram(3);
+    for (long end = System.nanoTime() + setting.each().toNanos(); System.nanoTime() < end; ) {
+      nanos.recordValue(action.call().toNanos());
+      Thread.sleep(interval);
+    }
+    return nanos;
   }
 }

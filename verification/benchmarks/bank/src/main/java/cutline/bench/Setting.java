@@ -7,18 +7,19 @@ import java.time.Duration;
 
 /**
  * {@code figure} is the name of a figure, or a prefix that selects several figures. {@code each} is
- * how long to measure each figure.
+ * how long to measure each figure. {@code warmUp} is how many snapshots to take first.
  */
 record Setting(
     String figure,
     Protocol protocol,
     TlsChoice tls,
     Duration each,
+    int warmUp,
     Path directory,
     FigureOutput figures) {
 
-  Setting withoutTls() {
-    return new Setting(figure, protocol, new TlsChoice(), each, directory, figures);
+  Setting with(Protocol other) {
+    return new Setting(figure, other, tls, each, warmUp, directory, figures);
   }
 
   boolean wants(String prefix) {

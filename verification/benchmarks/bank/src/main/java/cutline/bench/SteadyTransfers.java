@@ -1,8 +1,11 @@
 package cutline.bench;
 
+import cutline.bank.BankProcess;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
@@ -26,20 +29,25 @@ final class SteadyTransfers {
     Histogram nanos = new SynchronizedHistogram(3);
     CountDownLatch missing = new CountDownLatch(2 * (warmUp + measured));
     long cpu = 0;
-    try (BranchPair pair =
-        new BranchPair(setting.protocol(), setting.directory(), 1, Duration.ofDays(1))) {
+    AtomicLong origin = new AtomicLong();
+    // Each transfer's amount is also its number, which determines when the transfer was due.
+    LongConsumer received =
+        amount -> {
+          if (amount > warmUp) {
+            nanos.recordValue(System.nanoTime() - origin.get() - amount * INTERVAL);
+          }
+          missing.countDown();
+        };
+    try (EmbeddedBank bank =
+        new EmbeddedBank(setting.protocol(), 2, setting.directory(), 1, received)) {
+      BankProcess a = bank.branches.get(0);
+      BankProcess b = bank.branches.get(1);
       long start = System.nanoTime();
-      // Each transfer's amount is also its number, which determines when the transfer was due.
-      pair.whenReceived(amount -> {
-        if (amount > warmUp) {
-          nanos.recordValue(System.nanoTime() - start - amount * INTERVAL);
-        }
-        missing.countDown();
-      });
+      origin.set(start);
       for (long amount = 1; amount <= warmUp + measured; amount++) {
         Thread.sleep(Duration.ofNanos(Math.max(0, start + amount * INTERVAL - System.nanoTime())));
-        var _ = pair.a.transfer("B", amount);
-        var _ = pair.b.transfer("A", amount);
+        var _ = a.transfer(b.name(), amount);
+        var _ = b.transfer(a.name(), amount);
         if (amount == warmUp) {
           cpu = cpuNanos();
         }

@@ -1,14 +1,20 @@
 package cutline.bench;
 
+import cutline.operations.Protocol;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 final class TransferRates {
 
-  static final int ROUNDS = 5;
+  private static final Duration ROUND = Duration.ofMillis(200);
   private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(100);
+
+  /** Cold snapshots leave work to the compiler, which mustn't fall into the other side's round. */
+  private static final Duration COLD_ROUND = Duration.ofSeconds(1);
 
   private final Setting setting;
 
@@ -19,66 +25,106 @@ final class TransferRates {
   static void measure(Setting setting) throws Exception {
     TransferRates rates = new TransferRates(setting);
     for (int branches : new int[] {2, 4, 16}) {
-      rates.measure("transfers.memory." + branches, branches, null, 1);
-      rates.measure("transfers.durable." + branches, branches, setting.directory(), 1);
+      rates.measure("transfers.memory." + branches, branches, null);
+      rates.measure("transfers.durable." + branches, branches, setting.directory());
     }
-    for (int accounts : new int[] {500, 100_000}) {
-      rates.measure("transfers.accounts." + accounts, 2, setting.directory(), accounts);
+    if (setting.wants("transfers.snapshot-ratio")) {
+      rates.withSnapshots();
     }
-    rates.measureSnapshots("transfers.memory.snapshot-ratio", null);
-    rates.measureSnapshots("transfers.snapshot-ratio", setting.directory());
+    if (setting.wants("transfers.udp-ratio")) {
+      rates.overUdp();
+    }
   }
 
-  private void measure(String name, int branches, @Nullable Path directory, int accounts)
+  private void measure(String name, int branches, @Nullable Path directory) throws Exception {
+    if (setting.wants(name)) {
+      try (MeasuredBank bank = warmBank(setting, branches, directory)) {
+        setting
+            .figures()
+            .print(
+                name,
+                Rounds.of(setting.each().dividedBy(ROUND), () -> rate(bank, ROUND, false)),
+                "1/s");
+      }
+    }
+  }
+
+  /** Returns a bank whose JVMs have compiled the code for transfers, but not for snapshots. */
+  private static MeasuredBank warmBank(Setting setting, int branches, @Nullable Path directory)
       throws Exception {
-    if (!setting.wants(name)) {
-      return;
-    }
-    try (MeasuredBank bank =
-        new MeasuredBank(
-            setting, branches, branches, directory, accounts, MeasuredBank.FULL_LOAD)) {
-      Thread.sleep(setting.each().dividedBy(2));
-      long before = bank.received();
-      double[] rates = new double[ROUNDS];
-      for (int round = 0; round < ROUNDS; round++) {
-        rates[round] = rate(bank, setting.each().dividedBy(ROUNDS), false);
+    MeasuredBank bank = new MeasuredBank(setting, branches, directory, MeasuredBank.FULL_LOAD);
+    try {
+      while (bank.received() < 200L * setting.warmUp() * branches) {
+        Thread.sleep(ROUND);
       }
-      setting.figures().printMedian(name, rates, "1/s", bank.received() - before);
+      return bank;
+    } catch (Exception e) {
+      bank.close();
+      throw e;
     }
   }
 
-  private void measureSnapshots(String name, @Nullable Path directory) throws Exception {
-    if (!setting.wants(name)) {
-      return;
+  private void withSnapshots() throws Exception {
+    try (MeasuredBank bank = warmBank(setting, 2, setting.directory())) {
+      printRatio(
+          "transfers.snapshot-ratio.cold",
+          Math.min(10, setting.each().dividedBy(COLD_ROUND)),
+          () -> rate(bank, COLD_ROUND, true),
+          () -> rate(bank, COLD_ROUND, false));
+      bank.warmUp(true);
+      printRatio(
+          "transfers.snapshot-ratio",
+          setting.each().dividedBy(ROUND),
+          () -> rate(bank, ROUND, true),
+          () -> rate(bank, ROUND, false));
     }
-    Duration run = Duration.ofMillis(500);
-    try (MeasuredBank bank = new MeasuredBank(setting, 2, directory, MeasuredBank.FULL_LOAD)) {
-      var _ = rate(bank, setting.each().dividedBy(2), true);
-      double[] ratios = new double[(int) setting.each().toSeconds()];
-      for (int pair = 0; pair < ratios.length; pair++) {
-        boolean first = pair % 2 == 0;
-        double one = rate(bank, run, first);
-        double other = rate(bank, run, !first);
-        ratios[pair] = first ? one / other : other / one;
+  }
+
+  private void overUdp() throws Exception {
+    try (MeasuredBank udp = warmBank(setting.with(Protocol.UDP), 2, setting.directory())) {
+      udp.load(false);
+      try (MeasuredBank tcp = warmBank(setting.with(Protocol.TCP), 2, setting.directory())) {
+        tcp.load(false);
+        printRatio(
+            "transfers.udp-ratio",
+            setting.each().toSeconds(),
+            () -> resumed(udp),
+            () -> resumed(tcp));
       }
-      setting.figures().printMedian(name, ratios, "ratio", ratios.length);
     }
   }
 
-  static double rate(MeasuredBank bank, Duration time, boolean withSnapshots) throws Exception {
-    Callable<?> action = withSnapshots ? bank::snapshot : () -> null;
-    return rate(bank::received, time, SNAPSHOT_INTERVAL, action);
+  private static double resumed(MeasuredBank bank) throws Exception {
+    bank.load(true);
+    double rate = rate(bank, Duration.ofSeconds(1), false);
+    bank.load(false);
+    return rate;
   }
 
+  private void printRatio(String name, long rounds, Callable<Double> one, Callable<Double> other)
+      throws Exception {
+    List<Rounds> rates = Rounds.alternate(rounds, List.of(one, other));
+    setting.figures().print(name, rates.get(0).dividedBy(rates.get(1)), "ratio");
+    setting.figures().print(name + ".baseline", rates.get(1), "1/s");
+  }
+
+  private static double rate(MeasuredBank bank, Duration time, boolean withSnapshots)
+      throws Exception {
+    return rate(
+        bank::received, time, SNAPSHOT_INTERVAL, withSnapshots ? bank::snapshot : () -> true);
+  }
+
+  /**
+   * Returns a counter's increase per second, while an action runs at the start of each interval.
+   */
   static double rate(Callable<Long> counter, Duration time, Duration interval, Callable<?> action)
       throws Exception {
-    long start = System.nanoTime();
     long before = counter.call();
-    long end = start + time.toNanos();
-    for (long next = start; next < end; ) {
+    long start = System.nanoTime();
+    for (long next = start; next < start + time.toNanos(); ) {
       var _ = action.call();
-      next = Math.min(end, next + interval.toNanos());
-      Thread.sleep(Duration.ofNanos(Math.max(0, next - System.nanoTime())));
+      next += interval.toNanos();
+      TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
     }
     return (counter.call() - before) / ((System.nanoTime() - start) / 1e9);
   }

@@ -31,7 +31,16 @@ class BenchTest {
 
   private Map<String, Double> figures(String name, String... options) throws Exception {
     List<String> arguments =
-        new ArrayList<>(List.of(name, "--seconds", "1", "--json", "--data", directory.toString()));
+        new ArrayList<>(
+            List.of(
+                name,
+                "--seconds",
+                "1",
+                "--warm-up",
+                "10",
+                "--json",
+                "--data",
+                directory.toString()));
     arguments.addAll(List.of(options));
     List<String> lines;
     try (Program bench =
@@ -56,6 +65,8 @@ class BenchTest {
   void measuresASnapshotAndItsFloor() throws Exception {
     assertThat(figures("snapshot.idle.2"))
         .containsOnlyKeys(
+            "snapshot.idle.2.cold",
+            "snapshot.idle.2.ratio",
             "snapshot.idle.2.p50",
             "snapshot.idle.2.p99",
             "snapshot.idle.2.max",
@@ -87,9 +98,9 @@ class BenchTest {
   @ParameterizedTest
   @CsvSource({
     "transfers.durable.2, transfers.durable.2",
-    "transfers.snapshot-ratio, transfers.snapshot-ratio",
-    "floor.8.p50, floor.8.p50 floor.8.p99 floor.8.max"
-        + " snapshot.idle.8.p50 snapshot.idle.8.p99 snapshot.idle.8.max",
+    "transfers.snapshot-ratio, transfers.snapshot-ratio transfers.snapshot-ratio.baseline"
+        + " transfers.snapshot-ratio.cold transfers.snapshot-ratio.cold.baseline",
+    "transfers.udp-ratio, transfers.udp-ratio transfers.udp-ratio.baseline",
     "snapshot.loaded, snapshot.loaded.4.p50 snapshot.loaded.4.p99 snapshot.loaded.4.max",
     "snapshot.durable.4.p50, snapshot.durable.4.p50 snapshot.durable.4.p99 snapshot.durable.4.max",
     "recovery, recovery.1000000",
@@ -100,5 +111,19 @@ class BenchTest {
     assertThat(figures(name))
         .containsOnlyKeys(wanted.split(" "))
         .allSatisfy((_, value) -> assertThat(value).isPositive());
+  }
+
+  /** A branch sends each other branch a marker, and one also collects reports and decides. */
+  @Test
+  void countsAllMessagesOfASnapshot() throws Exception {
+    double entries = 4 * 3 + 3 + 3;
+    assertThat(figures("growth.4").get("growth.4.messages"))
+        .isBetween(entries + 4 * 3, 2 * entries);
+  }
+
+  @Test
+  @Tag("endurance")
+  void auditsWithSnapshotsAndByHalting() throws Exception {
+    assertThat(figures("audit.25")).containsKeys("audit.25.snapshot.lost", "audit.25.halt.lost");
   }
 }

@@ -6,6 +6,7 @@ import cutline.operations.Protocol;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -23,11 +24,11 @@ class FigureOutputTest {
 
   @Test
   void theIntervalOfAFewRoundsIsTheirWholeRange() {
-    figures(Protocol.TCP).printMedian("x", new double[] {4, 1, 3, 2}, "1/s", 1_234);
+    figures(Protocol.TCP).print("x", new Rounds(List.of(4.0, 1.0, 3.0, 2.0)), "1/s");
     assertThat(said())
         .isEqualTo(
             "{\"schema\":\"cutline.bench/1\",\"name\":\"x\",\"value\":2.5,\"unit\":\"1/s\","
-                + "\"samples\":1234,\"low\":1.0,\"high\":4.0}");
+                + "\"samples\":4,\"low\":1.0,\"high\":4.0}");
   }
 
   /**
@@ -36,8 +37,8 @@ class FigureOutputTest {
    */
   @Test
   void theIntervalOfManyRoundsIsNarrower() {
-    double[] many = IntStream.rangeClosed(1, 100).asDoubleStream().toArray();
-    figures(Protocol.TCP).printMedian("x", many, "ms", 100);
+    Rounds many = new Rounds(IntStream.rangeClosed(1, 100).asDoubleStream().boxed().toList());
+    figures(Protocol.TCP).print("x", many, "ms");
     assertThat(said())
         .endsWith("\"value\":50.5,\"unit\":\"ms\",\"samples\":100,\"low\":40.0,\"high\":61.0}");
   }

@@ -1,5 +1,6 @@
 package cutline.peers.flink;
 
+import java.util.concurrent.CompletableFuture;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -25,8 +26,7 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /**
  * Runs a bank as a Flink job. Each branch has its own task manager, so that branches communicate
- * over TCP. For each line on standard input, this program takes a checkpoint and prints its
- * duration in nanoseconds.
+ * over TCP. It answers each command on standard input with a number: {@code checkpoint} with its duration in nanoseconds, and {@code start}, {@code stop} and {@code received} with the number of transfers received.
  */
 public final class FlinkBank {
 
@@ -36,17 +36,16 @@ public final class FlinkBank {
   private FlinkBank() {}
 
   /**
-   * Takes three arguments: the number of branches, the total number of accounts, and a working
-   * directory.
+   * The arguments are the number of branches, the transfers in a burst, the interval between bursts, and a working directory.
    */
   @SuppressWarnings("try") // MiniCluster.close can throw InterruptedException.
   public static void main(String[] arguments) throws Exception {
     int branches = Integer.parseInt(arguments[0]);
-    int accounts = Integer.parseInt(arguments[1]);
+    Transfers transfers = new Transfers(Integer.parseInt(arguments[1]), Duration.parse(arguments[2]));
     Configuration configuration =
         new Configuration()
-            .set(CoreOptions.TMP_DIRS, arguments[2])
-            .set(BlobServerOptions.STORAGE_DIRECTORY, arguments[2])
+            .set(CoreOptions.TMP_DIRS, arguments[3])
+            .set(BlobServerOptions.STORAGE_DIRECTORY, arguments[3])
             .set(StateBackendOptions.STATE_BACKEND, "hashmap")
             .set(CheckpointingOptions.CHECKPOINT_STORAGE, "jobmanager")
             .set(CheckpointingOptions.CHECKPOINTING_INTERVAL, NEVER)
@@ -63,26 +62,31 @@ public final class FlinkBank {
         BufferedReader commands =
             new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       cluster.start();
-      JobID job = cluster.submitJob(graph(configuration, branches, accounts)).get().getJobID();
+      JobID job = cluster.submitJob(graph(configuration, branches, transfers)).get().getJobID();
       while (!runs(cluster.getExecutionGraph(job).get())) {
         Thread.sleep(20);
       }
-      while (commands.readLine() != null) {
-        long started = System.nanoTime();
-        var _ = cluster.triggerCheckpoint(job, CheckpointType.FULL).get();
-        System.out.println(System.nanoTime() - started);
+      for (String command = commands.readLine(); command != null; command = commands.readLine()) {
+long start = System.nanoTime();
+switch (command) {
+case "checkpoint" -> cluster.triggerCheckpoint(job, CheckpointType.FULL).get();
+case "start" -> Transfers.started.complete(true);
+case "stop" -> Transfers.started = new CompletableFuture<>();
+default -> {}
+}
+System.out.println(command.equals("checkpoint") ? System.nanoTime() - start : Credits.RECEIVED.sum());
       }
     }
   }
 
   @SuppressWarnings("deprecation")
-  private static JobGraph graph(Configuration configuration, int branches, int accounts) {
+  private static JobGraph graph(Configuration configuration, int branches, Transfers transfers) {
     StreamExecutionEnvironment environment =
         StreamExecutionEnvironment.getExecutionEnvironment(configuration);
     environment.setParallelism(branches);
     environment
-        .addSource(new Transfers(accounts), "transfers", Types.INT)
-        .keyBy(account -> account, Types.INT)
+        .addSource(transfers, "transfers", Types.INT)
+        .partitionCustom((Integer branch, int _) -> branch, branch -> branch)
         .process(new Credits(), Types.VOID);
     return environment.getStreamGraph().getJobGraph();
   }

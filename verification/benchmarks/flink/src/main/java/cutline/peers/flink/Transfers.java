@@ -1,35 +1,45 @@
 package cutline.peers.flink;
 
-import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ThreadLocalRandom;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.apache.flink.streaming.api.functions.source.legacy.RichParallelSourceFunction;
 
 /**
- * Sends a branch's transfers. Uses a deprecated API, because Flink's new source API would need five
- * times as much code.
+ * Pays $1 to random other branches. It has no state, so that a checkpoint holds one number per
+ * branch, as a snapshot does. Flink's new source API would need five times as much code.
  */
 @SuppressWarnings("deprecation")
 final class Transfers extends RichParallelSourceFunction<Integer> {
 
-  /** The average number of payments from each branch to each account. */
-  private static final int EACH = 100;
+  /** Complete while the branches should pay. All tasks run in this JVM. */
+  static volatile CompletableFuture<Boolean> started = new CompletableFuture<>();
 
-  private final int accounts;
+  private final int burst;
+  private final Duration interval;
 
-  Transfers(int accounts) {
-    this.accounts = accounts;
+  Transfers(int burst, Duration interval) {
+    this.burst = burst;
+    this.interval = interval;
   }
 
+  /** Runs until Flink interrupts this thread at the end of the job. */
   @Override
-  public void run(SourceContext<Integer> output) throws InterruptedException {
-    int branch = getRuntimeContext().getTaskInfo().getIndexOfThisSubtask();
-    SplittableRandom random = new SplittableRandom(branch);
-    for (int i = 0; i < accounts * EACH; i++) {
-      synchronized (output.getCheckpointLock()) {
-        output.collect(random.nextInt(accounts));
+  public void run(SourceContext<Integer> output) throws Exception {
+    int self = getRuntimeContext().getTaskInfo().getIndexOfThisSubtask();
+    int branches = getRuntimeContext().getTaskInfo().getNumberOfParallelSubtasks();
+    while (started.get()) {
+      for (long due = System.nanoTime(); started.isDone(); ) {
+        synchronized (output.getCheckpointLock()) {
+          for (int i = 0; i < burst; i++) {
+            output.collect((self + ThreadLocalRandom.current().nextInt(1, branches)) % branches);
+          }
+        }
+        due += interval.toNanos();
+        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
       }
     }
-    // Keep this source running until Flink interrupts its thread at the end of the job.
-    Thread.sleep(Long.MAX_VALUE);
   }
 
   @Override

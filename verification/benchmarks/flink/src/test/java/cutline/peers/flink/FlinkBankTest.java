@@ -14,14 +14,14 @@ import org.junit.jupiter.api.io.TempDir;
 class FlinkBankTest {
 
   @Test
-  void takesACheckpointForEachLine(@TempDir Path directory) throws Exception {
+  void takesCheckpointsOnRequest(@TempDir Path directory) throws Exception {
     InputStream in = System.in;
     PrintStream out = System.out;
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     try {
-      System.setIn(new ByteArrayInputStream("\n\n".getBytes(StandardCharsets.UTF_8)));
+      System.setIn(new ByteArrayInputStream("checkpoint\ncheckpoint\n".getBytes(StandardCharsets.UTF_8)));
       System.setOut(new PrintStream(said, true, StandardCharsets.UTF_8));
-      FlinkBank.main(new String[] {"2", "100", directory.toString()});
+      FlinkBank.main(new String[] {"2", "100", "PT1S", directory.toString()});
     } finally {
       System.setIn(in);
       System.setOut(out);
