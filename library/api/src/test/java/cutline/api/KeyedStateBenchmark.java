@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures keyed state with 100,000 entries per process; see docs/internals/benchmarks.md. */
+/** Measures keyed state with 100,000 entries per process; see docs/benchmarks.md. */
 class KeyedStateBenchmark {
 
   private static final int ENTRIES = 100_000;
