@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -36,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class BackupBenchmark {
 
-  private static final Duration CELL_TIME = Duration.ofSeconds(3);
+  private static final Duration CELL_TIME = Duration.ofSeconds(5);
 
   @TempDir private Path directory;
 
@@ -77,10 +76,12 @@ class BackupBenchmark {
                     new BranchService.Pace(2, Duration.ofMillis(interval), Duration.ZERO))) {
               Thread.sleep(2_000);
               String name = "cuts.%d.%d.".formatted(databases, interval);
-              print(name + "commits", "1/s", List.of(commitsPerSecond(servers)));
+              long before = committed(servers);
+              long start = System.nanoTime();
               for (int roundTrip : List.of(0, 2)) {
                 print(name + roundTrip, "count", List.of(cuts(cut, roundTrip)));
               }
+              print(name + "commits", "1/s", List.of(commitsPerSecond(servers, before, start)));
             }
           }
         }
@@ -88,38 +89,36 @@ class BackupBenchmark {
     }
   }
 
-  /** Returns how many cuts are found in {@link #CELL_TIME} of searching. */
+  /** Returns how many cuts are found in {@link #CELL_TIME}. */
   private static double cuts(Cut cut, int roundTrip) throws Exception {
     var sources =
         cut.sources().stream()
             .<DoubleCollect.Source>map(source -> new Distant(source, roundTrip))
             .toList();
-    long searched = 0;
+    long end = System.nanoTime() + CELL_TIME.toNanos();
     int found = 0;
-    while (searched < CELL_TIME.toNanos()) {
-      Thread.sleep(30); // Don't find the same quiet moment twice.
-      long start = System.nanoTime();
+    while (System.nanoTime() < end) {
       try {
-        new DoubleCollect(sources, new Brake(List.of())).find(CELL_TIME.minusNanos(searched));
-        found++;
+        new DoubleCollect(sources, new Brake(List.of()))
+            .find(Duration.ofNanos(end - System.nanoTime()));
+        found += System.nanoTime() < end ? 1 : 0;
       } catch (BackupException e) {
         assertThat(e.kind()).isEqualTo(Kind.BUSY);
       }
-      searched += System.nanoTime() - start;
+      Thread.sleep(30); // Don't find the same quiet moment twice.
     }
     return found;
   }
 
-  private static double commitsPerSecond(BankServers servers) throws Exception {
-    Callable<Long> commits =
-        () ->
-            servers.everywhere("SELECT pg_snapshot_xmax(pg_current_snapshot())").stream()
-                .mapToLong(Long::parseLong)
-                .sum();
-    long before = commits.call();
-    long start = System.nanoTime();
-    Thread.sleep(1_500);
-    return (commits.call() - before) * 1e9 / (System.nanoTime() - start);
+  private static long committed(BankServers servers) throws Exception {
+    return servers.everywhere("SELECT pg_snapshot_xmax(pg_current_snapshot())").stream()
+        .mapToLong(Long::parseLong)
+        .sum();
+  }
+
+  private static double commitsPerSecond(BankServers servers, long before, long start)
+      throws Exception {
+    return (committed(servers) - before) * 1e9 / (System.nanoTime() - start);
   }
 
   /**
@@ -140,12 +139,13 @@ class BackupBenchmark {
       servers.everywhere(isBraked ? Brake.installScript() : "");
       Thread.sleep(3_000);
       String prefix = isBraked ? "braked." : "free.";
-      print(prefix + "commits", "1/s", List.of(commitsPerSecond(servers)));
       Map<String, List<Double>> millis = new TreeMap<>();
       Function<String, List<Double>> series =
           name -> millis.computeIfAbsent(name, _ -> new ArrayList<>());
       try (Cut cut = new Cut(Survey.of(servers.source(), kafka, Pin.DUMP), kafka)) {
-        for (long begin = System.nanoTime(); System.nanoTime() - begin < 20e9; ) {
+        long before = committed(servers);
+        long begin = System.nanoTime();
+        while (System.nanoTime() - begin < 20e9) {
           FutureTask<String> search = new FutureTask<>(() -> cut.find(Fixture.TIMEOUT));
           long start = System.nanoTime();
           Thread.ofPlatform().start(search);
@@ -154,11 +154,12 @@ class BackupBenchmark {
           search.get();
           series.apply("search").add((end - start) / 1e6);
           series.apply("during").addAll(during);
-          series.apply("slowest").add(Collections.max(during));
           series
               .apply("between")
               .addAll(commits(customer, () -> System.nanoTime() - end > end - start));
         }
+        print(prefix + "commits", "1/s", List.of(commitsPerSecond(servers, before, begin)));
+        series.apply("slowest").add(Collections.max(series.apply("during")));
       }
       millis.forEach((name, values) -> print(prefix + name, "ms", values));
     }

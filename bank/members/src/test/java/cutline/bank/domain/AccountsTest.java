@@ -16,9 +16,9 @@ class AccountsTest {
     assertThat(accounts.sum()).isEqualTo(1_003);
     long[] all =
         IntStream.range(0, accounts.size()).mapToLong(i -> accounts.balance(i, sender)).toArray();
-    assertThat(all).startsWith(6L, 6L, 6L, 5L);
-    assertThat(LongStream.of(all).sum()).isEqualTo(1_003);
-    assertThat(new Accounts(2, 5).all(sender)).containsExactly(1L, 1L, 0L, 0L, 0L);
+    assertThat(all(accounts).limit(4)).containsExactly(6L, 6L, 6L, 5L);
+    assertThat(all(accounts).sum()).isEqualTo(1_003);
+    assertThat(all(new Accounts(2, 5))).containsExactly(1L, 1L, 0L, 0L, 0L);
   }
 
   @Test
@@ -32,7 +32,7 @@ class AccountsTest {
     assertThat(accounts.sum()).isEqualTo(1_005);
     Accounts restarted = new Accounts(1_000, 200);
     assertThat(restarted.balance(31, sender)).isEqualTo(10);
-    assertThat(restarted.all(sender).sum()).isEqualTo(1_005);
+    assertThat(all(restarted).sum()).isEqualTo(1_005);
   }
 
   @Test
@@ -53,5 +53,9 @@ class AccountsTest {
     account.restore(7);
     assertThat(account.balance(0, sender)).isEqualTo(7);
     assertThat(sender.keyed).isEmpty();
+  }
+
+  private LongStream all(Accounts of) {
+    return IntStream.range(0, of.size()).mapToLong(i -> of.balance(i, sender));
   }
 }

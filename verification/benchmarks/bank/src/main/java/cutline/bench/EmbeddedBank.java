@@ -37,6 +37,7 @@ final class EmbeddedBank implements AutoCloseable {
 
   private static final long TOTAL = 1_000_000_000_000L;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofNanos(200_000);
 
   final List<BankProcess> branches = new ArrayList<>();
   final FrameCounter frames = new FrameCounter();
@@ -131,6 +132,7 @@ final class EmbeddedBank implements AutoCloseable {
   void readBalances() throws Exception {
     List<ProcessStatus> all = ask(BankProcess::status);
     while (all.stream().mapToLong(each -> each.sent() - each.received()).sum() > 0) {
+      Thread.sleep(POLL_INTERVAL);
       all = ask(BankProcess::status);
     }
     long sum = all.stream().mapToLong(ProcessStatus::balance).sum();

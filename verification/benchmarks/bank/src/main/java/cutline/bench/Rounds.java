@@ -47,6 +47,10 @@ record Rounds(List<Double> values) {
     return with(other, (a, b) -> a / b);
   }
 
+  double sum() {
+    return values.stream().mapToDouble(each -> each).sum();
+  }
+
   double median() {
     return (rank((values.size() - 1) / 2) + rank(values.size() / 2)) / 2;
   }
@@ -64,7 +68,7 @@ record Rounds(List<Double> values) {
   }
 
   private int outliers() {
-    return Math.max(0, (int) ((values.size() - Z * Math.sqrt(values.size())) / 2) - 1);
+    return Math.max(0, (int) ((values.size() + 1 - Z * Math.sqrt(values.size())) / 2) - 1);
   }
 
   private double rank(int index) {

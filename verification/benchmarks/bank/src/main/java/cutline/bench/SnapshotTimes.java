@@ -35,12 +35,15 @@ final class SnapshotTimes {
   private static void withFloor(Setting setting, String name, int branches) throws Exception {
     try (Floor floor = new Floor(branches);
         MeasuredBank bank = new MeasuredBank(setting, branches, null, MeasuredBank.IDLE)) {
-      setting
-          .figures()
-          .print(
-              name + ".cold",
-              Rounds.of(COLD_SNAPSHOTS, () -> bank.snapshot().toNanos() / 1e3),
-              "us");
+      Rounds cold =
+          Rounds.of(
+              COLD_SNAPSHOTS,
+              () -> {
+                Thread.sleep(setting.each().dividedBy(COLD_SNAPSHOTS));
+                return bank.snapshot().toNanos() / 1e3;
+              });
+      setting.figures().print(name + ".first", cold.values().getFirst(), "us", 1);
+      setting.figures().print(name + ".cold", cold.median(), "us", COLD_SNAPSHOTS);
       Latency.warmUp(setting.warmUp(), bank::snapshot);
       Latency.warmUp(setting.warmUp(), floor::round);
       Latency.compare(

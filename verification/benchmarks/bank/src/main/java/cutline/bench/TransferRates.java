@@ -105,6 +105,10 @@ final class TransferRates {
       throws Exception {
     List<Rounds> rates = Rounds.alternate(rounds, List.of(one, other));
     setting.figures().print(name, rates.get(0).dividedBy(rates.get(1)), "ratio");
+    // Unlike the median, the totals include rare stalls.
+    setting
+        .figures()
+        .print(name + ".total", rates.get(0).sum() / rates.get(1).sum(), "ratio", rounds);
     setting.figures().print(name + ".baseline", rates.get(1), "1/s");
   }
 

@@ -65,6 +65,7 @@ class BenchTest {
   void measuresASnapshotAndItsFloor() throws Exception {
     assertThat(figures("snapshot.idle.2"))
         .containsOnlyKeys(
+            "snapshot.idle.2.first",
             "snapshot.idle.2.cold",
             "snapshot.idle.2.ratio",
             "snapshot.idle.2.p50",
@@ -98,9 +99,10 @@ class BenchTest {
   @ParameterizedTest
   @CsvSource({
     "transfers.durable.2, transfers.durable.2",
-    "transfers.snapshot-ratio, transfers.snapshot-ratio transfers.snapshot-ratio.baseline"
-        + " transfers.snapshot-ratio.cold transfers.snapshot-ratio.cold.baseline",
-    "transfers.udp-ratio, transfers.udp-ratio transfers.udp-ratio.baseline",
+    "transfers.snapshot-ratio, transfers.snapshot-ratio transfers.snapshot-ratio.total"
+        + " transfers.snapshot-ratio.baseline transfers.snapshot-ratio.cold"
+        + " transfers.snapshot-ratio.cold.total transfers.snapshot-ratio.cold.baseline",
+    "transfers.udp-ratio, transfers.udp-ratio transfers.udp-ratio.total transfers.udp-ratio.baseline",
     "snapshot.loaded, snapshot.loaded.4.p50 snapshot.loaded.4.p99 snapshot.loaded.4.max",
     "snapshot.durable.4.p50, snapshot.durable.4.p50 snapshot.durable.4.p99 snapshot.durable.4.max",
     "recovery, recovery.1000000",
