@@ -14,8 +14,6 @@ class AccountsTest {
   void aBalanceIsSharedEqually() {
     Accounts accounts = new Accounts(1_003, 200);
     assertThat(accounts.sum()).isEqualTo(1_003);
-    long[] all =
-        IntStream.range(0, accounts.size()).mapToLong(i -> accounts.balance(i, sender)).toArray();
     assertThat(all(accounts).limit(4)).containsExactly(6L, 6L, 6L, 5L);
     assertThat(all(accounts).sum()).isEqualTo(1_003);
     assertThat(all(new Accounts(2, 5))).containsExactly(1L, 1L, 0L, 0L, 0L);
