@@ -53,7 +53,11 @@ public final class Outbox {
   static final int WINDOW_BYTES = 16 * 1024 * 1024;
 
   @SuppressWarnings("ArrayRecordComponent") // Safe because these records are never compared.
-  private record Held(long number, byte[] frame, long due, Kind kind) {}
+  private record Held(long number, byte[] frame, long due, Kind kind) {
+    int messages() {
+      return kind == Kind.MESSAGE ? 1 : 0;
+    }
+  }
 
   private static final class Amount {
     private int count;
@@ -94,6 +98,8 @@ public final class Outbox {
 
   private final Map<Kind, Amount> amounts = new EnumMap<>(Kind.class);
   long bytesInFlight;
+  private int messagesInFlight;
+  private int freshMessages;
 
   /** The sum of the {@link Digest}s of all entries that have been acknowledged and removed. */
   private long digest;
@@ -134,13 +140,14 @@ public final class Outbox {
     Held entry = new Held(++last, frame, Math.max(due, notBefore), kind);
     held.add(entry);
     fresh.add(entry);
+    freshMessages += entry.messages();
     count(entry, 1);
   }
 
   /** Removes the last entry, which must not have been committed yet. */
   public void withdraw() {
     count(held.removeLast(), -1);
-    fresh.removeLast();
+    freshMessages -= fresh.removeLast().messages();
     last--;
   }
 
@@ -199,6 +206,7 @@ public final class Outbox {
     if (!fresh.isEmpty()) {
       chunks.add(new Chunk(committed + 1, last));
       committed = last;
+      freshMessages = 0;
       admit();
       // New entries usually fit into the window, so they needn't go through the queue `beyond`.
       while (!fresh.isEmpty()) {
@@ -255,6 +263,7 @@ public final class Outbox {
           chunks.add(new Chunk(first, first + saved.getFramesCount() - 1));
         });
     committed = last;
+    freshMessages = 0;
     beyond.addAll(fresh);
     fresh.clear();
     admit();
@@ -301,6 +310,7 @@ public final class Outbox {
           && !acknowledged.contains(entry.number())
           && transmitted.contains(entry.number())) {
         bytesInFlight -= entry.frame().length;
+        messagesInFlight -= entry.messages();
       }
     }
     acknowledged.addAll(received);
@@ -318,6 +328,7 @@ public final class Outbox {
     transmitted = new Cursor(0);
     transmitted.addAll(acknowledged);
     bytesInFlight = 0;
+    messagesInFlight = 0;
     next.clear();
     earlier.clear();
     beyond.clear();
@@ -356,16 +367,17 @@ public final class Outbox {
     while (nextDue() <= now) {
       Held entry = first().remove();
       bytesInFlight += entry.frame().length;
+      messagesInFlight += entry.messages();
       transmitted.add(entry.number());
       into.add(entry.frame());
     }
   }
 
   /**
-   * Returns how many entries have been sent but not acknowledged, plus the new entries that aren't
-   * durable yet.
+   * Returns how many messages have been sent but not acknowledged, plus the new messages that
+   * aren't durable yet.
    */
   public int unacknowledged() {
-    return (int) (transmitted.count() - acknowledged.count()) + fresh.size();
+    return messagesInFlight + freshMessages;
   }
 }

@@ -59,6 +59,8 @@ public final class Peer {
    */
   private long acknowledgeBy = Long.MAX_VALUE;
 
+  private int owedMarkers;
+
   public Peer(Topology topology, int self, int index) {
     this.index = index;
     this.name = topology.name(index);
@@ -175,7 +177,9 @@ public final class Peer {
     long delay =
         switch (entry.getContentCase()) {
           case MESSAGE -> 0;
-          case MARKER -> MARKER_ACKNOWLEDGEMENT_DELAY;
+          // With too many unacknowledged markers, the sender would consider this process lagging.
+          case MARKER ->
+              ++owedMarkers < MAX_CONTROL_ENTRIES / 10 ? MARKER_ACKNOWLEDGEMENT_DELAY : 0;
           default -> ACKNOWLEDGEMENT_DELAY;
         };
     acknowledgeBy(now + delay);
@@ -202,6 +206,7 @@ public final class Peer {
     if (isOwedAcknowledgement()) {
       frames.add(Session.acknowledgement(received));
       acknowledgeBy = Long.MAX_VALUE;
+      owedMarkers = 0;
     }
     outbox.transmit(now, frames);
     session.send(frames);

@@ -181,4 +181,12 @@ class FullChannelTest {
     assertThat(a.told.warnings).isEmpty();
     assertThat(toB.count(Outbox.Kind.CONTROL)).isEqualTo(2);
   }
+
+  @Test
+  void aMarkerDoesNotHoldUpAnApplicationThatWaitsForAcknowledgements() {
+    PlayedPeer b = PlayedPeer.connected(a, "B");
+    a.act(() -> assertThat(a.access().initiate("request", Duration.ofSeconds(1))).isNotNull());
+    assertThat(b.entries()).hasSize(1);
+    assertThat(a.access().unacknowledged("B")).isZero();
+  }
 }

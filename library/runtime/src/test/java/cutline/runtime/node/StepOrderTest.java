@@ -207,4 +207,18 @@ class StepOrderTest {
     a.pay("B", 5);
     assertThat(a.store.commits()).isEqualTo(commits + 1);
   }
+
+  @Test
+  void manyMarkersAreAcknowledgedWithoutDelay() {
+    PlayedPeer b = PlayedPeer.connected(a, "B");
+    PlayedPeer c = PlayedPeer.connected(a, "C");
+    for (int number = 1; number <= 100; number++) {
+      assertThat(c.acknowledgements()).isEmpty();
+      // The snapshot is already decided, so no marker to C can carry the acknowledgement.
+      SnapshotId id = new SnapshotId("B", 1, number);
+      b.says(decision(number, id));
+      c.says(marker(number, id, 0));
+    }
+    assertThat(c.acknowledgements()).containsExactly(100L);
+  }
 }
