@@ -70,12 +70,12 @@ public final class Main implements Runnable {
   private Main() {}
 
   public static void main(String[] args) {
-    ThisProgram.openJars();
     runAndExit(commandLine(args), args);
   }
 
   /** Runs any command with Cutline's rules for arguments, errors and exit codes. */
   public static void runAndExit(CommandLine command, String... args) {
+    ThisProgram.openJars();
     if (Platform.IS_WINDOWS) {
       WindowsConsole.prepare();
     }
