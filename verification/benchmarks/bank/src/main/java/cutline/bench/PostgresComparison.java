@@ -63,7 +63,7 @@ final class PostgresComparison {
           List<Callable<Double>> sides =
               List.of(() -> rate(cutline, load), () -> rate(postgres, load));
           long rounds = setting.each().dividedBy(ROUND);
-          var _ = Rounds.alternate(rounds / 2, sides);
+          var _ = Rounds.alternate(rounds, sides);
           List<Rounds> rates = Rounds.alternate(rounds, sides);
           setting.figures().print("peers.cutline." + load.name, rates.get(0), "1/s");
           setting.figures().print(name, rates.get(1), "1/s");
