@@ -43,8 +43,13 @@ public final class ThisProgram {
   /** Returns the clone of Cutline's repository in which this program was built, if there is one. */
   public static Optional<Path> repository() {
     URL location = ThisProgram.class.getProtectionDomain().getCodeSource().getLocation();
-    Path directory = Path.of(URI.create(location.toString())).resolveSibling("");
-    return Optional.of(directory.resolve("../../..").normalize())
-        .filter(_ -> directory.endsWith("cli/target/lib"));
+    for (Path path = Path.of(URI.create(location.toString()));
+        path != null;
+        path = path.getParent()) {
+      if (path.endsWith("cli/target")) {
+        return Optional.of(path.resolve("../..").normalize());
+      }
+    }
+    return Optional.empty();
   }
 }
