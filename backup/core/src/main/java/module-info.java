@@ -10,7 +10,10 @@ module cutline.backup {
   requires tools.jackson.databind;
 
   exports cutline.backup;
+  exports cutline.backup.model;
 
-  opens cutline.backup to
+  opens cutline.backup.kafka to
+      tools.jackson.databind;
+  opens cutline.backup.model to
       tools.jackson.databind;
 }

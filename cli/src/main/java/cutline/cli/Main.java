@@ -1,6 +1,6 @@
 package cutline.cli;
 
-import cutline.backup.BackupException;
+import cutline.backup.model.BackupException;
 import cutline.bank.ControllerException;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.DidYouMean;

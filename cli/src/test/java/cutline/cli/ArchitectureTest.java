@@ -49,7 +49,7 @@ class ArchitectureTest {
   private static final String SERVICES = "cutline.services";
   private static final String SERVERS = "cutline.servers";
   private static final String BACKUP_DEMO = "cutline.backupdemo";
-  private static final String BACKUP = "cutline.backup";
+  private static final String BACKUP = "cutline.backup..";
   private static final String GRADER = "cutline.grader..";
   private static final String JUDGE = "cutline.grader.judge";
   private static final String CLI = "cutline.cli..";

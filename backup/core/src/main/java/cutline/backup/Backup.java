@@ -2,17 +2,21 @@ package cutline.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import cutline.backup.BackupException.Kind;
+import cutline.backup.files.BackupFiles;
+import cutline.backup.files.RestoreJob;
+import cutline.backup.files.SigningKey;
+import cutline.backup.files.UnfinishedBackup;
+import cutline.backup.kafka.Kafka;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupException.Kind;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Manifest;
+import cutline.backup.model.Pin;
+import cutline.backup.restore.RestoreRun;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -54,8 +58,10 @@ public record Backup(Path directory) {
       Kafka kafka = new Kafka(configuration);
       try (kafka;
           UnfinishedBackup unfinished = new UnfinishedBackup(parent)) {
-        return unfinished.finish(
-            new BackupRun(configuration, kafka, pin, progress).saveTo(unfinished.backup()), key);
+        return new Backup(
+            unfinished.finish(
+                new BackupRun(configuration, kafka, pin, progress).saveTo(unfinished.backup()),
+                key));
       } catch (IOException e) {
         throw BackupException.ofFile("the backup can't be saved in " + parent, e);
       } catch (KafkaException e) {
@@ -140,7 +146,7 @@ public record Backup(Path directory) {
           && own.time().isBefore(newer.time())
           && origins(own).equals(origins(newer))
           && own.files().keySet().equals(newer.files().keySet())
-          && own.files().keySet().stream().map(this::file).allMatch(Files::exists);
+          && own.files().keySet().stream().map(files()::file).allMatch(Files::exists);
     } catch (BackupException e) {
       return false;
     }
@@ -164,23 +170,22 @@ public record Backup(Path directory) {
    * Checks that all files are as they were written. With {@link Pin#LSN}, this says nothing about
    * the archived logs.
    *
-   * @param unsigned whether to accept a backup that this user hasn't signed. Restoring a backup
-   *     runs the SQL in it, so accept only backups from people whom you trust
+   * @param trust whose backups to accept
    * @return what the backup covers
    * @throws BackupException if the backup is damaged or not signed
    */
-  public Manifest verify(boolean unsigned) throws BackupException {
-    Manifest manifest = parse(unsigned ? text() : signed(text()));
+  public Manifest verify(Trust trust) throws BackupException {
+    Manifest manifest = parse(trust == Trust.UNSIGNED ? text() : signed(text()));
     for (var each : manifest.files().entrySet()) {
       String name = each.getKey();
       try {
-        if (!Files.isRegularFile(file(name))) {
-          throw damaged(name, "is missing");
-        } else if (!digest(name).equals(each.getValue())) {
-          throw damaged(name, "was changed or damaged");
+        if (!Files.isRegularFile(files().file(name))) {
+          throw files().damaged(name, "is missing");
+        } else if (!files().digest(name).equals(each.getValue())) {
+          throw files().damaged(name, "was changed or damaged");
         }
       } catch (IOException e) {
-        throw BackupException.ofFile(file(name) + " can't be read", e);
+        throw BackupException.ofFile(files().file(name) + " can't be read", e);
       }
     }
     return manifest;
@@ -193,36 +198,36 @@ public record Backup(Path directory) {
    * @param target where to restore to. Topics must be missing or empty. So must databases, unless
    *     the backup has log positions: then their servers must have been recovered to those
    *     positions
-   * @param unsigned see {@link #verify}
+   * @param trust whose backups to accept
    * @param progress receives a sentence for each step and for anything left to do, from several
    *     threads
    * @throws BackupException if the backup is damaged, a target is refused, or a server fails
    * @throws InterruptedException if this thread is interrupted
    */
-  public void restore(Configuration target, boolean unsigned, Consumer<String> progress)
+  public void restore(Configuration target, Trust trust, Consumer<String> progress)
       throws BackupException, InterruptedException {
     Kafka kafka = new Kafka(target);
     try (kafka) {
-      new RestoreRun(this, verify(unsigned), target, progress).run(kafka);
+      new RestoreRun(new RestoreJob(files(), verify(trust), target, progress)).run(kafka);
     } catch (IOException e) {
       throw BackupException.ofFile(directory + " can't be restored", e);
     } catch (JacksonException e) {
-      throw damaged(RecordFile.NAME, "is invalid");
+      throw files().damaged(Manifest.RECORDS_FILE, "is invalid");
     } catch (KafkaException e) {
       throw kafka.failed(e);
     }
   }
 
   private String text() throws BackupException {
-    if (Files.notExists(file(Manifest.FILE))) {
+    if (Files.notExists(files().file(Manifest.FILE))) {
       throw BackupException.refused(
           "%s is not a backup, because it has no %s: \"cutline backup list\" shows the backups in a directory"
               .formatted(directory, Manifest.FILE));
     }
     try {
-      return new String(Files.readAllBytes(file(Manifest.FILE)), UTF_8).stripTrailing();
+      return new String(Files.readAllBytes(files().file(Manifest.FILE)), UTF_8).stripTrailing();
     } catch (IOException e) {
-      throw BackupException.ofFile(file(Manifest.FILE) + " can't be read", e);
+      throw BackupException.ofFile(files().file(Manifest.FILE) + " can't be read", e);
     }
   }
 
@@ -239,7 +244,7 @@ public record Backup(Path directory) {
     throw new BackupException(
         Kind.DAMAGED,
         "%s %s in %s: set CUTLINE_KEY to the backup's key file, or add --unsigned if you trust everyone who can write to the backup"
-            .formatted(file(Manifest.FILE), why, key.file()));
+            .formatted(files().file(Manifest.FILE), why, key.file()));
   }
 
   private Manifest parse(String text) throws BackupException {
@@ -250,25 +255,10 @@ public record Backup(Path directory) {
     } catch (JacksonException e) {
       // The parser's details wouldn't help: nobody writes a manifest by hand.
     }
-    throw damaged(Manifest.FILE, "is damaged, or is not in the format " + Manifest.SCHEMA);
+    throw files().damaged(Manifest.FILE, "is damaged, or is not in the format " + Manifest.SCHEMA);
   }
 
-  BackupException damaged(String name, String how) {
-    return new BackupException(
-        Kind.DAMAGED, "%s %s: use another backup or copy".formatted(file(name), how));
-  }
-
-  Path file(String name) {
-    return directory.resolve(name);
-  }
-
-  String digest(String name) throws IOException {
-    try (InputStream in = Files.newInputStream(file(name))) {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
-    }
+  private BackupFiles files() {
+    return new BackupFiles(directory);
   }
 }

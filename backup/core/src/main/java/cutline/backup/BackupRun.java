@@ -2,7 +2,23 @@ package cutline.backup;
 
 import static java.util.Objects.requireNonNull;
 
-import cutline.backup.BackupException.Kind;
+import cutline.backup.concurrent.Parallel;
+import cutline.backup.cut.Cut;
+import cutline.backup.cut.Survey;
+import cutline.backup.dump.DatabaseDump;
+import cutline.backup.files.BackupFiles;
+import cutline.backup.kafka.Kafka;
+import cutline.backup.kafka.KafkaSurvey;
+import cutline.backup.kafka.RecordFile;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupException.Kind;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Database;
+import cutline.backup.model.Manifest;
+import cutline.backup.model.Pin;
+import cutline.backup.postgres.ArchivedLog;
+import cutline.backup.postgres.DatabaseSurvey;
+import cutline.backup.text.Words;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +55,7 @@ final class BackupRun {
     this.progress = progress;
   }
 
-  Manifest saveTo(Backup backup) throws BackupException, IOException, InterruptedException {
+  Manifest saveTo(BackupFiles backup) throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
     Survey survey = Survey.of(configuration, kafka, pin).orThrow();
     try (Cut cut = new Cut(survey, kafka)) {
@@ -49,7 +65,7 @@ final class BackupRun {
             each -> dumps.put(each.database().name(), DatabaseDump.prepare(each.database())));
       }
       progress.accept("Looking for a cut ...");
-      String found = cut.findAndSaveOutboxes(configuration.timeout, backup);
+      String found = cut.findAndSaveOutboxes(configuration.timeout(), backup);
       Instant at = Instant.now();
       progress.accept(found);
       Map<String, Manifest.Topic> topics = cut.topics();
@@ -81,9 +97,9 @@ final class BackupRun {
     return e;
   }
 
-  private void save(Survey survey, Cut cut, Map<String, Manifest.Topic> topics, Backup backup)
+  private void save(Survey survey, Cut cut, Map<String, Manifest.Topic> topics, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
-    List<Parallel.Step<Backup>> parts = new ArrayList<>();
+    List<Parallel.Step<BackupFiles>> parts = new ArrayList<>();
     survey.databases().forEach(database -> parts.add(to -> saveDatabase(database, cut, to)));
     if (!topics.isEmpty()) {
       parts.add(to -> saveRecords(survey.kafka(), topics, to));
@@ -104,7 +120,7 @@ final class BackupRun {
     }
   }
 
-  private void saveDatabase(DatabaseSurvey survey, Cut cut, Backup backup)
+  private void saveDatabase(DatabaseSurvey survey, Cut cut, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
     Database database = survey.database();
     String name = database.name();
@@ -137,12 +153,13 @@ final class BackupRun {
     }
   }
 
-  private void saveRecords(KafkaSurvey survey, Map<String, Manifest.Topic> topics, Backup backup)
+  private void saveRecords(
+      KafkaSurvey survey, Map<String, Manifest.Topic> topics, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
-    inFlight = RecordFile.write(backup.file(RecordFile.NAME), kafka, topics);
+    inFlight = RecordFile.write(backup.file(Manifest.RECORDS_FILE), kafka, topics);
     survey.requireUnchanged();
-    files.put(RecordFile.NAME, backup.digest(RecordFile.NAME));
-    progress.accept("Copied %s from Kafka.".formatted(Manifest.count(inFlight, "record")));
+    files.put(Manifest.RECORDS_FILE, backup.digest(Manifest.RECORDS_FILE));
+    progress.accept("Copied %s from Kafka.".formatted(Words.count(inFlight, "record")));
   }
 
   private static String size(File... files) {

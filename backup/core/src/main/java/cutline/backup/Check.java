@@ -1,5 +1,11 @@
 package cutline.backup;
 
+import cutline.backup.cut.Cut;
+import cutline.backup.cut.Survey;
+import cutline.backup.kafka.Kafka;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Pin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -43,7 +49,7 @@ public record Check(List<String> findings, List<BackupException> failures) {
       findings.addAll(survey.kafka().findings());
       if (survey.failures().isEmpty()) {
         try (Cut cut = new Cut(survey, kafka)) {
-          findings.add(cut.find(Collections.min(List.of(TRIAL_TIMEOUT, configuration.timeout))));
+          findings.add(cut.find(Collections.min(List.of(TRIAL_TIMEOUT, configuration.timeout()))));
           cut.topics(); // Refuses groups without offsets.
         }
       }

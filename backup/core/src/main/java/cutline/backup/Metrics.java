@@ -1,5 +1,7 @@
 package cutline.backup;
 
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

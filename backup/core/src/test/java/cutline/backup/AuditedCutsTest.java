@@ -3,6 +3,17 @@ package cutline.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.concurrent.Source;
+import cutline.backup.cut.Brake;
+import cutline.backup.cut.Cut;
+import cutline.backup.cut.DoubleCollect;
+import cutline.backup.cut.Survey;
+import cutline.backup.kafka.Kafka;
+import cutline.backup.kafka.RecordFile;
+import cutline.backup.kafka.SavedRecord;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Manifest;
+import cutline.backup.model.Pin;
 import cutline.services.Audit;
 import cutline.services.BranchService;
 import cutline.services.Transfer;
@@ -38,8 +49,7 @@ class AuditedCutsTest {
   @TempDir private Path directory;
 
   /** Delays some first readings, as a slow network does, so that the second reading matters. */
-  private record Stalling(DoubleCollect.Source source, boolean readsAgain)
-      implements DoubleCollect.Source {
+  private record Stalling(Source source, boolean readsAgain) implements Source {
     @Override
     public void read() throws BackupException, InterruptedException {
       if (ThreadLocalRandom.current().nextInt(20) == 0) {
@@ -85,7 +95,7 @@ class AuditedCutsTest {
 
   /** Stops at the first wrong cut. */
   private List<Audit> audits(boolean isBraked, boolean readsAgain, int count) throws Exception {
-    servers.everywhere(isBraked ? Brake.installScript() : Brake.removeScript());
+    servers.everywhere(isBraked ? BrakeScripts.install() : BrakeScripts.remove());
     List<Audit> audits = new ArrayList<>();
     try (Kafka kafka = new Kafka(servers.source());
         var _ = servers.bank.start(isBraked ? BUSY : STEADY)) {
@@ -94,9 +104,7 @@ class AuditedCutsTest {
       Brake brake = new Brake(survey.databases());
       try (Cut cut = new Cut(survey, kafka)) {
         var sources =
-            cut.sources().stream()
-                .<DoubleCollect.Source>map(source -> new Stalling(source, readsAgain))
-                .toList();
+            cut.sources().stream().<Source>map(source -> new Stalling(source, readsAgain)).toList();
         do {
           DoubleCollect collect = new DoubleCollect(sources, brake);
           if (isBraked) { // Otherwise, many cuts would be found before the brake is used.
@@ -114,7 +122,7 @@ class AuditedCutsTest {
   }
 
   private Audit audit(Cut cut, Kafka kafka) throws Exception {
-    Path file = directory.resolve(RecordFile.NAME);
+    Path file = directory.resolve(Manifest.RECORDS_FILE);
     RecordFile.write(file, kafka, cut.topics());
     List<Transfer> unread = new ArrayList<>();
     try (RecordFile records = new RecordFile(file)) {

@@ -3,7 +3,18 @@ package cutline.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.backup.BackupException.Kind;
+import cutline.backup.concurrent.Source;
+import cutline.backup.cut.Brake;
+import cutline.backup.cut.Cut;
+import cutline.backup.cut.DoubleCollect;
+import cutline.backup.cut.Survey;
+import cutline.backup.kafka.GroupOffsets;
+import cutline.backup.kafka.Kafka;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupException.Kind;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Pin;
+import cutline.backup.postgres.Session;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
@@ -40,7 +51,7 @@ class BackupBenchmark {
   @TempDir private Path directory;
 
   /** Adds a network's delay. Reading groups takes two round trips, but only once per attempt. */
-  private record Distant(DoubleCollect.Source source, int millis) implements DoubleCollect.Source {
+  private record Distant(Source source, int millis) implements Source {
     @Override
     public void read() throws BackupException, InterruptedException {
       Thread.sleep(millis);
@@ -59,15 +70,15 @@ class BackupBenchmark {
   void timeToACut() throws Exception {
     try (KafkaCluster cluster = new KafkaCluster(1, "");
         BankServers servers = new BankServers(cluster, "", "A", "B", "C")) {
-      Configuration configuration = servers.source();
+      Map<String, String> more = new TreeMap<>();
       for (int databases : List.of(3, 10, 30)) {
-        for (int i = configuration.databases.size(); i < databases; i++) {
+        for (int i = servers.servers.size() + more.size(); i < databases; i++) {
           PostgresCluster server = List.copyOf(servers.servers.values()).get(i % 3);
           server.create("more" + i);
-          configuration.databases.put(
-              "more" + i,
-              Database.parse("more" + i, server.url("more" + i, PostgresCluster.BACKUP)));
+          more.put("more" + i, server.url("more" + i, PostgresCluster.BACKUP));
         }
+        Configuration configuration =
+            Configuration.parse(servers.json(PostgresCluster.BACKUP, more));
         try (Kafka kafka = new Kafka(configuration);
             Cut cut = new Cut(Survey.of(configuration, kafka, Pin.DUMP), kafka)) {
           for (int interval : List.of(64, 28, 12)) {
@@ -92,9 +103,7 @@ class BackupBenchmark {
   /** Returns how many cuts are found in {@link #CELL_TIME}. */
   private static double cuts(Cut cut, int roundTrip) throws Exception {
     var sources =
-        cut.sources().stream()
-            .<DoubleCollect.Source>map(source -> new Distant(source, roundTrip))
-            .toList();
+        cut.sources().stream().<Source>map(source -> new Distant(source, roundTrip)).toList();
     long end = System.nanoTime() + CELL_TIME.toNanos();
     int found = 0;
     while (System.nanoTime() < end) {
@@ -136,7 +145,7 @@ class BackupBenchmark {
         var _ =
             servers.bank.start(
                 new BranchService.Pace(2, Duration.ofMillis(isBraked ? 0 : 14), Duration.ZERO))) {
-      servers.everywhere(isBraked ? Brake.installScript() : "");
+      servers.everywhere(isBraked ? BrakeScripts.install() : "");
       Thread.sleep(3_000);
       String prefix = isBraked ? "braked." : "free.";
       Map<String, List<Double>> millis = new TreeMap<>();
@@ -169,7 +178,7 @@ class BackupBenchmark {
     List<Double> millis = new ArrayList<>();
     do {
       long start = System.nanoTime();
-      customer.run("UPDATE account SET balance = balance WHERE id = 0");
+      customer.execute("UPDATE account SET balance = balance WHERE id = 0");
       millis.add((System.nanoTime() - start) / 1e6);
       Thread.sleep(8);
     } while (!isDone.getAsBoolean());
@@ -186,7 +195,7 @@ class BackupBenchmark {
     for (int i = 0; i < 20; i++) {
       double[] rates = new double[2];
       for (int braked : List.of(i % 2, 1 - i % 2)) {
-        app.sql(braked == 1 ? Brake.installScript() : Brake.removeScript());
+        app.sql(braked == 1 ? BrakeScripts.install() : BrakeScripts.remove());
         rates[braked] =
             Double.parseDouble(
                 start("pgbench", "-c4", "-T1", url).readUntil("tps").split(" ", -1)[2]);

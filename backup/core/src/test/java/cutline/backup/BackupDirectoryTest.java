@@ -3,6 +3,9 @@ package cutline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.backup.files.SigningKey;
+import cutline.backup.files.UnfinishedBackup;
+import cutline.backup.model.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,21 +27,22 @@ class BackupDirectoryTest {
         new Manifest.Database(origin, 15, null, new Manifest.LogPosition("7", 1, "0/1"), null);
     SigningKey.ofThisUser().prepare(_ -> {});
     try (UnfinishedBackup unfinished = new UnfinishedBackup(directory)) {
-      return unfinished.finish(
-          Manifest.of(
-              Instant.ofEpochSecond(second),
-              Duration.ZERO,
-              Map.of("orders", database),
-              Map.of(),
-              0,
-              List.of(),
-              Map.of()),
-          SigningKey.ofThisUser());
+      return new Backup(
+          unfinished.finish(
+              Manifest.of(
+                  Instant.ofEpochSecond(second),
+                  Duration.ZERO,
+                  Map.of("orders", database),
+                  Map.of(),
+                  0,
+                  List.of(),
+                  Map.of()),
+              SigningKey.ofThisUser()));
     }
   }
 
   private static Backup change(Backup backup, String from, String to) throws IOException {
-    Path file = backup.file(Manifest.FILE);
+    Path file = backup.directory().resolve(Manifest.FILE);
     assertThat(file).content().contains(from);
     Files.writeString(file, Files.readString(file).replace(from, to));
     return backup;
@@ -59,16 +63,17 @@ class BackupDirectoryTest {
           """)
   void refusesInvalidManifests(String from, String to) throws Exception {
     Backup backup = change(write(1, "db"), from, to);
-    assertThatThrownBy(() -> backup.verify(true)).hasMessageContaining("is damaged");
+    assertThatThrownBy(() -> backup.verify(Trust.UNSIGNED)).hasMessageContaining("is damaged");
   }
 
   @Test
   void acceptsAChangedManifestOnlyIfAskedTo() throws Exception {
     Backup backup = write(1, "db");
-    assertThat(backup.verify(false).json()).contains("recovery_target_lsn = '0/1'", "--target=0/1");
+    assertThat(backup.verify(Trust.SIGNED).json())
+        .contains("recovery_target_lsn = '0/1'", "--target=0/1");
     change(backup, "0/1", "0/2");
-    assertThatThrownBy(() -> backup.verify(false)).hasMessageContaining("is not signed");
-    backup.verify(true);
+    assertThatThrownBy(() -> backup.verify(Trust.SIGNED)).hasMessageContaining("is not signed");
+    backup.verify(Trust.UNSIGNED);
   }
 
   @Test

@@ -2,6 +2,8 @@ package cutline.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Pin;
 import cutline.servers.PostgresCluster;
 import cutline.services.Audit;
 import cutline.services.BranchService;
@@ -25,13 +27,14 @@ class BackupTest {
         Fixture.until(() -> bank.audit().onlyInKafka() > 500);
         backup = Backup.take(servers.source(), directory, Pin.LSN, _ -> {});
       }
-      assertThat(backup.verify(false).groups()).containsExactly("branch-A", "branch-B");
+      assertThat(backup.verify(Trust.SIGNED).groups()).containsExactly("branch-A", "branch-B");
 
       Fixture.deleteTopics("transfers-");
       for (var each : servers.servers.entrySet()) {
         each.getValue().recover(LogPositionTest.position(backup, each.getKey()).postgresql());
       }
-      backup.restore(Configuration.parse(servers.json(PostgresCluster.SUPERUSER)), false, _ -> {});
+      backup.restore(
+          Configuration.parse(servers.json(PostgresCluster.SUPERUSER)), Trust.SIGNED, _ -> {});
       Audit audit = bank.audit();
       assertThat(audit.onlyInKafka()).isPositive();
       assertThat(audit.total()).isEqualTo(bank.total());

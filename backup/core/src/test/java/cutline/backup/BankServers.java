@@ -1,5 +1,7 @@
 package cutline.backup;
 
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
@@ -37,7 +39,11 @@ final class BankServers implements AutoCloseable {
   }
 
   String json(String role) {
-    Map<String, String> urls = new TreeMap<>();
+    return json(role, Map.of());
+  }
+
+  String json(String role, Map<String, String> moreUrls) {
+    Map<String, String> urls = new TreeMap<>(moreUrls);
     servers.forEach((name, server) -> urls.put(name, server.url("bank", role)));
     return Fixture.json(
         urls,

@@ -3,6 +3,13 @@ package cutline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.backup.concurrent.Source;
+import cutline.backup.cut.Brake;
+import cutline.backup.cut.DoubleCollect;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Pin;
+import cutline.backup.postgres.DatabaseSurvey;
+import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import java.time.Duration;
 import java.util.List;
@@ -21,14 +28,14 @@ class BrakeTest {
   @BeforeEach
   void install() throws Exception {
     app = new Fixture();
-    app.sql(Brake.installScript());
+    app.sql(BrakeScripts.install());
   }
 
   private Brake brake() throws Exception {
     return new Brake(
         List.of(
             DatabaseSurvey.of(
-                app.source().databases.firstEntry().getValue(), app.source(), Pin.LSN)));
+                app.source().databases().values().iterator().next(), app.source(), Pin.LSN)));
   }
 
   @Test
@@ -46,7 +53,7 @@ class BrakeTest {
         assertThat(Duration.ofNanos(System.nanoTime() - start))
             .isGreaterThanOrEqualTo(Brake.MAX_HOLD);
         Fixture.until(() -> app.sql(HOLDERS).isEmpty());
-        service.run("COMMIT");
+        service.execute("COMMIT");
         brake.release();
       }
     }
@@ -63,19 +70,19 @@ class BrakeTest {
         CREATE TABLE sales (id bigint) PARTITION BY LIST (id); CREATE TABLE old (); COMMIT
         """);
     brake.close();
-    app.sql(Brake.installScript());
+    app.sql(BrakeScripts.install());
     app.sql(
         "ALTER TABLE sales ATTACH PARTITION sale DEFAULT; INSERT INTO sales VALUES (3); DROP TABLE old");
     assertThat(app.sql("SELECT tgrelid::regclass FROM pg_trigger"))
         .containsExactlyInAnyOrder("sale", "sales");
-    app.sql(Brake.removeScript());
+    app.sql(BrakeScripts.remove());
     assertThat(app.sql("SELECT tgname FROM pg_trigger; SELECT to_regnamespace('cutline_brake')"))
         .isEmpty();
   }
 
   @Test
   void withoutACutTheMessageNamesTheBusyPartAndTheRemedy() throws Exception {
-    app.sql(Brake.removeScript());
+    app.sql(BrakeScripts.remove());
     assertThatThrownBy(
             () -> new DoubleCollect(List.of(new StillWhenBraked()), brake()).find(Duration.ZERO))
         .hasMessageContainingAll("database shop committed", "install the brake in shop");
@@ -91,12 +98,12 @@ class BrakeTest {
   void aWriteContinuesEvenIfTheLockIsNeverReleased() throws Exception {
     try (Session stuck =
         Fixture.session(Fixture.postgres().url(app.name, PostgresCluster.BACKUP))) {
-      stuck.run("SELECT pg_advisory_lock(27995165589859941)");
+      stuck.execute("SELECT pg_advisory_lock(27995165589859941)");
       assertThat(app.sql("DELETE FROM sale RETURNING id")).containsExactly("1");
     }
   }
 
-  private final class StillWhenBraked implements DoubleCollect.Source {
+  private final class StillWhenBraked implements Source {
     private final Session session;
 
     StillWhenBraked() throws Exception {
@@ -108,7 +115,7 @@ class BrakeTest {
 
     @Override
     public Set<String> readAgain() throws BackupException {
-      return session.run(HOLDERS).isEmpty()
+      return session.texts(HOLDERS).isEmpty()
           ? Set.of("the server of database shop committed")
           : Set.of();
     }

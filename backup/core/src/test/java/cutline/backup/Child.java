@@ -3,6 +3,9 @@ package cutline.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Pin;
 import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
 import cutline.services.ServiceBank;
@@ -53,7 +56,7 @@ record Child(Process process) implements AutoCloseable {
                 System.out::println);
         case "restore" ->
             new Backup(Path.of(arguments[2]))
-                .restore(Configuration.parse(arguments[1]), false, System.out::println);
+                .restore(Configuration.parse(arguments[1]), Trust.SIGNED, System.out::println);
         default -> {
           ServiceBank bank = JsonMapper.shared().readValue(arguments[1], ServiceBank.class);
           try (var _ = new BranchService(bank, arguments[2], BankServers.CALM)) {

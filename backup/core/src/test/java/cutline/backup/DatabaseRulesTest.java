@@ -10,6 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Database;
+import cutline.backup.model.Pin;
+import cutline.backup.postgres.PinnedDatabase;
+import cutline.backup.postgres.Session;
 import cutline.servers.Ports;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
@@ -58,10 +64,10 @@ class DatabaseRulesTest {
         "ALTER DATABASE %s SET default_transaction_isolation = serializable".formatted(app.name));
     PinnedDatabase pinned = pin(postgres().url(app.name, BACKUP));
     try (Session service = Fixture.session(postgres().url(app.name, OWNER))) {
-      service.run(before);
+      service.execute(before);
       app.sql("SELECT pg_current_xact_id()"); // Puts an open transaction below the snapshot's xmax.
       pinned.read();
-      service.run(between);
+      service.execute(between);
       assertThat(pinned.readAgain()).hasSize(moves ? 1 : 0);
     } finally {
       pinned.close();
@@ -145,8 +151,8 @@ class DatabaseRulesTest {
               "postgresql://backup@[::ffff:127.0.0.1]:%d,127.0.0.1:%d/postgres"
                   .formatted(standby.port(), primary.port()));
       Backup backup = Backup.take(either, app.directory, Pin.DUMP, _ -> {});
-      assertThatThrownBy(
-              () -> backup.restore(configuration(standby.url("copy", SUPERUSER)), false, _ -> {}))
+      assertThatThrownBy(() ->
+              backup.restore(configuration(standby.url("copy", SUPERUSER)), Trust.SIGNED, _ -> {}))
           .hasMessageContaining("or is a standby");
       primary.kill();
       standby.execute("SELECT pg_promote()");
@@ -213,14 +219,17 @@ class DatabaseRulesTest {
     Fixture other = new Fixture();
     Backup backup =
         Backup.take(two(app.name, other.name, BACKUP), app.directory, Pin.DUMP, _ -> {});
-    assertThatThrownBy(() -> backup.restore(two(app.copy, other.name, SUPERUSER), false, _ -> {}))
+    assertThatThrownBy(
+            () -> backup.restore(two(app.copy, other.name, SUPERUSER), Trust.SIGNED, _ -> {}))
         .hasMessageStartingWith("database b is not empty");
-    assertThatThrownBy(() -> backup.restore(two(app.copy, app.copy, SUPERUSER), false, _ -> {}))
+    assertThatThrownBy(
+            () -> backup.restore(two(app.copy, app.copy, SUPERUSER), Trust.SIGNED, _ -> {}))
         .hasMessageContaining("is the same as");
-    assertThatThrownBy(() -> backup.restore(two(app.copy, other.copy, OWNER), false, _ -> {}))
+    assertThatThrownBy(
+            () -> backup.restore(two(app.copy, other.copy, OWNER), Trust.SIGNED, _ -> {}))
         .hasMessageContaining("can't create it");
     app.assertRestoreRefused(backup, "the same names as the backup: a, b");
-    backup.restore(two(app.copy, other.copy, SUPERUSER), false, _ -> {});
+    backup.restore(two(app.copy, other.copy, SUPERUSER), Trust.SIGNED, _ -> {});
     assertThat(other.sqlInCopy("TABLE sale")).containsExactly("1");
   }
 
@@ -231,18 +240,18 @@ class DatabaseRulesTest {
     Configuration target = configuration(postgres().url(app.copy, OWNER));
     Backup own = app.take();
     sql(postgres().url(app.name, SUPERUSER), "CREATE TABLE secret ()");
-    assertThatThrownBy(() -> app.take().restore(target, false, _ -> {}))
+    assertThatThrownBy(() -> app.take().restore(target, Trust.SIGNED, _ -> {}))
         .hasMessageContaining("objects that belong to postgres");
-    own.restore(target, false, _ -> {});
+    own.restore(target, Trust.SIGNED, _ -> {});
     assertThat(app.sqlInCopy("TABLE sale")).containsExactly("1");
   }
 
   @Test
   void aDamagedBackupChangesNothing() throws Exception {
     Backup backup = app.take();
-    Files.writeString(backup.file("shop.dump"), "x", StandardOpenOption.APPEND);
+    Files.writeString(backup.directory().resolve("shop.dump"), "x", StandardOpenOption.APPEND);
     app.assertRestoreRefused(backup, "shop.dump was changed or damaged");
-    Files.delete(backup.file("shop.dump"));
+    Files.delete(backup.directory().resolve("shop.dump"));
     app.assertRestoreRefused(backup, "shop.dump is missing");
   }
 

@@ -3,6 +3,8 @@ package cutline.backup;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Pin;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
@@ -136,7 +138,8 @@ class DebeziumTest {
         server(branch).recover(LogPositionTest.position(backup, branch).postgresql());
       }
     }
-    backup.restore(Configuration.parse(servers.json(PostgresCluster.SUPERUSER)), false, _ -> {});
+    backup.restore(
+        Configuration.parse(servers.json(PostgresCluster.SUPERUSER)), Trust.SIGNED, _ -> {});
   }
 
   /**

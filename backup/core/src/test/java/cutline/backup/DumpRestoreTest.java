@@ -3,6 +3,16 @@ package cutline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.backup.dump.Catalog;
+import cutline.backup.dump.DatabaseDump;
+import cutline.backup.dump.DumpedRoles;
+import cutline.backup.dump.TableLocks;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Database;
+import cutline.backup.postgres.Connections;
+import cutline.backup.postgres.PostgresTool;
+import cutline.backup.postgres.Session;
+import cutline.backup.restore.DumpRestore;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
 import java.nio.file.Path;
@@ -86,7 +96,7 @@ class DumpRestoreTest {
         String name = isMissing ? "missing" : "existing";
         if (!isMissing) {
           target.execute("CREATE DATABASE existing");
-          try (Connection connection = place(target, name).connect();
+          try (Connection connection = Connections.open(place(target, name));
               Statement statement = connection.createStatement()) {
             statement.execute("CREATE EXTENSION pg_stat_statements");
           }
@@ -100,7 +110,7 @@ class DumpRestoreTest {
     }
     try (Session session = Session.open(place(another, "postgres"))) {
       assertThat(DumpedRoles.read(Session.open(place(another, "missing")))).isEqualTo(roles);
-      session.run("ALTER ROLE orders NOLOGIN");
+      session.execute("ALTER ROLE orders NOLOGIN");
       DumpedRoles.restore(session, roles, said::add);
       assertThat(DumpedRoles.read(Session.open(place(another, "missing")))).isEqualTo(roles);
       assertThat(said).singleElement().asString().endsWith("app writers, auditor, maker, orders.");
@@ -225,7 +235,7 @@ class DumpRestoreTest {
 
   /** Runs a migration between the cut and the dump, while no table is locked. */
   private void dumpAfter(Database place, String migration) throws Exception {
-    try (Connection service = place.connect();
+    try (Connection service = Connections.open(place);
         Statement cut = service.createStatement()) {
       cut.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
       ResultSet row = cut.executeQuery("SELECT pg_export_snapshot()");

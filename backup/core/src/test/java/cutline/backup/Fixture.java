@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Database;
+import cutline.backup.model.Pin;
+import cutline.backup.postgres.Connections;
+import cutline.backup.postgres.Session;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
@@ -16,6 +22,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -212,7 +219,9 @@ final class Fixture {
 
   void restore(Backup backup) throws Exception {
     backup.restore(
-        Configuration.parse(json(copy, PostgresCluster.SUPERUSER, "restorer")), false, said::add);
+        Configuration.parse(json(copy, PostgresCluster.SUPERUSER, "restorer")),
+        Trust.SIGNED,
+        said::add);
   }
 
   /**
@@ -236,12 +245,15 @@ final class Fixture {
 
   static Session session(String url) throws Exception {
     Database database = Database.parse("test", url);
-    return new Session(database, database.connect());
+    return new Session(database, Connections.open(database));
   }
 
   static List<String> sql(String url, String sql) throws Exception {
     try (Session session = session(url)) {
-      return session.run(sql);
+      return session.rows(sql).stream()
+          .flatMap(row -> row.values().stream())
+          .filter(Objects::nonNull)
+          .toList();
     }
   }
 

@@ -10,6 +10,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.backup.kafka.EndOffsets;
+import cutline.backup.kafka.GroupOffsets;
+import cutline.backup.kafka.Kafka;
 import cutline.servers.PostgresCluster;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package cutline.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.model.Configuration;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.services.Audit;
@@ -42,7 +43,7 @@ class KillsTest {
                 3, "broker.session.timeout.ms=4000\nbroker.heartbeat.interval.ms=500");
         BankServers servers = new BankServers(kafka, "", "A", "B");
         var _ = new BranchService(servers.bank, "B", BankServers.CALM)) {
-      servers.everywhere(Brake.installScript());
+      servers.everywhere(BrakeScripts.install());
       for (int i = 0; i < Integer.getInteger("cutline.kills", 4); i += Victim.values().length) {
         try (Child service =
             Child.start("branch", JsonMapper.shared().writeValueAsString(servers.bank), "A")) {
@@ -114,7 +115,7 @@ class KillsTest {
     try {
       backup.restore(
           Configuration.parse(Fixture.json(urls, "," + Fixture.kafkaJson("restorer"))),
-          false,
+          Trust.SIGNED,
           _ -> {});
       return new ServiceBank(jdbcUrls, Fixture.kafka().address()).audit();
     } finally {

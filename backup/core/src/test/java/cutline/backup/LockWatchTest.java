@@ -3,6 +3,8 @@ package cutline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import cutline.backup.dump.TableLocks;
+import cutline.backup.model.Database;
 import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -9,6 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Manifest;
+import cutline.backup.model.Pin;
+import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
 import java.nio.file.Path;
@@ -44,8 +49,8 @@ class LogPositionTest {
         server.url("a", OWNER),
         "SET synchronous_commit = off; CREATE TABLE sale AS SELECT 1 AS id");
     try (Session open = Fixture.session(server.url("a", OWNER))) {
-      open.run("BEGIN; INSERT INTO sale VALUES (2)");
-      FutureTask<?> commit = new FutureTask<>(() -> open.run("COMMIT"));
+      open.execute("BEGIN; INSERT INTO sale VALUES (2)");
+      FutureTask<?> commit = new FutureTask<>(() -> open.rows("COMMIT"));
       Backup backup =
           Backup.take(
               both(server, BACKUP),
@@ -69,7 +74,7 @@ class LogPositionTest {
       Backup backup = take(server);
       Callable<?> restore =
           () -> {
-            backup.restore(both(server, SUPERUSER), false, _ -> {});
+            backup.restore(both(server, SUPERUSER), Trust.SIGNED, _ -> {});
             return sql(server.url("a", OWNER), "TABLE sale");
           };
       assertThat(position(backup, "a")).isEqualTo(position(backup, "b"));
@@ -96,7 +101,7 @@ class LogPositionTest {
       server.start();
       assertThatThrownBy(restore::call).hasMessageContaining("changed since its recovery");
       server.recover(position(idle, "a").postgresql());
-      idle.restore(both(server, SUPERUSER), false, _ -> {});
+      idle.restore(both(server, SUPERUSER), Trust.SIGNED, _ -> {});
     }
   }
 
@@ -122,7 +127,7 @@ class LogPositionTest {
           "rm -r data && pgbackrest %s restore && echo 'hot_standby = off' >>data/postgresql.conf"
               .formatted(position(backup, "a").pgbackrest()));
       server.start();
-      backup.restore(both(server, SUPERUSER), false, _ -> {});
+      backup.restore(both(server, SUPERUSER), Trust.SIGNED, _ -> {});
       assertThat(sql(server.url("a", OWNER), "TABLE sale")).containsExactly("1");
     }
   }

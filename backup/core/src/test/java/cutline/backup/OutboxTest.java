@@ -8,6 +8,12 @@ import static cutline.servers.PostgresCluster.SUPERUSER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.backup.debezium.OutboxDecoder;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Pin;
+import cutline.backup.postgres.Session;
+import cutline.backup.postgres.Sql;
 import cutline.servers.PostgresCluster;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -59,7 +65,7 @@ class OutboxTest {
   }
 
   private static String insert(@Nullable String event) {
-    return "INSERT INTO \"Outbox\" (\"Event\") VALUES (%s);".formatted(Session.literal(event));
+    return "INSERT INTO \"Outbox\" (\"Event\") VALUES (%s);".formatted(Sql.literal(event));
   }
 
   private String json(String url, String user) throws Exception {
@@ -80,14 +86,14 @@ class OutboxTest {
   void replaysUnpublishedEventsInOrderWithoutChangingTheTable() throws Exception {
     String odd = "it's \\ $$ {fn é} ?\n" + "long".repeat(100_000);
     try (Session early = Fixture.session(server.url("shop", OWNER))) {
-      early.run("BEGIN; SAVEPOINT a;" + insert("began early"));
+      early.execute("BEGIN; SAVEPOINT a;" + insert("began early"));
       shop(
           insert("7 chars")
               + insert(odd)
               + insert(null)
               + "DELETE FROM \"Outbox\"; INSERT INTO sale VALUES (1)");
       shop(insert("kept") + "UPDATE \"Outbox\" SET \"Event\" = 'updated'");
-      early.run("COMMIT; BEGIN;" + insert("never committed"));
+      early.execute("COMMIT; BEGIN;" + insert("never committed"));
     }
     shop("ALTER TABLE \"Outbox\" ADD trace text");
     shop(
@@ -104,7 +110,7 @@ class OutboxTest {
     assertThatThrownBy(() ->
             backup.restore(
                 target,
-                false,
+                Trust.SIGNED,
                 sentence -> {
                   if (sentence.startsWith("Restored and verified")) {
                     overtake.run();
@@ -130,11 +136,11 @@ class OutboxTest {
         .isEqualTo(shop("TABLE \"Outbox\" ORDER BY id"));
 
     String second = json(postgres().url(app.copy + 2, SUPERUSER), "restorer");
-    assertThatThrownBy(() -> backup.restore(Configuration.parse(second), false, _ -> {}))
+    assertThatThrownBy(() -> backup.restore(Configuration.parse(second), Trust.SIGNED, _ -> {}))
         .hasMessageContaining("which exists in " + app.copy);
     backup.restore(
         Configuration.parse(second.replace("\"table\"", "\"slot\": \"staging\", \"table\"")),
-        false,
+        Trust.SIGNED,
         _ -> {});
     assertThat(app.sql(SLOTS)).contains("debezium", "staging");
   }

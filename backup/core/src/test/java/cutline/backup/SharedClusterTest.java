@@ -3,6 +3,8 @@ package cutline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Pin;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import java.nio.file.Files;
@@ -100,12 +102,12 @@ class SharedClusterTest {
                   kafka,
                   Fixture.postgres().url(app.copy, PostgresCluster.SUPERUSER),
                   "${directory:%s:password}".formatted(directory)));
-      assertThatThrownBy(() -> backup.restore(target, false, _ -> {}))
+      assertThatThrownBy(() -> backup.restore(target, Trust.SIGNED, _ -> {}))
           .hasMessageEndingWith("Write on topic shop-orders");
       allow(admin, ResourceType.TOPIC, "shop-", AclOperation.WRITE);
       allow(admin, ResourceType.GROUP, "shop-", AclOperation.READ);
       allow(admin, ResourceType.TRANSACTIONAL_ID, "cutline-restore-shop-", AclOperation.WRITE);
-      backup.restore(target, false, app.said::add);
+      backup.restore(target, Trust.SIGNED, app.said::add);
       assertThat(app.said)
           .contains("Restored and verified 1 record, and the positions of 1 group.");
 

@@ -3,6 +3,10 @@ package cutline.backup;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.kafka.Kafka;
+import cutline.backup.kafka.PartitionReader;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Pin;
 import cutline.servers.KafkaCluster;
 import cutline.servers.Ports;
 import cutline.servers.PostgresCluster;
@@ -125,7 +129,7 @@ class ShopTest {
         server(service).recover(LogPositionTest.position(backup, service).postgresql());
       }
     }
-    backup.restore(configuration(kafka, PostgresCluster.SUPERUSER), false, _ -> {});
+    backup.restore(configuration(kafka, PostgresCluster.SUPERUSER), Trust.SIGNED, _ -> {});
   }
 
   private boolean isFinished(KafkaCluster cluster) throws Exception {

@@ -3,10 +3,11 @@ package cutline.backupdemo;
 import static java.util.Objects.requireNonNull;
 
 import cutline.backup.Backup;
-import cutline.backup.BackupException;
-import cutline.backup.Configuration;
-import cutline.backup.Manifest;
-import cutline.backup.Pin;
+import cutline.backup.Trust;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Manifest;
+import cutline.backup.model.Pin;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.services.Audit;
@@ -127,7 +128,7 @@ public final class ServicesDemo {
             PostgresCluster.scratch(),
             Pin.LSN,
             _ -> {});
-    Manifest manifest = backup.verify(false);
+    Manifest manifest = backup.verify(Trust.SIGNED);
     System.out.println(
         json
             ? manifest.json()
@@ -143,7 +144,7 @@ public final class ServicesDemo {
       requireNonNull(servers.get(each.getKey()))
           .recover(requireNonNull(each.getValue().recovery()).postgresql());
     }
-    backup.restore(configuration(kafka, PostgresCluster.SUPERUSER), false, _ -> {});
+    backup.restore(configuration(kafka, PostgresCluster.SUPERUSER), Trust.SIGNED, _ -> {});
     Audit audit = bank.audit();
     audit.balances().forEach((name, balance) -> say("  branch %-7s %,10d", name, balance));
     say("  in outboxes    %,10d", audit.inOutboxes());

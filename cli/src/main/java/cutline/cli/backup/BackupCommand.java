@@ -1,13 +1,14 @@
 package cutline.cli.backup;
 
 import cutline.backup.Backup;
-import cutline.backup.BackupException;
-import cutline.backup.Brake;
+import cutline.backup.BrakeScripts;
 import cutline.backup.Check;
-import cutline.backup.Configuration;
-import cutline.backup.Manifest;
 import cutline.backup.Metrics;
-import cutline.backup.Pin;
+import cutline.backup.Trust;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Manifest;
+import cutline.backup.model.Pin;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.LibraryLog;
 import cutline.cli.command.Platform;
@@ -58,6 +59,10 @@ public final class BackupCommand implements Runnable {
 
     @Option(names = "--unsigned", description = "Accept a backup that isn't signed with your key.")
     boolean unsigned;
+
+    Trust trust() {
+      return unsigned ? Trust.UNSIGNED : Trust.SIGNED;
+    }
   }
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -160,7 +165,7 @@ public final class BackupCommand implements Runnable {
     out.print(
         "✓ The files in %s match their checksums%s. They cover:"
             .formatted(saved.directory, saved.unsigned ? "" : " and your signature"),
-        new Backup(saved.directory).verify(saved.unsigned));
+        new Backup(saved.directory).verify(saved.trust()));
   }
 
   @Command(
@@ -181,7 +186,7 @@ public final class BackupCommand implements Runnable {
       throws Exception {
     Platform.requireUnix();
     Backup backup = new Backup(saved.directory);
-    backup.restore(Configuration.read(config), saved.unsigned, out::progress);
+    backup.restore(Configuration.read(config), saved.trust(), out::progress);
     out.print(
         "✓ Restored %s. Continue with step 6 of docs/backup/runbook.md.".formatted(saved.directory),
         backup.manifest());
@@ -199,7 +204,7 @@ public final class BackupCommand implements Runnable {
           boolean remove) {
     spec.commandLine()
         .getOut()
-        .println((remove ? Brake.removeScript() : Brake.installScript()).strip());
+        .println((remove ? BrakeScripts.remove() : BrakeScripts.install()).strip());
   }
 
   /** A failure here must not hide the backup's own result. Stale metrics raise the alert anyway. */

@@ -1,8 +1,8 @@
 package cutline.cli.backup;
 
-import cutline.backup.BackupException;
 import cutline.backup.Check;
-import cutline.backup.Manifest;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Manifest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

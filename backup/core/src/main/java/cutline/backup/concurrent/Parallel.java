@@ -1,0 +1,63 @@
+package cutline.backup.concurrent;
+
+import cutline.backup.model.BackupException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+
+/** Runs one step on several servers at once. */
+public final class Parallel {
+
+  private static final ExecutorService THREADS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("cutline-backup").factory());
+
+  public interface Step<T> {
+    void run(T item) throws BackupException, IOException, InterruptedException;
+  }
+
+  private Parallel() {}
+
+  /** Returns when no step is running. The first failure interrupts the others, and is thrown. */
+  public static <T> void each(Collection<? extends T> items, Step<T> step)
+      throws BackupException, IOException, InterruptedException {
+    CompletionService<T> completions = new ExecutorCompletionService<>(THREADS);
+    List<Future<T>> steps = new ArrayList<>();
+    ReadWriteLock running = new ReentrantReadWriteLock();
+    for (T item : items) {
+      steps.add(
+          completions.submit(() -> {
+            running.readLock().lockInterruptibly();
+            try {
+              step.run(item);
+              return item;
+            } finally {
+              running.readLock().unlock();
+            }
+          }));
+    }
+    try {
+      for (int i = 0; i < steps.size(); i++) {
+        completions.take().get();
+      }
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case BackupException failure -> throw failure;
+        case IOException failure -> throw failure;
+        case RuntimeException failure -> throw failure;
+        case null, default -> throw new IllegalStateException(e);
+      }
+    } finally {
+      steps.forEach(each -> each.cancel(true));
+      running.writeLock().lock(); // Canceling a step doesn't wait for it to end.
+    }
+  }
+}

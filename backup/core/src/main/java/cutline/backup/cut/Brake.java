@@ -1,0 +1,90 @@
+package cutline.backup.cut;
+
+import cutline.backup.concurrent.Parallel;
+import cutline.backup.model.BackupException;
+import cutline.backup.postgres.DatabaseSurvey;
+import cutline.backup.postgres.Session;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Makes a busy application hold still. Triggers make each write wait while a backup holds an
+ * advisory lock. Transactions that have done their last write still commit, and then nothing moves.
+ *
+ * <p>A cut's correctness never depends on the brake, so a missing trigger can only cost time.
+ */
+public final class Brake {
+
+  /** After this time, the server releases the brake, even if this process is frozen. */
+  public static final Duration MAX_HOLD = Duration.ofMillis(300);
+
+  /** The lock's key is "cutline" in ASCII, as in {@code install-brake.sql}. */
+  private static final String HOLD =
+      """
+      BEGIN; SET LOCAL lock_timeout = 50; SET LOCAL idle_in_transaction_session_timeout = %d;
+      SELECT pg_advisory_xact_lock(27995165589859941)
+      """
+          .formatted(MAX_HOLD.toMillis());
+
+  private final Collection<DatabaseSurvey> databases;
+  private final Map<String, Session> sessions = new ConcurrentHashMap<>();
+
+  public Brake(Collection<DatabaseSurvey> databases) {
+    this.databases = databases;
+  }
+
+  /** Opens the sessions that are missing, and returns whether any database has the brake. */
+  public boolean connect() throws BackupException, IOException, InterruptedException {
+    Parallel.each(
+        databases,
+        survey -> {
+          if (survey.brakedTables() > 0 && !sessions.containsKey(survey.database().name())) {
+            sessions.put(survey.database().name(), Session.open(survey.database()));
+          }
+        });
+    return !sessions.isEmpty();
+  }
+
+  public void hold() throws BackupException, IOException, InterruptedException {
+    runEverywhere(HOLD);
+  }
+
+  public void release() throws BackupException, IOException, InterruptedException {
+    runEverywhere("ROLLBACK");
+  }
+
+  private void runEverywhere(String sql) throws BackupException, IOException, InterruptedException {
+    Parallel.each(
+        sessions.values(),
+        session -> {
+          try {
+            session.execute(sql);
+          } catch (BackupException e) { // One of the two timeouts has struck.
+            sessions.remove(session.database().name());
+            session.close();
+          }
+        });
+  }
+
+  String remedy() {
+    String lacking =
+        databases.stream()
+            .filter(survey -> survey.brakedTables() < survey.tables())
+            .map(survey -> survey.database().name())
+            .collect(Collectors.joining(", "));
+    return (lacking.isEmpty()
+            ? ""
+            : "To hold writes for a moment, install the brake in %s (see \"cutline backup brake --help\"). "
+                .formatted(lacking))
+        + "The brake can't hold unlisted databases on the same server, open Kafka or prepared transactions,"
+        + " or Kafka clients without a database: pause those, or raise \"timeoutSeconds\"";
+  }
+
+  public void close() {
+    sessions.values().forEach(Session::close);
+  }
+}

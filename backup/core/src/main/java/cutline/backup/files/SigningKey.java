@@ -1,0 +1,102 @@
+package cutline.backup.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+import cutline.backup.model.BackupException;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.function.Consumer;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** The secret that signs manifests. A restore runs a backup's SQL, so its author matters. */
+public record SigningKey(Path file) {
+
+  private static final int SIZE = 32;
+  private static final String ALGORITHM = "HmacSHA256";
+  private static final String FIELD = ",\"hmac\":\"";
+
+  /** Returns the file that {@code CUTLINE_KEY} names, or else {@code ~/.cutline/key}. */
+  public static SigningKey ofThisUser() {
+    String chosen = requireNonNullElse(System.getenv("CUTLINE_KEY"), "");
+    return new SigningKey(
+        chosen.isEmpty()
+            ? Path.of(System.getProperty("user.home"), ".cutline", "key")
+            : Path.of(chosen));
+  }
+
+  /** Creates the key if it is missing, and checks that it works. */
+  public void prepare(Consumer<String> progress) throws BackupException {
+    try {
+      if (Files.notExists(file)) {
+        create();
+        progress.accept(
+            "Created the key %s. Keep a copy: you need it to verify and restore your backups."
+                .formatted(file));
+      }
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+    sign("{}");
+  }
+
+  private void create() throws IOException {
+    Path directory = Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
+    Path draft = Files.createTempFile(directory, "key", ""); // Only this user can read it.
+    try {
+      Files.write(draft, new SecureRandom().generateSeed(SIZE), StandardOpenOption.SYNC);
+      Files.move(draft, file);
+    } catch (FileAlreadyExistsException e) { // Another backup has just created it.
+      Files.delete(draft);
+    }
+  }
+
+  /** Adds the field {@code hmac} to the end of a JSON object. */
+  String sign(String object) throws BackupException {
+    String open = object.substring(0, object.length() - 1);
+    try {
+      Mac mac = Mac.getInstance(ALGORITHM);
+      mac.init(new SecretKeySpec(read(), ALGORITHM));
+      return open + FIELD + HexFormat.of().formatHex(mac.doFinal(open.getBytes(UTF_8))) + "\"}";
+    } catch (IOException e) {
+      throw unusable(e);
+    } catch (GeneralSecurityException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  public boolean hasSigned(String object) throws BackupException {
+    int field = object.lastIndexOf(FIELD);
+    return field > 0
+        && !Files.notExists(file)
+        && MessageDigest.isEqual(
+            sign(object.substring(0, field) + "}").getBytes(UTF_8), object.getBytes(UTF_8));
+  }
+
+  private byte[] read() throws IOException {
+    if (Files.getFileAttributeView(file, PosixFileAttributeView.class)
+            instanceof PosixFileAttributeView view
+        && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
+      throw new IOException("all users can read it; run `chmod 600` on it");
+    }
+    byte[] key = Files.readAllBytes(file);
+    if (key.length < SIZE) {
+      throw new IOException("it must have at least %d bytes".formatted(SIZE));
+    }
+    return key;
+  }
+
+  private BackupException unusable(IOException e) {
+    return BackupException.ofFile("the key file %s (CUTLINE_KEY) can't be used".formatted(file), e);
+  }
+}

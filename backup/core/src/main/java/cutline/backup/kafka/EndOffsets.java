@@ -1,0 +1,44 @@
+package cutline.backup.kafka;
+
+import cutline.backup.concurrent.Source;
+import cutline.backup.model.BackupException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The ends of the partitions. The first reading takes the last stable offsets, and the second the
+ * high watermarks. They are equal only if nothing was appended and no transaction is open.
+ */
+public final class EndOffsets implements Source {
+
+  private final Kafka kafka;
+  private final List<TopicPartition> partitions;
+  private Map<TopicPartition, Long> ends = Map.of();
+
+  public EndOffsets(Kafka kafka, List<TopicPartition> partitions) {
+    this.kafka = kafka;
+    this.partitions = partitions;
+  }
+
+  @Override
+  public void read() throws BackupException, InterruptedException {
+    ends = kafka.lastStableOffsets(partitions);
+  }
+
+  @Override
+  public Set<String> readAgain() throws BackupException, InterruptedException {
+    Map<TopicPartition, Long> later = kafka.highWatermarks(partitions);
+    return partitions.stream()
+        .filter(partition -> !Objects.equals(ends.get(partition), later.get(partition)))
+        .map(partition -> "topic %s had new or uncommitted records".formatted(partition.topic()))
+        .collect(Collectors.toSet());
+  }
+
+  public Map<TopicPartition, Long> ends() {
+    return ends;
+  }
+}

@@ -1,0 +1,92 @@
+package cutline.backup.kafka;
+
+import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupException.Kind;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the committed records of one partition at a time, which bounds its memory. */
+public final class PartitionReader implements AutoCloseable {
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  private final KafkaConsumer<byte[], byte[]> consumer;
+  private Iterator<ConsumerRecord<byte[], byte[]>> batch = Collections.emptyIterator();
+  private TopicPartition partition = new TopicPartition("", 0);
+  private long position;
+  private long end;
+
+  public PartitionReader(Kafka kafka) {
+    Map<String, ?> settings =
+        Map.of(
+            "isolation.level",
+            "read_committed",
+            "auto.offset.reset",
+            "none",
+            "enable.auto.commit",
+            false,
+            "allow.auto.create.topics",
+            false,
+            "fetch.max.wait.ms",
+            5,
+            "max.poll.records",
+            20); // The limits in bytes apply before decompression.
+    consumer =
+        new KafkaConsumer<>(
+            kafka.settings(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /** Starts to read the offsets from {@code from} up to, but not including, {@code end}. */
+  public void open(TopicPartition partition, long from, long end) {
+    this.partition = partition;
+    this.end = end;
+    position = from;
+    batch = Collections.emptyIterator();
+    consumer.assign(List.of(partition));
+    consumer.seek(partition, from);
+  }
+
+  /** Returns {@code null} at the end. */
+  public @Nullable ConsumerRecord<byte[], byte[]> next() throws BackupException {
+    while (!batch.hasNext() && position < end) {
+      advance();
+    }
+    ConsumerRecord<byte[], byte[]> record = batch.hasNext() ? batch.next() : null;
+    return record != null && record.offset() < end ? record : null;
+  }
+
+  private void advance() throws BackupException {
+    long start = System.nanoTime();
+    try {
+      for (long before = position; position == before; position = consumer.position(partition)) {
+        if (System.nanoTime() - start > Kafka.TIMEOUT.toNanos()) {
+          throw new BackupException(
+              Kind.SERVER,
+              "Kafka sends no records of partition %s: check its leader".formatted(partition));
+        }
+        batch = consumer.poll(POLL_INTERVAL).iterator();
+      }
+    } catch (OffsetOutOfRangeException e) {
+      throw new BackupException(
+          Kind.CHANGED,
+          "records of partition %s expired before they were read: raise the topic's retention"
+              .formatted(partition),
+          e);
+    }
+  }
+
+  @Override
+  public void close() {
+    consumer.close(CloseOptions.timeout(Duration.ZERO));
+  }
+}

@@ -1,0 +1,79 @@
+package cutline.backup.kafka;
+
+import cutline.backup.files.RestoreJob;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Manifest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.VoidDeserializer;
+
+/** Checks the consumer groups before a restore, and sets their positions. */
+record TargetGroups(RestoreJob job, Kafka kafka) {
+
+  void requireUnused() throws BackupException, InterruptedException {
+    Set<String> own = job.manifest().groups();
+    for (ConsumerGroup group :
+        ConsumerGroup.discover(
+            kafka,
+            name -> own.contains(name) || !job.target().outsideGroups().contains(name),
+            job.target().areHiddenGroupsOutside())) {
+      if (own.contains(group.name()) && group.hasMembers()) {
+        throw BackupException.refused(
+            "group %s has members: stop the application, and give Kafka up to a minute to notice"
+                .formatted(group.name()));
+      }
+      for (String topic : group.topics()) {
+        if (job.manifest().topics().get(topic) instanceof Manifest.Topic known
+            && !known.groups().contains(group.name())) {
+          throw BackupException.refused(
+              "group %s reads topic %s, but isn't in the backup, so it would see records twice: delete the group, or list it in \"outside\": {\"groups\": [...]}"
+                  .formatted(group.name(), topic));
+        }
+      }
+    }
+  }
+
+  /** Kafka checks the rights for a commit before it notices that the partition doesn't exist. */
+  void checkRights() throws BackupException, InterruptedException {
+    for (var topic : job.manifest().topics().entrySet()) {
+      var nowhere =
+          Map.of(new TopicPartition(topic.getKey(), Integer.MAX_VALUE), new OffsetAndMetadata(0));
+      for (String group : topic.getValue().groups()) {
+        try {
+          kafka.get(
+              kafka.admin().alterConsumerGroupOffsets(group, nowhere).all(),
+              "Read on group %s and on topic %s".formatted(group, topic.getKey()));
+        } catch (BackupException e) {
+          Kafka.requireUnknownPartition(e);
+        }
+      }
+    }
+  }
+
+  /** Commits in a transaction, so that a fenced run can't overwrite a later run's positions. */
+  void commit(KafkaProducer<?, ?> producer, Map<String, Map<TopicPartition, Long>> positions)
+      throws BackupException, InterruptedException {
+    Map<String, List<TopicPartition>> subscriptions = new HashMap<>();
+    producer.beginTransaction();
+    positions.forEach((group, own) -> {
+      Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+      own.forEach((partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset)));
+      var settings = kafka.settings(Map.of("group.id", group, "enable.auto.commit", false));
+      try (var member =
+          new KafkaConsumer<>(settings, new VoidDeserializer(), new VoidDeserializer())) {
+        producer.sendOffsetsToTransaction(offsets, member.groupMetadata());
+      }
+      subscriptions.put(group, List.copyOf(own.keySet()));
+    });
+    producer.commitTransaction();
+    Kafka.await(
+        "a consumer has changed the restored offsets: stop the application, and restore again",
+        () -> kafka.stableOffsets(subscriptions).equals(positions) ? positions : null);
+  }
+}

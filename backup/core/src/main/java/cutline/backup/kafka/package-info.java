@@ -1,0 +1,5 @@
+/** Surveys, saves and restores topics and their groups' positions. */
+@NullMarked
+package cutline.backup.kafka;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,275 @@
+package cutline.backup.model;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The databases and topics of one application, and how to reach them. {@code docs/backup/guide.md}
+ * describes the JSON.
+ */
+public final class Configuration {
+
+  private static final int DEFAULT_TIMEOUT_SECONDS = 60;
+
+  /** Topics, groups or slots, each given by its name or by a regular expression. */
+  public record Names(List<Pattern> patterns) {
+    public boolean contains(String name) {
+      return patterns.stream().anyMatch(pattern -> pattern.matcher(name).matches());
+    }
+  }
+
+  /** What Kafka doesn't know about a group that hasn't committed an offset yet. */
+  public record Group(boolean startsAtEarliest, Names topics) {}
+
+  private final SortedMap<String, Database> databases = new TreeMap<>();
+  private final Map<String, String> kafka = new TreeMap<>();
+  private final Map<String, Group> groups = new TreeMap<>();
+  private final Map<String, Manifest.Outbox> outboxes = new TreeMap<>();
+  private final Names topics;
+  private final Names wholeTopics;
+  private final Names outsideTopics;
+  private final Names outsideGroups;
+  private final Names outsideSlots;
+  private final boolean areHiddenGroupsOutside;
+  private final Duration timeout;
+
+  /**
+   * Reads a configuration file.
+   *
+   * @param file a JSON file in UTF-8
+   * @return its content
+   * @throws BackupException if the file is missing or invalid
+   */
+  public static Configuration read(Path file) throws BackupException {
+    try {
+      return parse(Files.readString(file));
+    } catch (IOException e) {
+      throw BackupException.ofFile("the configuration " + file + " can't be read", e);
+    } catch (BackupException e) {
+      throw BackupException.refused(file + ": " + e.getMessage());
+    }
+  }
+
+  /**
+   * Parses a configuration.
+   *
+   * @param json the text of a configuration file
+   * @return its content
+   * @throws BackupException if it is invalid
+   */
+  public static Configuration parse(String json) throws BackupException {
+    try {
+      return new Configuration(
+          JsonMapper.shared()
+              .reader()
+              .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+              .readTree(json));
+    } catch (JacksonException e) { // The parser's own message could quote a password.
+      TokenStreamLocation at = requireNonNullElse(e.getLocation(), TokenStreamLocation.NA);
+      throw BackupException.refused(
+          "invalid JSON or a repeated key at line %d, column %d"
+              .formatted(at.getLineNr(), at.getColumnNr()));
+    }
+  }
+
+  private Configuration(JsonNode root) throws BackupException {
+    object(
+        root,
+        "the configuration",
+        "databases",
+        "kafka",
+        "topics",
+        "wholeTopics",
+        "groups",
+        "outside",
+        "timeoutSeconds");
+    for (var each : object(root.path("databases"), "\"databases\"").properties()) {
+      String name = each.getKey();
+      require(
+          Database.NAME.matcher(name).matches(),
+          "name the database \"%s\" with only letters, digits, _ and -".formatted(name));
+      require(
+          databases.keySet().stream().noneMatch(name::equalsIgnoreCase),
+          "two databases are named " + name);
+      databases.put(
+          name,
+          Database.parse(
+              name,
+              object(each.getValue(), "database " + name, "url", "debezium")
+                  .path("url")
+                  .asString("")));
+      if (each.getValue().get("debezium") instanceof JsonNode debezium) {
+        outboxes.put(name, outbox(debezium, "\"debezium\" in database " + name));
+      }
+    }
+    require(!databases.isEmpty(), "\"databases\" must list at least one database");
+
+    for (var each : object(root.path("kafka"), "\"kafka\"").properties()) {
+      require(
+          each.getValue().isValueNode(),
+          "Kafka's \"%s\" must be a string".formatted(each.getKey()));
+      kafka.put(each.getKey(), each.getValue().asString());
+    }
+    topics = names(root, "topics");
+    wholeTopics = names(root, "wholeTopics");
+    if (root.has("kafka") || root.has("topics") || !outboxes.isEmpty()) {
+      require(
+          kafka.containsKey("bootstrap.servers"), "\"kafka\" must contain \"bootstrap.servers\"");
+    }
+    for (var each : object(root.path("groups"), "\"groups\"").properties()) {
+      groups.put(each.getKey(), group(each.getValue(), "group " + each.getKey()));
+    }
+
+    JsonNode outside =
+        object(root.path("outside"), "\"outside\"", "topics", "groups", "slots", "hiddenGroups");
+    outsideSlots = names(outside, "slots");
+    areHiddenGroupsOutside = outside.path("hiddenGroups").asBoolean(false);
+    outsideTopics = names(outside, "topics");
+    outsideGroups = names(outside, "groups");
+
+    JsonNode seconds = root.path("timeoutSeconds");
+    require(
+        seconds.isMissingNode() || (seconds.isInt() && seconds.asInt() > 0),
+        "\"timeoutSeconds\" must be a positive whole number");
+    timeout = Duration.ofSeconds(seconds.asInt(DEFAULT_TIMEOUT_SECONDS));
+  }
+
+  /** The defaults are Debezium's. */
+  private static Manifest.Outbox outbox(JsonNode debezium, String what) throws BackupException {
+    object(debezium, what, "table", "slot", "publication");
+    String table = debezium.path("table").asString("");
+    String slot = debezium.path("slot").asString("debezium");
+    require(table.contains("."), what + " needs a \"table\" like public.outbox");
+    require(
+        slot.matches("[a-z0-9_]{1,63}"),
+        what + " needs a \"slot\" of lowercase letters, digits and _");
+    return new Manifest.Outbox(
+        table, slot, debezium.path("publication").asString("dbz_publication"));
+  }
+
+  /** {@return the databases, by their names} */
+  public Map<String, Database> databases() {
+    return Collections.unmodifiableMap(databases);
+  }
+
+  /** {@return the settings of Kafka's clients; empty without Kafka} */
+  public Map<String, String> kafka() {
+    return Collections.unmodifiableMap(kafka);
+  }
+
+  /** {@return the groups that are declared, by name} */
+  public Map<String, Group> groups() {
+    return Collections.unmodifiableMap(groups);
+  }
+
+  /** {@return the Debezium outboxes, by the names of their databases} */
+  public Map<String, Manifest.Outbox> outboxes() {
+    return Collections.unmodifiableMap(outboxes);
+  }
+
+  /** {@return the application's topics} */
+  public Names topics() {
+    return topics;
+  }
+
+  /** {@return the topics whose finished records are saved, too} */
+  public Names wholeTopics() {
+    return wholeTopics;
+  }
+
+  /** {@return the topics that are left out on purpose} */
+  public Names outsideTopics() {
+    return outsideTopics;
+  }
+
+  /** {@return the groups that are left out on purpose} */
+  public Names outsideGroups() {
+    return outsideGroups;
+  }
+
+  /** {@return the replication slots that are left out on purpose} */
+  public Names outsideSlots() {
+    return outsideSlots;
+  }
+
+  /** {@return whether groups that Kafka's user may not describe are left out} */
+  public boolean areHiddenGroupsOutside() {
+    return areHiddenGroupsOutside;
+  }
+
+  /** {@return how long to look for a cut} */
+  public Duration timeout() {
+    return timeout;
+  }
+
+  /** {@return a description of everything that is left out on purpose} */
+  public List<String> outside() {
+    List<String> outside = new ArrayList<>();
+    outsideTopics.patterns().forEach(name -> outside.add("topic " + name));
+    outsideGroups.patterns().forEach(name -> outside.add("group " + name));
+    outsideSlots.patterns().forEach(name -> outside.add("slot " + name));
+    if (areHiddenGroupsOutside) {
+      outside.add("groups that Kafka's user may not describe");
+    }
+    return outside;
+  }
+
+  private static Group group(JsonNode group, String what) throws BackupException {
+    String reset =
+        object(group, what, "auto.offset.reset", "topics").path("auto.offset.reset").asString("");
+    require(
+        reset.matches("earliest|latest"),
+        what + " needs \"auto.offset.reset\": \"earliest\" or \"latest\"");
+    return new Group(reset.equals("earliest"), names(group, "topics"));
+  }
+
+  /** Checks that {@code node} is missing or an object. Without {@code keys}, any key is allowed. */
+  private static JsonNode object(JsonNode node, String what, String... keys)
+      throws BackupException {
+    require(node.isObject() || node.isMissingNode(), what + " must be a JSON object");
+    for (String key : node.propertyNames()) {
+      require(
+          keys.length == 0 || List.of(keys).contains(key),
+          "%s has the unknown key \"%s\" (known: %s)"
+              .formatted(what, key, String.join(", ", keys)));
+    }
+    return node;
+  }
+
+  private static Names names(JsonNode parent, String key) throws BackupException {
+    JsonNode list = parent.path(key);
+    require(
+        list.isMissingNode() || (list.isArray() && list.valueStream().allMatch(JsonNode::isString)),
+        "\"%s\" must be a list of names or regular expressions".formatted(key));
+    try {
+      return new Names(list.valueStream().map(JsonNode::asString).map(Pattern::compile).toList());
+    } catch (PatternSyntaxException e) {
+      throw BackupException.refused(
+          "\"%s\" in \"%s\" is not a regular expression: %s"
+              .formatted(e.getPattern(), key, e.getDescription()));
+    }
+  }
+
+  private static void require(boolean isValid, String otherwise) throws BackupException {
+    if (!isValid) {
+      throw BackupException.refused(otherwise);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package cutline.backup.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import java.net.URL;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * How to connect to a database, through JDBC or with PostgreSQL's client programs.
+ *
+ * @param name its name in the configuration
+ * @param hosts one or more of {@code host:port}
+ * @param dbname its name on the server
+ * @param settings keys of {@link #VARIABLES}, with their values
+ */
+public record Database(
+    String name, List<String> hosts, String dbname, Map<String, String> settings) {
+
+  /** A name is part of a file's name. */
+  static final Pattern NAME = Pattern.compile("\\w[\\w-]{0,99}");
+
+  private static final String HOST = "(?:[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::\\d{1,5})?";
+  private static final Pattern URL =
+      Pattern.compile(
+          "postgres(?:ql)?://(?:(?<user>[^:@/]+)(?::(?<password>[^@/]*))?@)?"
+              + "(?<hosts>%1$s(?:,%1$s)*)/(?<dbname>[^?@]+)(?:\\?(?<query>.+))?".formatted(HOST));
+
+  /** The driver's settings, and the environment variables that mean the same. */
+  private static final Map<String, String> VARIABLES =
+      Map.of(
+          "user", "PGUSER",
+          "password", "PGPASSWORD",
+          "options", "PGOPTIONS",
+          "sslmode", "PGSSLMODE",
+          "sslrootcert", "PGSSLROOTCERT",
+          "sslcert", "PGSSLCERT",
+          "sslkey", "PGSSLKEY",
+          "ApplicationName", "PGAPPNAME");
+
+  public static Database parse(String name, String url) throws BackupException {
+    Matcher parts = URL.matcher(url);
+    if (!parts.matches() || url.matches(".*%(?!\\p{XDigit}{2}).*")) {
+      throw BackupException.refused(
+          "database %s needs a \"url\" like postgresql://USER@HOST:5432/DATABASE".formatted(name));
+    }
+    Map<String, String> settings = new HashMap<>();
+    VARIABLES.forEach(
+        (key, variable) -> settings.computeIfAbsent(key, _ -> System.getenv(variable)));
+    for (String key : List.of("user", "password")) {
+      if (parts.group(key) != null) {
+        settings.put(key, decoded(parts.group(key)));
+      }
+    }
+    if (parts.group("query") != null) {
+      for (String parameter : parts.group("query").split("&", -1)) {
+        String[] pair = parameter.split("=", 2);
+        if (pair.length < 2 || !VARIABLES.containsKey(pair[0])) {
+          throw BackupException.refused(
+              "the url of database %s may only set sslmode, sslrootcert, sslcert, sslkey and options"
+                  .formatted(name));
+        }
+        settings.put(pair[0], decoded(pair[1]));
+      }
+    }
+    List<String> hosts =
+        Stream.of(parts.group("hosts").split(",", -1))
+            .map(host -> host.matches(".*:\\d+") ? host : host + ":5432")
+            .toList();
+    return new Database(name, hosts, decoded(parts.group("dbname")), settings).as("cutline");
+  }
+
+  private static String decoded(String text) {
+    return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
+  }
+
+  /** Returns this database with another {@code application_name} for its connections. */
+  public Database as(String application) {
+    Map<String, String> changed = new HashMap<>(settings);
+    changed.put("ApplicationName", application);
+    return new Database(name, hosts, dbname, changed);
+  }
+
+  /** Returns the database to connect to when creating this one. */
+  public Database maintenance() {
+    return new Database(name, hosts, "postgres", settings);
+  }
+
+  public String address() {
+    return String.join(",", hosts) + "/" + URLEncoder.encode(dbname, UTF_8);
+  }
+
+  /**
+   * Returns the settings for client programs. On a command line, anyone could read the password.
+   */
+  public Map<String, String> environment() {
+    Map<String, String> variables = new TreeMap<>();
+    settings.forEach((key, value) -> variables.put(requireNonNull(VARIABLES.get(key)), value));
+    for (String host : hosts) {
+      int colon = host.lastIndexOf(':');
+      variables.merge(
+          "PGHOST", host.substring(0, colon).replaceAll("[\\[\\]]", ""), "%s,%s"::formatted);
+      variables.merge("PGPORT", host.substring(colon + 1), "%s,%s"::formatted);
+    }
+    variables.put("PGDATABASE", dbname);
+    variables.put("PGTARGETSESSIONATTRS", "primary");
+    return variables;
+  }
+
+  public BackupException refused(String why) {
+    return BackupException.refused(this + " " + why);
+  }
+
+  /** Leaves out the settings, which may include a password. */
+  @Override
+  public String toString() {
+    return "database " + name;
+  }
+}

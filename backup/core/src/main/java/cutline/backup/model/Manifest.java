@@ -1,0 +1,313 @@
+package cutline.backup.model;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import cutline.backup.text.Words;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * What a backup covers. This is the content of {@code manifest.json}.
+ *
+ * @param schema always {@code cutline.backup/1}
+ * @param id the time of the cut in UTC, as in {@code 20270131T020000.123Z}
+ * @param status always {@code COMPLETE}, because a failed backup leaves no manifest
+ * @param durationMicros how long the backup took
+ * @param databases by their names in the configuration
+ * @param topics by name; empty without Kafka
+ * @param inFlight the number of saved records
+ * @param outside what the configuration declares to be outside the backup
+ * @param files the SHA-256 of each other file in the backup
+ */
+public record Manifest(
+    String schema,
+    String id,
+    String status,
+    long durationMicros,
+    Map<String, Database> databases,
+    Map<String, Topic> topics,
+    long inFlight,
+    List<String> outside,
+    Map<String, String> files) {
+
+  /** The name and version of the format. */
+  public static final String SCHEMA = "cutline.backup/1";
+
+  /** The name of the manifest's own file. */
+  public static final String FILE = "manifest.json";
+
+  /** The name of the file with the records from Kafka. */
+  public static final String RECORDS_FILE = "records.ndjson.gz";
+
+  private static final DateTimeFormatter ID =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSSX", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /** Rejects missing parts, and files that don't belong to them. */
+  public Manifest {
+    var _ = ID.parse(id, Instant::from);
+    databases = sorted(databases);
+    topics = sorted(topics);
+    outside = List.copyOf(outside);
+    files = sorted(files);
+    Set<String> expected = new HashSet<>(topics.isEmpty() ? Set.of() : Set.of(RECORDS_FILE));
+    databases.forEach((name, database) -> {
+      require(cutline.backup.model.Database.NAME.matcher(name).matches());
+      if (database.debezium() != null) {
+        expected.add(outboxFile(name));
+      }
+      if (database.dump() != null) {
+        expected.add(dumpFile(name));
+      }
+    });
+    require(SCHEMA.equals(schema) && !databases.isEmpty() && files.keySet().equals(expected));
+  }
+
+  /**
+   * A saved database.
+   *
+   * @param origin its address, its server's system identifier and its oid, separated by blanks
+   * @param version PostgreSQL's major version
+   * @param dump {@code null} with {@link Pin#LSN}
+   * @param recovery {@code null} with {@link Pin#DUMP}
+   * @param debezium {@code null} if it has no Debezium outbox
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Database(
+      String origin,
+      int version,
+      @Nullable Dump dump,
+      @Nullable LogPosition recovery,
+      @Nullable Outbox debezium) {
+    /** Requires either a dump or a log position. */
+    public Database {
+      require(origin != null && (dump == null) != (recovery == null));
+    }
+  }
+
+  /**
+   * What the file {@code NAME.dump} needs from the server that restores it.
+   *
+   * @param roles for each role that the dump mentions, the SQL statements that create it
+   * @param owners the roles that own the database or something in it
+   * @param extensions the names of its extensions
+   * @param tablespaces the names of its tablespaces, apart from the built-in ones
+   */
+  public record Dump(
+      Map<String, List<String>> roles,
+      List<String> owners,
+      List<String> extensions,
+      List<String> tablespaces) {
+    /** Copies the collections. */
+    public Dump {
+      roles = sorted(roles);
+      owners = List.copyOf(owners);
+      extensions = List.copyOf(extensions);
+      tablespaces = List.copyOf(tablespaces);
+    }
+  }
+
+  /**
+   * The position to which a server must be recovered.
+   *
+   * @param system the server's system identifier
+   * @param timeline the timeline of {@code lsn}
+   * @param lsn the start of the first log record after the cut
+   */
+  public record LogPosition(String system, int timeline, String lsn) {
+    /** Checks the values, because people paste them into commands. */
+    public LogPosition {
+      require(system.matches("-?\\d+") && lsn.matches("\\p{XDigit}{1,8}/\\p{XDigit}{1,8}"));
+    }
+
+    /** {@return the lines for {@code postgresql.conf}} */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public String postgresql() {
+      return """
+      recovery_target_lsn = '%s'
+      recovery_target_inclusive = off
+      recovery_target_timeline = '%s'
+      recovery_target_action = 'promote'
+      """
+          .formatted(lsn, timeline);
+    }
+
+    /** {@return the options for {@code pgbackrest restore}} */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public String pgbackrest() {
+      return "--type=lsn --target=%s --target-exclusive --target-timeline=%s --target-action=promote"
+          .formatted(lsn, timeline);
+    }
+  }
+
+  /**
+   * An outbox that Debezium publishes. Its events in flight are in {@code NAME.outbox.ndjson.gz}.
+   *
+   * @param table as in {@code public.outbox}, without quotes
+   * @param slot the connector's {@code slot.name}
+   * @param publication the connector's {@code publication.name}
+   */
+  public record Outbox(String table, String slot, String publication) {
+    /** Requires all three names. */
+    public Outbox {
+      require(table != null && slot != null && publication != null);
+    }
+  }
+
+  /**
+   * A saved topic.
+   *
+   * @param id Kafka's id of the topic
+   * @param replicas its replication factor
+   * @param whole whether finished records were saved, too, because they are state
+   * @param settings its own settings, and the broker's limits on its records
+   * @param partitions in order, starting with partition 0
+   */
+  public record Topic(
+      String id,
+      int replicas,
+      boolean whole,
+      Map<String, String> settings,
+      List<Partition> partitions) {
+    /** Copies the collections. */
+    public Topic {
+      settings = sorted(settings);
+      partitions = List.copyOf(partitions);
+      require(id != null && !partitions.isEmpty());
+    }
+
+    public Set<String> groups() {
+      return partitions.getFirst().groups().keySet();
+    }
+  }
+
+  /**
+   * A partition at the cut.
+   *
+   * @param from the first saved offset
+   * @param end the offset of the first record after the cut
+   * @param groups for each group, the offset of the next record that it has to read
+   */
+  public record Partition(long from, long end, Map<String, Long> groups) {
+    /** Copies the map. */
+    public Partition {
+      groups = sorted(groups);
+    }
+  }
+
+  public static Manifest of(
+      Instant at,
+      Duration duration,
+      Map<String, Database> databases,
+      Map<String, Topic> topics,
+      long inFlight,
+      List<String> outside,
+      Map<String, String> files) {
+    return new Manifest(
+        SCHEMA,
+        ID.format(at),
+        "COMPLETE",
+        duration.toNanos() / 1_000,
+        databases,
+        topics,
+        inFlight,
+        outside,
+        files);
+  }
+
+  /** {@return the time of the cut, by the clock of the machine that took the backup} */
+  public Instant time() {
+    return ID.parse(id, Instant::from);
+  }
+
+  /** {@return how the databases were saved} */
+  public Pin pin() {
+    return databases.values().iterator().next().dump() == null ? Pin.LSN : Pin.DUMP;
+  }
+
+  /** {@return the consumer groups whose positions were saved} */
+  public SortedSet<String> groups() {
+    return topics.values().stream()
+        .flatMap(topic -> topic.groups().stream())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** {@return a few lines that tell people what the backup covers} */
+  public List<String> coverage() {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "databases  %s (%s)"
+            .formatted(
+                names(databases.keySet()),
+                pin() == Pin.DUMP ? "dumps" : "log positions; the data is in your own archive"));
+    if (topics.isEmpty()) {
+      lines.add("topics     none");
+    } else {
+      List<String> whole =
+          topics.entrySet().stream()
+              .filter(each -> each.getValue().whole())
+              .map(Map.Entry::getKey)
+              .toList();
+      lines.add(
+          "topics     %s (%s saved: those that some group hadn't finished%s)"
+              .formatted(
+                  names(topics.keySet()),
+                  Words.count(inFlight, "record"),
+                  whole.isEmpty() ? "" : ", and all of " + names(whole)));
+      lines.add("groups     " + names(groups()));
+    }
+    databases.forEach((name, database) -> {
+      if (database.debezium() instanceof Outbox outbox) {
+        lines.add(
+            "outbox     %s in %s (the events that Debezium hadn't confirmed)"
+                .formatted(outbox.table(), name));
+      }
+    });
+    if (!outside.isEmpty()) {
+      lines.add("left out   " + names(outside));
+    }
+    return lines;
+  }
+
+  /** {@return the manifest as a single line of JSON} */
+  public String json() {
+    return JsonMapper.shared().writeValueAsString(this);
+  }
+
+  public static String outboxFile(String database) {
+    return database + ".outbox.ndjson.gz";
+  }
+
+  public static String dumpFile(String database) {
+    return database + ".dump";
+  }
+
+  private static String names(Collection<String> names) {
+    return names.isEmpty() ? "none" : String.join(", ", names);
+  }
+
+  private static <T> Map<String, T> sorted(Map<String, T> map) {
+    return Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(map)));
+  }
+
+  private static void require(boolean isValid) {
+    if (!isValid) {
+      throw new IllegalArgumentException("not a valid " + SCHEMA + " manifest");
+    }
+  }
+}

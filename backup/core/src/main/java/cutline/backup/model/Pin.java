@@ -1,0 +1,17 @@
+package cutline.backup.model;
+
+import java.util.Locale;
+
+/** How a backup saves the databases. */
+public enum Pin {
+  /** Dumps each database with {@code pg_dump}. */
+  DUMP,
+  /** Only notes a position in each database's archived log ({@code recovery_target_lsn}). */
+  LSN;
+
+  /** Returns the name that manifests and commands use. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
