@@ -16,4 +16,6 @@ module cutline.backup {
       tools.jackson.databind;
   opens cutline.backup.model to
       tools.jackson.databind;
+  opens cutline.backup.postgres to
+      tools.jackson.databind;
 }

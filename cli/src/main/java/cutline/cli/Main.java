@@ -242,6 +242,8 @@ public final class Main implements Runnable {
     if (exitCode == ExitCode.BUG) {
       command.getErr().println(name + ": this is a bug in Cutline, please report it:");
       e.printStackTrace(command.getErr());
+    } else if (e instanceof BackupException failure) {
+      BackupCommand.printReasons(failure, command);
     } else {
       command.getErr().println(Untrusted.line(name + ": " + e.getMessage()));
     }

@@ -179,7 +179,7 @@ public record Backup(Path directory) {
     for (var each : manifest.files().entrySet()) {
       String name = each.getKey();
       try {
-        if (!Files.isRegularFile(files().file(name))) {
+        if (Files.notExists(files().file(name))) {
           throw files().damaged(name, "is missing");
         } else if (!files().digest(name).equals(each.getValue())) {
           throw files().damaged(name, "was changed or damaged");
@@ -201,14 +201,16 @@ public record Backup(Path directory) {
    * @param trust whose backups to accept
    * @param progress receives a sentence for each step and for anything left to do, from several
    *     threads
+   * @return the known ways in which the result differs from the backup, such as a dump that was
+   *     loaded by hand; one line each
    * @throws BackupException if the backup is damaged, a target is refused, or a server fails
    * @throws InterruptedException if this thread is interrupted
    */
-  public void restore(Configuration target, Trust trust, Consumer<String> progress)
+  public List<String> restore(Configuration target, Trust trust, Consumer<String> progress)
       throws BackupException, InterruptedException {
     Kafka kafka = new Kafka(target);
     try (kafka) {
-      new RestoreRun(new RestoreJob(files(), verify(trust), target, progress)).run(kafka);
+      return new RestoreRun(new RestoreJob(files(), verify(trust), target, progress)).run(kafka);
     } catch (IOException e) {
       throw BackupException.ofFile(directory + " can't be restored", e);
     } catch (JacksonException e) {

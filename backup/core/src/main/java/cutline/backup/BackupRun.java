@@ -1,7 +1,5 @@
 package cutline.backup;
 
-import static java.util.Objects.requireNonNull;
-
 import cutline.backup.concurrent.Parallel;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.Survey;
@@ -11,7 +9,6 @@ import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.KafkaSurvey;
 import cutline.backup.kafka.RecordFile;
 import cutline.backup.model.BackupException;
-import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
@@ -19,15 +16,17 @@ import cutline.backup.model.Pin;
 import cutline.backup.postgres.ArchivedLog;
 import cutline.backup.postgres.DatabaseSurvey;
 import cutline.backup.text.Words;
-import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +44,7 @@ final class BackupRun {
   private final Consumer<String> progress;
   private final Map<String, DatabaseDump> dumps = new ConcurrentHashMap<>();
   private final Map<String, Manifest.Database> databases = new ConcurrentHashMap<>();
+  private final Set<String> leftOut = new ConcurrentSkipListSet<>();
   private final Map<String, String> files = new ConcurrentHashMap<>();
   private volatile long inFlight;
 
@@ -62,7 +62,11 @@ final class BackupRun {
       if (pin == Pin.DUMP) {
         Parallel.each(
             survey.databases(),
-            each -> dumps.put(each.database().name(), DatabaseDump.prepare(each.database())));
+            each ->
+                dumps.put(
+                    each.database().name(),
+                    DatabaseDump.prepare(
+                        each.database(), configuration.dumpOptions(each.database().name()))));
       }
       progress.accept("Looking for a cut ...");
       String found = cut.findAndSaveOutboxes(configuration.timeout(), backup);
@@ -76,7 +80,7 @@ final class BackupRun {
           databases,
           topics,
           inFlight,
-          configuration.outside(),
+          Stream.concat(configuration.outside().stream(), leftOut.stream()).toList(),
           files);
     } catch (BackupException e) {
       throw explained(e);
@@ -90,8 +94,9 @@ final class BackupRun {
   private BackupException explained(BackupException e) {
     dumps.values().forEach(dump -> dump.locks().close());
     for (DatabaseDump dump : dumps.values()) {
-      if (dump.locks().watch().reason() instanceof String reason) {
-        return new BackupException(Kind.CHANGED, dump.database() + ": " + reason, e);
+      String reason = dump.locks().watch().reason();
+      if (reason != null) {
+        return DatabaseDump.disturbed(dump.database() + ": " + reason);
       }
     }
     return e;
@@ -108,11 +113,7 @@ final class BackupRun {
       long seconds = PROGRESS_INTERVAL.toSeconds();
       var _ =
           timer.scheduleWithFixedDelay(
-              () ->
-                  progress.accept(
-                      "Saved %s so far ..."
-                          .formatted(
-                              size(requireNonNull(backup.directory().toFile().listFiles())))),
+              () -> progress.accept("Saved %s so far ...".formatted(size(backup.directory()))),
               seconds,
               seconds,
               TimeUnit.SECONDS);
@@ -137,11 +138,11 @@ final class BackupRun {
           new Manifest.Database(
               survey.origin(),
               survey.version(),
-              dump.save(snapshot, backup.file(file)),
+              dump.save(snapshot, backup.file(file), leftOut::add),
               null,
               survey.outbox()));
       files.put(file, backup.digest(file));
-      progress.accept("Dumped %s (%s).".formatted(database, size(backup.file(file).toFile())));
+      progress.accept("Dumped %s (%s).".formatted(database, size(backup.file(file))));
     } else {
       Manifest.LogPosition position =
           ArchivedLog.await(cut.database(name).session(), cut.lsn(name));
@@ -162,8 +163,8 @@ final class BackupRun {
     progress.accept("Copied %s from Kafka.".formatted(Words.count(inFlight, "record")));
   }
 
-  private static String size(File... files) {
-    long bytes = Stream.of(files).mapToLong(File::length).sum();
+  private static String size(Path path) {
+    long bytes = BackupFiles.size(path);
     return bytes < 1e6
         ? Math.ceilDiv(bytes, 1_000) + " kB"
         : String.format(Locale.ROOT, "%,.1f MB", bytes / 1e6);

@@ -99,7 +99,7 @@ class DatabaseRulesTest {
           ALTER TABLE sale ADD tx bigint DEFAULT txid_current()             | use --pin lsn
           ALTER TABLE sale ADD tx text DEFAULT pg_current_xact_id()::text   | use --pin lsn
           ALTER TABLE sale ENABLE ROW LEVEL SECURITY                        | ALTER ROLE backup BYPASSRLS
-          SELECT lo_create(7)                                               | lo_compat_privileges
+          SELECT lo_create(7)                                               | GRANT SELECT ON LARGE OBJECT
           """)
   void refusesWhatADumpWouldGetWrong(String sql, String words) throws Exception {
     app.sql(sql);
@@ -241,7 +241,7 @@ class DatabaseRulesTest {
     Backup own = app.take();
     sql(postgres().url(app.name, SUPERUSER), "CREATE TABLE secret ()");
     assertThatThrownBy(() -> app.take().restore(target, Trust.SIGNED, _ -> {}))
-        .hasMessageContaining("objects that belong to postgres");
+        .hasMessageContaining("load TABLE public secret postgres");
     own.restore(target, Trust.SIGNED, _ -> {});
     assertThat(app.sqlInCopy("TABLE sale")).containsExactly("1");
   }
@@ -249,9 +249,10 @@ class DatabaseRulesTest {
   @Test
   void aDamagedBackupChangesNothing() throws Exception {
     Backup backup = app.take();
-    Files.writeString(backup.directory().resolve("shop.dump"), "x", StandardOpenOption.APPEND);
+    Files.writeString(
+        backup.directory().resolve("shop.dump/toc.dat"), "x", StandardOpenOption.APPEND);
     app.assertRestoreRefused(backup, "shop.dump was changed or damaged");
-    Files.delete(backup.directory().resolve("shop.dump"));
+    Files.move(backup.directory().resolve("shop.dump"), app.directory.resolve("moved"));
     app.assertRestoreRefused(backup, "shop.dump is missing");
   }
 

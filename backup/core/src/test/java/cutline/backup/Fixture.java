@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
+import cutline.backup.model.DumpOptions;
 import cutline.backup.model.Pin;
 import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.Session;
@@ -179,6 +180,10 @@ final class Fixture {
             .map(each -> "'%s': {'url': '%s'}".formatted(each.getKey(), each.getValue()))
             .collect(Collectors.joining(","));
     return "{'databases': {%s}%s}".formatted(databases, extra).replace('\'', '"');
+  }
+
+  static DumpOptions defaults() throws BackupException {
+    return configuration("postgresql://host/shop").dumpOptions("shop");
   }
 
   static Configuration configuration(String url) throws BackupException {

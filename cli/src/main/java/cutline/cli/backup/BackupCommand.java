@@ -15,6 +15,7 @@ import cutline.cli.command.Platform;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,6 +71,13 @@ public final class BackupCommand implements Runnable {
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  /** Doesn't shorten the reasons, because each ends with its remedy. */
+  public static void printReasons(BackupException e, CommandLine command) {
+    String name = command.getCommandSpec().qualifiedName();
+    e.reasons()
+        .forEach(reason -> command.getErr().println(name + ": " + BackupOutput.printable(reason)));
   }
 
   public static int exitCode(BackupException e) {
@@ -166,6 +174,8 @@ public final class BackupCommand implements Runnable {
         "✓ The files in %s match their checksums%s. They cover:"
             .formatted(saved.directory, saved.unsigned ? "" : " and your signature"),
         new Backup(saved.directory).verify(saved.trust()));
+    out.remark(
+        "Only the files were checked. To learn whether they can be restored, see docs/backup/rehearsals.md.");
   }
 
   @Command(
@@ -186,10 +196,12 @@ public final class BackupCommand implements Runnable {
       throws Exception {
     Platform.requireUnix();
     Backup backup = new Backup(saved.directory);
-    backup.restore(Configuration.read(config), saved.trust(), out::progress);
+    List<String> differences =
+        backup.restore(Configuration.read(config), saved.trust(), out::progress);
     out.print(
         "✓ Restored %s. Continue with step 6 of docs/backup/runbook.md.".formatted(saved.directory),
         backup.manifest());
+    differences.forEach(difference -> out.remark("  but        " + difference));
   }
 
   @Command(

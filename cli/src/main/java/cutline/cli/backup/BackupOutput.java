@@ -33,6 +33,15 @@ final class BackupOutput {
     }
   }
 
+  /** Adds a line to the result. With JSON, it goes to standard error. */
+  void remark(String text) {
+    if (json) {
+      progress(text);
+    } else {
+      line(text);
+    }
+  }
+
   void printAborted(BackupException e) {
     if (json) {
       spec.commandLine()
@@ -74,7 +83,7 @@ final class BackupOutput {
   }
 
   /** Names come from servers and files, so they could contain a terminal's control characters. */
-  private static String printable(String text) {
+  static String printable(String text) {
     return text.replaceAll("\\p{Cc}", " ");
   }
 

@@ -5,18 +5,18 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /** Runs one step on several servers at once. */
 public final class Parallel {
 
+  /** Threads are reused, because starting them would lengthen each attempt to find a cut. */
   private static final ExecutorService THREADS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("cutline-backup").factory());
 
@@ -29,19 +29,17 @@ public final class Parallel {
   /** Returns when no step is running. The first failure interrupts the others, and is thrown. */
   public static <T> void each(Collection<? extends T> items, Step<T> step)
       throws BackupException, IOException, InterruptedException {
-    CompletionService<T> completions = new ExecutorCompletionService<>(THREADS);
+    // A canceled step counts as done at once, but its run lasts until its thread has left it.
+    List<CompletableFuture<Void>> runs = new ArrayList<>();
+    CompletionService<T> completions =
+        new ExecutorCompletionService<>(
+            task -> runs.add(CompletableFuture.runAsync(task, THREADS)));
     List<Future<T>> steps = new ArrayList<>();
-    ReadWriteLock running = new ReentrantReadWriteLock();
     for (T item : items) {
       steps.add(
           completions.submit(() -> {
-            running.readLock().lockInterruptibly();
-            try {
-              step.run(item);
-              return item;
-            } finally {
-              running.readLock().unlock();
-            }
+            step.run(item);
+            return item;
           }));
     }
     try {
@@ -57,7 +55,7 @@ public final class Parallel {
       }
     } finally {
       steps.forEach(each -> each.cancel(true));
-      running.writeLock().lock(); // Canceling a step doesn't wait for it to end.
+      runs.forEach(CompletableFuture::join);
     }
   }
 }

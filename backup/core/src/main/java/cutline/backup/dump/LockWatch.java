@@ -32,36 +32,35 @@ public final class LockWatch implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final String GAVE_WAY = "CL001";
 
-  /** The second timeout exists only in PostgreSQL 17 and later. */
-  private static final String NO_TIMEOUTS =
-      "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('statement_timeout', 'transaction_timeout')";
-
   /** Runs as long as another of this program's connections is in a transaction. */
   private static final String WATCH =
       """
       SET LOCAL ROLE NONE; -- Only the role that has logged in may end its sessions.
       DO $$ -- lock watch
       DECLARE
-        own text := current_setting('application_name');
+        own integer[];
         blockers integer[];
         waiting text;
         waits integer := 0;
       BEGIN
-        WHILE EXISTS (SELECT FROM pg_stat_activity WHERE application_name = own AND datname = current_database()
-            AND state <> 'idle' AND pid <> pg_backend_pid() AND query NOT LIKE '%-- lock watch%') LOOP
-          blockers := ARRAY(SELECT pid FROM pg_stat_activity WHERE application_name = own);
+        LOOP
+          own := ARRAY(SELECT pid FROM pg_stat_activity
+            WHERE application_name = current_setting('application_name') AND usename = session_user
+              AND datname = current_database() AND pid <> pg_backend_pid());
+          EXIT WHEN NOT EXISTS (SELECT FROM pg_stat_activity
+            WHERE pid = ANY (own) AND state <> 'idle' AND query !~ '^[^"]*-- lock watch');
           -- Statements may also wait for CREATE INDEX CONCURRENTLY, which waits for the dump.
-          blockers := blockers || ARRAY(SELECT pid FROM pg_locks WHERE NOT granted AND pg_blocking_pids(pid) && blockers);
-          SELECT concat(CASE WHEN a.query = '' OR a.query LIKE '<insufficient%'
-              THEN 'a statement on ' || relation::regclass ELSE left(a.query, 100) END, ' by ', a.usename)
-            INTO waiting FROM pg_locks JOIN pg_stat_activity a USING (pid)
+          blockers := own || pg_backend_pid();
+          blockers := blockers
+            || ARRAY(SELECT pid FROM pg_locks WHERE NOT granted AND pg_blocking_pids(pid) && blockers);
+          SELECT concat('a statement on ', relation::regclass, ' by ', a.usename) INTO waiting
+            FROM pg_locks JOIN pg_stat_activity a USING (pid)
             WHERE NOT granted AND locktype = 'relation' AND a.datname = current_database()
               AND pg_blocking_pids(pg_locks.pid) && blockers;
           waits := CASE WHEN FOUND THEN waits + 1 ELSE 0 END;
           IF waits > 20 THEN
-            PERFORM pg_terminate_backend(pid) FROM pg_stat_activity
-              WHERE application_name = own AND datname = current_database() AND pid <> pg_backend_pid();
-            RAISE 'the dump gave way to a statement that was waiting for it: %', waiting USING ERRCODE = 'CL001';
+            PERFORM pg_terminate_backend(pid) FROM unnest(own) pid;
+            RAISE 'the dump gave way to %', waiting USING ERRCODE = 'CL001';
           END IF;
           PERFORM pg_sleep(0.25), pg_stat_clear_snapshot();
         END LOOP;
@@ -81,7 +80,7 @@ public final class LockWatch implements AutoCloseable {
   private void run(Database database, Connection first) {
     for (Connection next = first; !reason.isDone(); next = null) {
       try {
-        watch(next == null ? Connections.open(database) : next);
+        watch(next == null ? Connections.openSafely(database) : next);
         reason.complete(null);
       } catch (SQLException e) {
         if (isInterrupted(e)) {
@@ -99,7 +98,7 @@ public final class LockWatch implements AutoCloseable {
     try (connection;
         Statement statement = connection.createStatement()) {
       connection.setNetworkTimeout(Runnable::run, 0);
-      statement.execute(NO_TIMEOUTS);
+
       connection.setAutoCommit(false);
       statement.setQueryTimeout(0);
       running = statement;

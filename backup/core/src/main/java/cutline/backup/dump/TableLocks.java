@@ -2,6 +2,8 @@ package cutline.backup.dump;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
+import cutline.backup.model.Outside;
+import cutline.backup.postgres.Scope;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 
@@ -9,26 +11,26 @@ import cutline.backup.postgres.Sql;
  * Locks all tables in a database, so that none can be truncated or rewritten before a dump has
  * started. Otherwise, a table that had rows at the time of the cut could be empty in the dump.
  */
-public record TableLocks(Session session, LockWatch watch) implements AutoCloseable {
+public record TableLocks(Session session, Outside outside, LockWatch watch)
+    implements AutoCloseable {
 
   private static final String LOCK_STATEMENT =
       """
-      SELECT 'LOCK TABLE ' || string_agg(oid::regclass::text, ', ') || ' IN ACCESS SHARE MODE'
+      SELECT 'LOCK TABLE ' || string_agg('ONLY ' || oid::regclass, ', ') || ' IN ACCESS SHARE MODE'
       FROM %s WHERE relkind IN ('r', 'p')
-      """
-          .formatted(Sql.RELATIONS);
+      """;
 
   /** Call this before the cut. */
-  public static TableLocks take(Database database) throws BackupException {
+  public static TableLocks take(Database database, Outside outside) throws BackupException {
     Session session = Session.open(database);
     LockWatch watch = null;
     try {
       // Look for tables first, because the transaction must not have a snapshot yet.
-      String lock = session.findText(LOCK_STATEMENT).orElse("");
+      String lock = lockStatement(session, outside);
       session.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = '5s'");
       watch = new LockWatch(database);
       session.execute(lock);
-      return new TableLocks(session, watch);
+      return new TableLocks(session, outside, watch);
     } catch (BackupException e) {
       session.close();
       if (watch != null) {
@@ -46,8 +48,14 @@ public record TableLocks(Session session, LockWatch watch) implements AutoClosea
    */
   public String use(String snapshot) throws BackupException {
     session.execute("SET TRANSACTION SNAPSHOT " + Sql.literal(snapshot));
-    session.execute(session.findText(LOCK_STATEMENT).orElse(""));
+    session.execute(lockStatement(session, outside));
     return session.text("SELECT pg_export_snapshot()");
+  }
+
+  private static String lockStatement(Session session, Outside outside) throws BackupException {
+    return session
+        .findText(LOCK_STATEMENT.formatted(Scope.read(session, outside).relations()))
+        .orElse("");
   }
 
   @Override

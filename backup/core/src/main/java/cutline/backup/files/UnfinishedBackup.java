@@ -84,7 +84,11 @@ public final class UnfinishedBackup implements AutoCloseable {
       throws BackupException, IOException {
     sync(Files.writeString(path.resolve(Manifest.FILE), key.sign(manifest.json()) + "\n"));
     for (String file : manifest.files().keySet()) {
-      sync(path.resolve(file));
+      try (Stream<Path> parts = Files.walk(path.resolve(file))) {
+        for (Path part : parts.toList()) {
+          sync(part);
+        }
+      }
     }
     sync(path);
     Path finished =

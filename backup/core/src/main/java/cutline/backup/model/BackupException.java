@@ -6,6 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if a backup can't be taken, read or restored. The message says why, and what to do. */
@@ -30,20 +31,65 @@ public final class BackupException extends Exception {
   /** The cause of this failure. */
   private final Kind kind;
 
+  /** Each failure, if this stands for several. */
+  private final String[] reasons;
+
+  /**
+   * Creates a failure.
+   *
+   * @param kind its cause
+   * @param message what is wrong, and what to do
+   */
   public BackupException(Kind kind, String message) {
     this(kind, message, null);
   }
 
+  /**
+   * Creates a failure that another has caused.
+   *
+   * @param kind its cause
+   * @param message what is wrong, and what to do
+   * @param cause the underlying error, if any
+   */
   public BackupException(Kind kind, String message, @Nullable Throwable cause) {
-    super(message.replaceAll("\\s*\\R\\s*", " "), cause);
-    this.kind = kind;
+    this(kind, List.of(message.replaceAll("\\s*\\R\\s*", " ")), cause);
   }
 
+  private BackupException(Kind kind, List<String> reasons, @Nullable Throwable cause) {
+    super(String.join("\n", reasons), cause);
+    this.kind = kind;
+    this.reasons = reasons.toArray(String[]::new);
+  }
+
+  /**
+   * Throws several failures as one, which has the kind of the first.
+   *
+   * @param failures may be empty
+   * @throws BackupException unless there are none
+   */
+  public static void throwAll(List<BackupException> failures) throws BackupException {
+    if (!failures.isEmpty()) {
+      List<String> reasons =
+          failures.stream().flatMap(each -> each.reasons().stream()).distinct().toList();
+      throw new BackupException(failures.getFirst().kind, reasons, failures.getFirst().getCause());
+    }
+  }
+
+  /**
+   * {@return a failure of the kind {@link Kind#REFUSED}}
+   *
+   * @param message what is wrong, and what to do
+   */
   public static BackupException refused(String message) {
     return new BackupException(Kind.REFUSED, message);
   }
 
-  /** Adds the reason for a file error to {@code what}, such as "x can't be read". */
+  /**
+   * {@return a failure that explains a file error}
+   *
+   * @param what the start of the message, such as "x can't be read"
+   * @param e the error
+   */
   public static BackupException ofFile(String what, IOException e) {
     String reason =
         switch (e) {
@@ -60,5 +106,10 @@ public final class BackupException extends Exception {
   /** {@return the cause of this failure} */
   public Kind kind() {
     return kind;
+  }
+
+  /** {@return the lines of the message, one for each thing that is wrong} */
+  public List<String> reasons() {
+    return List.of(reasons);
   }
 }

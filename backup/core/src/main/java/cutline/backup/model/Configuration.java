@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -39,6 +40,7 @@ public final class Configuration {
   public record Group(boolean startsAtEarliest, Names topics) {}
 
   private final SortedMap<String, Database> databases = new TreeMap<>();
+  private final Map<String, DumpOptions> dumpOptions = new TreeMap<>();
   private final Map<String, String> kafka = new TreeMap<>();
   private final Map<String, Group> groups = new TreeMap<>();
   private final Map<String, Manifest.Outbox> outboxes = new TreeMap<>();
@@ -112,13 +114,27 @@ public final class Configuration {
           name,
           Database.parse(
               name,
-              object(each.getValue(), "database " + name, "url", "debezium")
+              object(
+                      each.getValue(),
+                      "database " + name,
+                      "url",
+                      "debezium",
+                      "outside",
+                      "jobs",
+                      "skip",
+                      "accept",
+                      "searchPath",
+                      "loadedByHand")
                   .path("url")
                   .asString("")));
+      dumpOptions.put(name, DumpOptions.parse(each.getValue()));
       if (each.getValue().get("debezium") instanceof JsonNode debezium) {
         outboxes.put(name, outbox(debezium, "\"debezium\" in database " + name));
       }
     }
+    require(
+        !root.path("outside").has("schemas") && !root.path("outside").has("tables"),
+        "schemas and tables belong to one database: put their \"outside\" beside its \"url\"");
     require(!databases.isEmpty(), "\"databases\" must list at least one database");
 
     for (var each : object(root.path("kafka"), "\"kafka\"").properties()) {
@@ -167,6 +183,15 @@ public final class Configuration {
   /** {@return the databases, by their names} */
   public Map<String, Database> databases() {
     return Collections.unmodifiableMap(databases);
+  }
+
+  /**
+   * {@return how to take and load a dump}
+   *
+   * @param database one of the names in {@link #databases}
+   */
+  public DumpOptions dumpOptions(String database) {
+    return Objects.requireNonNull(dumpOptions.get(database));
   }
 
   /** {@return the settings of Kafka's clients; empty without Kafka} */
@@ -241,8 +266,7 @@ public final class Configuration {
   }
 
   /** Checks that {@code node} is missing or an object. Without {@code keys}, any key is allowed. */
-  private static JsonNode object(JsonNode node, String what, String... keys)
-      throws BackupException {
+  static JsonNode object(JsonNode node, String what, String... keys) throws BackupException {
     require(node.isObject() || node.isMissingNode(), what + " must be a JSON object");
     for (String key : node.propertyNames()) {
       require(
@@ -253,7 +277,7 @@ public final class Configuration {
     return node;
   }
 
-  private static Names names(JsonNode parent, String key) throws BackupException {
+  static Names names(JsonNode parent, String key) throws BackupException {
     JsonNode list = parent.path(key);
     require(
         list.isMissingNode() || (list.isArray() && list.valueStream().allMatch(JsonNode::isString)),
@@ -267,7 +291,7 @@ public final class Configuration {
     }
   }
 
-  private static void require(boolean isValid, String otherwise) throws BackupException {
+  static void require(boolean isValid, String otherwise) throws BackupException {
     if (!isValid) {
       throw BackupException.refused(otherwise);
     }

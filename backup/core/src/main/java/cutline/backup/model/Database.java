@@ -40,6 +40,7 @@ public record Database(
           "user", "PGUSER",
           "password", "PGPASSWORD",
           "options", "PGOPTIONS",
+          "channelBinding", "PGCHANNELBINDING",
           "sslmode", "PGSSLMODE",
           "sslrootcert", "PGSSLROOTCERT",
           "sslcert", "PGSSLCERT",
@@ -62,10 +63,11 @@ public record Database(
     }
     if (parts.group("query") != null) {
       for (String parameter : parts.group("query").split("&", -1)) {
-        String[] pair = parameter.split("=", 2);
+        String[] pair =
+            parameter.replaceFirst("^channel_binding=", "channelBinding=").split("=", 2);
         if (pair.length < 2 || !VARIABLES.containsKey(pair[0])) {
           throw BackupException.refused(
-              "the url of database %s may only set sslmode, sslrootcert, sslcert, sslkey and options"
+              "the url of database %s may only set sslmode, sslrootcert, sslcert, sslkey, channel_binding and options"
                   .formatted(name));
         }
         settings.put(pair[0], decoded(pair[1]));
@@ -89,11 +91,30 @@ public record Database(
     return new Database(name, hosts, dbname, changed);
   }
 
-  /** Returns the database to connect to when creating this one. */
-  public Database maintenance() {
-    return new Database(name, hosts, "postgres", settings);
+  /**
+   * {@return another database on the same server}
+   *
+   * @param other its name there
+   */
+  public Database sibling(String other) {
+    return new Database(name, hosts, other, settings);
   }
 
+  /**
+   * {@return this database with settings that override those of the database and the role} The
+   * user's own {@code options} override these in turn.
+   *
+   * @param options the server's settings, with values that contain no blanks
+   */
+  public Database withOptions(Map<String, String> options) {
+    StringBuilder text = new StringBuilder();
+    new TreeMap<>(options).forEach((key, value) -> text.append("-c %s=%s ".formatted(key, value)));
+    Map<String, String> changed = new HashMap<>(settings);
+    changed.put("options", text + settings.getOrDefault("options", ""));
+    return new Database(name, hosts, dbname, changed);
+  }
+
+  /** {@return its hosts and its name, as in a URL} */
   public String address() {
     return String.join(",", hosts) + "/" + URLEncoder.encode(dbname, UTF_8);
   }

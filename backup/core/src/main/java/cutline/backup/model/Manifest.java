@@ -101,24 +101,27 @@ public record Manifest(
   }
 
   /**
-   * What the file {@code NAME.dump} needs from the server that restores it.
+   * What a restore needs besides the directory {@code NAME.dump}.
    *
-   * @param roles for each role that the dump mentions, the SQL statements that create it
-   * @param owners the roles that own the database or something in it
-   * @param extensions the names of its extensions
-   * @param tablespaces the names of its tablespaces, apart from the built-in ones
+   * @param roles for each role that the dump may mention, the SQL statements that create it
+   * @param firstSuperuser the role that created the server; restored only if it owns something
+   * @param encoding as in {@code UTF8}
+   * @param locale the options of {@code CREATE DATABASE} that choose the database's locale
+   * @param comment the database's comment; {@code null} if it has none
+   * @param outside what the dump leaves out
    */
   public record Dump(
       Map<String, List<String>> roles,
-      List<String> owners,
-      List<String> extensions,
-      List<String> tablespaces) {
-    /** Copies the collections. */
+      String firstSuperuser,
+      String encoding,
+      String locale,
+      @Nullable String comment,
+      Outside outside) {
+    /** Rejects missing parts. */
     public Dump {
       roles = sorted(roles);
-      owners = List.copyOf(owners);
-      extensions = List.copyOf(extensions);
-      tablespaces = List.copyOf(tablespaces);
+      require(firstSuperuser != null && encoding != null && locale != null && outside != null);
+      require(roles.values().stream().noneMatch(List::isEmpty));
     }
   }
 

@@ -6,6 +6,8 @@ import cutline.backup.model.Database;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
 import java.util.Properties;
 
 /** Connects through JDBC, and explains the driver's errors. */
@@ -14,8 +16,45 @@ public final class Connections {
   /** A busy pooler may use the same session a few times by chance. */
   private static final int POOLER_PROBES = 5;
 
+  /**
+   * A database's owner chooses its settings. These override the ones that could make our SQL call
+   * the owner's functions, mean something else, or time out. They apply from the first statement
+   * on.
+   */
+  static final Map<String, String> SAFE_SETTINGS =
+      Map.ofEntries(
+          Map.entry("search_path", "pg_catalog,pg_temp"),
+          Map.entry("standard_conforming_strings", "on"),
+          Map.entry("quote_all_identifiers", "off"),
+          Map.entry("array_nulls", "on"),
+          Map.entry("transform_null_equals", "off"),
+          Map.entry("exit_on_error", "off"),
+          Map.entry("statement_timeout", "0"),
+          Map.entry("lock_timeout", "0"),
+          Map.entry("idle_session_timeout", "0"),
+          Map.entry("idle_in_transaction_session_timeout", "0"));
+
+  /** These are set later, because the first exists only in PostgreSQL 17 and later. */
+  private static final String MORE_SETTINGS =
+      """
+      SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout';
+      SET tcp_keepalives_idle = 20; SET jit = off
+      """;
+
   private Connections() {}
 
+  public static Connection openSafely(Database database) throws SQLException {
+    Connection connection = open(database.withOptions(SAFE_SETTINGS));
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(MORE_SETTINGS);
+      return connection;
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
+  }
+
+  /** Keeps the application's settings, so every name in a query must have its schema. */
   public static Connection open(Database database) throws SQLException {
     Properties properties = new Properties();
     properties.putAll(database.settings());
@@ -47,6 +86,12 @@ public final class Connections {
 
   public static BackupException failed(Database database, SQLException e) {
     String message = database + ": " + e.getMessage();
+    String key = database.settings().get("sslkey");
+    if (key != null && isAboutKey(e)) {
+      String remedy =
+          " (Java reads fewer kinds of keys than psql). Convert it, and name the new file in sslkey: openssl pkcs8 -topk8 -nocrypt -outform DER -in %1$s -out %1$s.der";
+      return new BackupException(Kind.REFUSED, message + remedy.formatted(key), e);
+    }
     return switch (String.valueOf(e.getSQLState())) {
       // A lock timeout, a deadlock or a missing table means that a migration is running.
       case "55P03", "40P01", "42P01" -> new BackupException(Kind.CHANGED, message, e);
@@ -60,5 +105,10 @@ public final class Connections {
               e.getCause() == null ? message : "%s (%s)".formatted(message, database.address()),
               e);
     };
+  }
+
+  private static boolean isAboutKey(SQLException e) {
+    return String.valueOf(e.getMessage())
+        .matches("(?is).*(SSL key|private key|valid client certificate).*");
   }
 }

@@ -18,27 +18,11 @@ public record Session(Database database, Connection connection) implements AutoC
   public static final String SERVER =
       "SELECT system_identifier || ' ' || extract(epoch FROM pg_postmaster_start_time()) FROM pg_control_system()";
 
-  /** Like {@code pg_dump}, ignores the timeouts and the search path meant for the application. */
-  private static final String SETTINGS =
-      """
-      SET search_path = pg_catalog; SET tcp_keepalives_idle = 20;
-      SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('jit', 'statement_timeout',
-        'transaction_timeout', 'idle_session_timeout', 'idle_in_transaction_session_timeout')
-      """;
-
   public static Session open(Database database) throws BackupException {
-    Session session;
     try {
-      session = new Session(database, Connections.open(database));
+      return new Session(database, Connections.openSafely(database));
     } catch (SQLException e) {
       throw Connections.failed(database, e);
-    }
-    try {
-      session.execute(SETTINGS);
-      return session;
-    } catch (BackupException e) {
-      session.close();
-      throw e;
     }
   }
 
@@ -97,6 +81,14 @@ public record Session(Database database, Connection connection) implements AutoC
   /** Returns the server's major version. */
   public int version() throws BackupException {
     return Integer.parseInt(text("SHOW server_version_num")) / 10_000;
+  }
+
+  public String quotedRole() throws BackupException {
+    return text("SELECT quote_ident(current_user)");
+  }
+
+  public boolean isSuperuser() throws BackupException {
+    return is("current_setting('is_superuser')::boolean");
   }
 
   @Override

@@ -1,196 +1,295 @@
 package cutline.backup.restore;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import cutline.backup.debezium.OutboxRestore;
+import cutline.backup.dump.DumpDirectory;
+import cutline.backup.files.BackupFiles;
+import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
+import cutline.backup.model.Database;
+import cutline.backup.model.DumpOptions;
+import cutline.backup.model.Manifest;
+import cutline.backup.model.Outside;
+import cutline.backup.postgres.DatabaseObject;
+import cutline.backup.postgres.Inventory;
 import cutline.backup.postgres.PostgresTool;
+import cutline.backup.postgres.Scope;
+import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import cutline.backup.text.Words;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Turns a dump into SQL with {@code pg_restore}, and runs it with {@code psql}. */
-public record DumpRestore(PostgresTool tool, String database, Path dump) {
+/**
+ * Restores a dump, so that its database is either complete or untouched, whenever we are killed.
+ *
+ * <p>A missing database is loaded in parallel as an {@link UnfinishedDatabase}. An existing one is
+ * loaded in one transaction, because we couldn't undo half a load without deleting from it. Either
+ * way, the {@link RestoreMark} appears together with the data.
+ */
+final class DumpRestore implements AutoCloseable {
 
-  /** The database to connect to when creating other databases. Every new server has it. */
-  static final String MAINTENANCE = "postgres";
+  private final RestoreJob job;
+  private final Session server;
+  private final Database target;
+  private final Manifest.Dump saved;
+  private final Findings findings;
+  private final DumpOptions options;
+  private final Outside outside;
+  private final DumpDirectory dump;
+  private final Inventory inventory;
+  private final Selection selection;
+  private final DatabaseDefinition definition;
+  private @Nullable UnfinishedDatabase unfinished;
+  private boolean isLoaded;
 
-  private static final int BLOCK_SIZE = 8192;
-
-  private static final Pattern ABOUT_DATABASE =
-      Pattern.compile("\\d+; \\d+ \\d+ (DATABASE|DATABASE PROPERTIES|ACL - DATABASE) .*");
-
-  private static final Pattern CREATE_DATABASE =
-      Pattern.compile("^CREATE DATABASE (.*) WITH TEMPLATE.*$", Pattern.MULTILINE);
-
-  /**
-   * Every dump contains this statement, which must not be executed. With an empty search path,
-   * functions that name tables without a schema would fail.
-   */
-  private static final String EMPTY_SEARCH_PATH =
-      "SELECT pg_catalog.set_config('search_path', '', false);\n";
-
-  /**
-   * Restores the database's owner, settings and privileges, but not its content. Creates the
-   * database first if {@code isMissing} is true.
-   */
-  public void database(boolean isMissing)
+  DumpRestore(
+      RestoreJob job, Session server, Database target, Manifest.Dump saved, Findings findings)
       throws BackupException, IOException, InterruptedException {
-    Path entries = Files.createTempFile("cutline", ".list");
-    try {
-      Files.write(
-          entries,
-          tool.run("pg_restore", "--create", "--list", dump.toString())
-              .lines()
-              .filter(ABOUT_DATABASE.asMatchPredicate())
-              .toList());
-      String sql =
-          tool.run("pg_restore", "--create", "--use-list=" + entries, "--file=-", dump.toString())
-              .lines()
-              .filter(line -> !line.matches("\\\\(connect|encoding|restrict|unrestrict) .*"))
-              .collect(Collectors.joining("\n"));
-      Matcher create = CREATE_DATABASE.matcher(sql);
-      if (!create.find()) {
-        throw new IOException(dump + " contains no CREATE DATABASE command");
+    this.job = job;
+    this.server = server;
+    this.target = target;
+    this.saved = saved;
+    this.findings = findings;
+    options = job.target().dumpOptions(target.name());
+    outside = saved.outside().and(options.outside());
+    dump = new DumpDirectory(job.backup().file(Manifest.dumpFile(target.name())));
+    inventory = dump.inventory();
+    PostgresTool tool = new PostgresTool(target, server.version());
+    Contents contents = Contents.read(tool, dump);
+    definition =
+        DatabaseDefinition.parse(
+            new PgRestore(tool, dump).databaseScript(contents), saved.comment());
+    selection = new Selection(dump, inventory, contents, findings);
+    selection.leaveOut(inventory.outside(outside));
+    selection.skip(options.skip());
+  }
+
+  /** Returns whether an earlier run or the user has loaded the dump. Call {@link #check} first. */
+  boolean isLoaded() {
+    return isLoaded;
+  }
+
+  /** Adds all obstacles to the findings. Nothing that this writes outlasts {@link #close}. */
+  void check() throws BackupException, IOException, InterruptedException {
+    UnfinishedDatabase.dropAbandoned(server, target);
+    if (!server.is("true FROM pg_database WHERE datname = " + Sql.literal(target.dbname()))) {
+      createUnfinished();
+    }
+    try (Session session = Session.open(destination())) {
+      checkContent(session);
+      String preparation;
+      try (Transaction trial = new Transaction(session)) {
+        roles(session).createMissing(trial);
+        definition.applyProperties(trial, destination().dbname(), findings);
+        preparation = trial.script();
       }
-      String renamed =
-          Pattern.compile(
-                  "^((?:CREATE|ALTER|GRANT|REVOKE) [^'\n]*\\bDATABASE )%s(?=[ ;])"
-                      .formatted(Pattern.quote(create.group(1))),
-                  Pattern.MULTILINE)
-              .matcher(isMissing ? sql : create.replaceFirst(""))
-              .replaceAll("$1" + Matcher.quoteReplacement(Sql.identifier(database)));
-      run(MAINTENANCE, out -> out.write(renamed.getBytes(StandardCharsets.UTF_8)));
-    } finally {
-      Files.delete(entries);
-    }
-  }
-
-  /** Restores the content in one transaction, whose last statement is {@code last}. */
-  public void content(String last) throws BackupException, IOException, InterruptedException {
-    // The database's settings, which are already restored, may choose a role with fewer privileges.
-    String role = currentRole(MAINTENANCE);
-    if (!role.equals(currentRole(database))) {
-      tool.useRole(role);
-    }
-    Process source = tool.start("pg_restore", "--single-transaction", "--file=-", dump.toString());
-    try {
-      run(
-          database,
-          out -> {
-            // If the database turns this off, a NULL in an array would become the text 'NULL'.
-            out.write("SET array_nulls = on;\n".getBytes(StandardCharsets.UTF_8));
-            InputStream in = new BufferedInputStream(source.getInputStream());
-            for (String line = line(in); !line.equals(EMPTY_SEARCH_PATH); line = line(in)) {
-              out.write(line.getBytes(StandardCharsets.UTF_8));
-            }
-            String tail = copyAllButTheTail(in, out);
-            String error = PostgresTool.text(source.getErrorStream());
-            int commit = tail.lastIndexOf("\nCOMMIT;\n");
-            if (source.waitFor() != 0 || commit < 0) {
-              throw new IOException(
-                  "pg_restore failed: " + error); // Without a COMMIT, psql restores nothing.
-            }
-            out.write(
-                (tail.substring(0, commit + 1) + last + tail.substring(commit))
-                    .getBytes(StandardCharsets.ISO_8859_1));
-          });
-    } finally {
-      source.destroy();
-    }
-  }
-
-  /** Returns the last one or two blocks, with one character for each byte. */
-  private static String copyAllButTheTail(InputStream in, OutputStream out) throws IOException {
-    byte[] previous = in.readNBytes(BLOCK_SIZE);
-    byte[] next = in.readNBytes(BLOCK_SIZE);
-    while (next.length == BLOCK_SIZE) {
-      out.write(previous);
-      previous = next;
-      next = in.readNBytes(BLOCK_SIZE);
-    }
-    return new String(previous, StandardCharsets.ISO_8859_1)
-        + new String(next, StandardCharsets.ISO_8859_1);
-  }
-
-  void analyze() throws BackupException, InterruptedException {
-    tool.run(
-        "psql",
-        "-X",
-        "--command=SET statement_timeout = 0",
-        "--command=ANALYZE",
-        connectTo(database));
-  }
-
-  private String currentRole(String where)
-      throws BackupException, IOException, InterruptedException {
-    return tool.run("psql", "-XAt", "--command=SELECT current_user", connectTo(where));
-  }
-
-  private static String connectTo(String where) {
-    return "--dbname=%s dbname='%s'"
-        .formatted(PostgresTool.TIMEOUTS, where.replaceAll("[\\\\']", "\\\\$0"));
-  }
-
-  private static String line(InputStream in) throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    int next = 0;
-    while (next != '\n') {
-      next = in.read();
-      if (next < 0) {
-        throw new IOException("pg_restore wrote no SQL");
+      if (!isLoaded && !options.isLoadedByHand()) {
+        TrialLoad trial =
+            TrialLoad.run(pgRestore(), selection.forTrial(), options.searchPath(), preparation);
+        if (!(isParallel()
+            && trial.ranOutOfLocks())) { // A parallel load needs only a few at a time.
+          trial.report(session.quotedRole(), findings);
+        }
       }
-      line.write(next);
     }
-    return line.toString(StandardCharsets.UTF_8);
   }
 
-  private interface Script {
-    void writeTo(OutputStream out) throws IOException, InterruptedException;
+  private void createUnfinished() throws BackupException, InterruptedException {
+    try {
+      unfinished = new UnfinishedDatabase(server, target, definition);
+      Session.open(unfinished.database()).close(); // pg_hba.conf may admit only certain names.
+    } catch (BackupException e) {
+      try (Transaction trial = new Transaction(server)) {
+        roles(server).createMissing(trial);
+      }
+      String extensions =
+          selection.objects().stream()
+              .filter(object -> object.is("extension"))
+              .map(object -> "; CREATE EXTENSION " + object.identity())
+              .collect(Collectors.joining());
+      throw target.refused(
+          "doesn't exist, and its role can't create it (%s): create it first. It was made with %s%s"
+              .formatted(
+                  requireNonNullElse(e.getCause(), e).getMessage(),
+                  definition.create(target.dbname()),
+                  extensions));
+    }
   }
 
-  private void run(String where, Script script)
-      throws BackupException, IOException, InterruptedException {
-    Process psql =
-        tool.start(
-            "psql",
-            "--no-psqlrc",
-            "--quiet",
-            "--output=/dev/null",
-            "--set=ON_ERROR_STOP=1",
-            connectTo(where));
-    CompletableFuture<String> errors = PostgresTool.read(psql.getErrorStream());
-    String failure = "";
-    try (OutputStream out = psql.getOutputStream()) {
-      script.writeTo(out);
-    } catch (IOException e) {
-      // Either pg_restore has failed, or psql has exited and its error output says why.
-      failure = "" + e.getMessage();
-    }
-    if (psql.waitFor() == 0 && failure.isEmpty()) {
+  private void checkContent(Session session) throws BackupException, IOException {
+    TargetRules rules = new TargetRules(session, findings);
+    rules.checkText(saved);
+    Inventory present = Inventory.read(session);
+    if (options.isLoadedByHand()) {
+      isLoaded = unfinished == null && rules.isLoadedByHand(selection.objects(), present);
       return;
     }
-    String output = errors.join();
-    String why =
-        output
-            .lines()
-            .filter(line -> line.matches(".*(ERROR|FATAL|HINT): .*"))
-            .map(line -> line.replaceFirst(".*(ERROR|FATAL|HINT): +", ""))
-            .collect(Collectors.joining(". "));
-    if (why.isEmpty() && failure.isEmpty()) {
-      failure = output; // The server may use another language.
+    switch (mark(session).read(session)) {
+      case INTACT -> isLoaded = true;
+      case OUTDATED ->
+          throw target.refused(
+              "may have been changed since it was restored: rename it, or restore to another database");
+      case MISSING -> {
+        selection.leaveOut(inventory.outside(rules.checkEmpty(present, inventory, outside)));
+        selection.keepExisting(present);
+        selection.checkExtensionSequences(session, present);
+        rules.checkDefaultPrivileges(outside);
+      }
     }
-    throw tool.failed(
-        (why.isEmpty() ? failure : why)
-            + (why.matches("(?i).*(permission denied|must be).*")
-                ? ". Restore as a superuser"
-                : ""));
+  }
+
+  /** Creates the roles, and sets the database's properties, on which its functions may depend. */
+  void prepare() throws BackupException, InterruptedException {
+    try (Session session = Session.open(destination());
+        Transaction transaction = new Transaction(session)) {
+      RoleRestore roles = roles(session);
+      roles.noteDifferences();
+      Set<String> created = roles.createMissing(transaction);
+      definition.applyProperties(transaction, destination().dbname(), findings);
+      BackupException.throwAll(findings.obstacles());
+      transaction.commit();
+      if (!created.isEmpty()) {
+        job.progress()
+            .accept(
+                "Created these roles for %s, without passwords: %s."
+                    .formatted(target, String.join(", ", created)));
+      }
+    }
+    if (options.isLoadedByHand() && !isLoaded) {
+      finish();
+      throw target.refused(
+          "is ready for you to load its dump. Do that, and then restore again. For example: pg_restore --dbname=postgresql://%s@%s %s"
+              .formatted(server.text("SELECT session_user"), target.address(), dump.path()));
+    }
+  }
+
+  void restore() throws BackupException, IOException, InterruptedException {
+    if (!isLoaded) {
+      job.progress().accept("Restoring %s ...".formatted(target));
+      if (!selection.kept().isEmpty()) {
+        job.progress()
+            .accept(
+                "Keeping what %s already has: %s.".formatted(target, Words.some(selection.kept())));
+      }
+    }
+    try {
+      if (!isLoaded) {
+        load();
+      }
+      analyze();
+    } catch (BackupException e) {
+      throw Remedies.addTo(e);
+    }
+    finish();
+    job.progress()
+        .accept(
+            (options.isLoadedByHand() ? "Analyzed %s." : "Restored and analyzed %s.")
+                .formatted(target));
+    noteOutside();
+  }
+
+  private void load() throws BackupException, IOException, InterruptedException {
+    PgRestore source = pgRestore();
+    RestoreMark mark;
+    try (Session session = Session.open(destination())) {
+      mark = mark(session);
+    }
+    if (isParallel()) {
+      source.load(selection.contents(), options.jobsFor(BackupFiles.size(dump.path())));
+      requireNonNull(unfinished).mark(mark);
+    } else {
+      source
+          .tool()
+          .runPsql(
+              out -> {
+                source.writeScript(selection.contents(), options.searchPath(), out);
+                out.write((mark.sql() + "COMMIT;\n").getBytes(UTF_8));
+              },
+              "--set=ON_ERROR_STOP=1");
+    }
+  }
+
+  /** {@code pg_restore} can't load with a search path, so that takes a script, too. */
+  private boolean isParallel() {
+    return unfinished != null && options.searchPath() == null;
+  }
+
+  private void analyze() throws BackupException, InterruptedException {
+    String path = Sql.literal(requireNonNullElse(options.searchPath(), ""));
+    pgRestore()
+        .tool()
+        .run(
+            "psql",
+            PostgresTool.CONNECT,
+            "--no-psqlrc",
+            "--command=SELECT set_config('search_path', %s, false)".formatted(path),
+            "--command=ANALYZE");
+  }
+
+  private void finish() throws BackupException {
+    if (unfinished != null) {
+      unfinished.finish();
+    }
+  }
+
+  private void noteOutside() {
+    Set<DatabaseObject> unsaved = inventory.outside(saved.outside());
+    List<String> names =
+        inventory.outside(outside).stream()
+            .filter(object ->
+                (object.is("schema") || object.relation() != null)
+                    && object.schema() != null
+                    && !unsaved.contains(object))
+            .map(DatabaseObject::name)
+            .toList();
+    if (!names.isEmpty()) {
+      findings.note("was restored without the backup's " + Words.some(names));
+    }
+    if (Files.exists(dump.outsideTables())) {
+      findings.note(
+          "was saved without some tables. To create them, empty, run psql --file="
+              + dump.outsideTables());
+    }
+  }
+
+  private RestoreMark mark(Session session) throws BackupException {
+    String restore =
+        "Restored by Cutline from %s in backup %s, without %s."
+            .formatted(
+                target.name(),
+                job.manifest().id(),
+                List.of(outside.schemas(), outside.tables(), options.skip()));
+    return new RestoreMark(
+        restore,
+        Scope.read(session, outside).relations(),
+        new OutboxRestore(job, target).tableOids());
+  }
+
+  private RoleRestore roles(Session session) throws BackupException, InterruptedException {
+    return new RoleRestore(session, saved, selection.contents(), findings);
+  }
+
+  /** Asking the server also throws if a later run has fenced this one. */
+  private PgRestore pgRestore() throws BackupException {
+    return new PgRestore(new PostgresTool(destination(), server.version()), dump);
+  }
+
+  private Database destination() {
+    return unfinished == null ? target : unfinished.database();
+  }
+
+  @Override
+  public void close() {
+    if (unfinished != null) {
+      unfinished.close();
+    }
   }
 }

@@ -5,56 +5,100 @@ import cutline.backup.files.RestoreJob;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.KafkaRestore;
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
-import cutline.backup.model.Manifest;
-import cutline.backup.postgres.Session;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Restores a verified backup. All targets are checked before any is written to. */
-public record RestoreRun(RestoreJob job) {
+/** Restores a verified backup. All targets are checked before any is changed. */
+public final class RestoreRun {
 
-  public void run(Kafka kafka) throws BackupException, IOException, InterruptedException {
-    Manifest manifest = job.manifest();
-    Configuration target = job.target();
-    if (!target.databases().keySet().equals(manifest.databases().keySet())) {
-      throw BackupException.refused(
-          "\"databases\" must have the same names as the backup: "
-              + String.join(", ", manifest.databases().keySet()));
-    }
-    if (!manifest.topics().isEmpty() && target.kafka().isEmpty()) {
-      throw BackupException.refused("the backup has topics, so the configuration needs \"kafka\"");
-    }
-    List<DatabaseRestore> databases = new ArrayList<>();
-    Map<List<String>, Database> taken = new HashMap<>();
-    for (Database database : target.databases().values()) {
-      DatabaseRestore restore = new DatabaseRestore(job, database);
-      restore.check(taken);
-      databases.add(restore);
-    }
-    Map<DatabaseRestore, Session> servers = new HashMap<>();
-    try (KafkaRestore topics = manifest.topics().isEmpty() ? null : new KafkaRestore(job, kafka)) {
-      for (DatabaseRestore database : databases) {
-        servers.put(database, database.connect());
-      }
-      if (topics != null) {
-        topics.check();
-        // Kafka reports the rights on a topic only once it exists, so this comes first.
-        topics.prepare();
-      }
-      Parallel.each(servers.entrySet(), each -> each.getKey().restore(each.getValue()));
+  interface Step {
+    void run() throws BackupException, IOException, InterruptedException;
+  }
+
+  private final RestoreJob job;
+  private final List<DatabaseRestore> databases = new ArrayList<>();
+  private @Nullable KafkaRestore topics;
+
+  public RestoreRun(RestoreJob job) {
+    this.job = job;
+  }
+
+  /** Returns the ways in which the result differs from the backup. */
+  public List<String> run(Kafka kafka) throws BackupException, IOException, InterruptedException {
+    try {
+      check(kafka);
+      prepare();
+      Parallel.each(databases, DatabaseRestore::restore);
       if (topics != null) {
         topics.restore();
       }
-      for (var each : servers.entrySet()) {
-        each.getKey().outboxes().restore(each.getValue());
+      for (DatabaseRestore database : databases) {
+        database.outboxes().restore(database.server());
       }
+      return databases.stream().flatMap(database -> database.notes().stream()).toList();
     } finally {
-      servers.values().forEach(Session::close);
+      databases.forEach(DatabaseRestore::close);
+      if (topics != null) {
+        topics.close();
+      }
+    }
+  }
+
+  private void check(Kafka kafka) throws BackupException, IOException, InterruptedException {
+    Set<String> names = job.manifest().databases().keySet();
+    if (!job.target().databases().keySet().equals(names)) {
+      throw BackupException.refused(
+          "\"databases\" must have the same names as the backup: " + String.join(", ", names));
+    }
+    List<BackupException> obstacles = new ArrayList<>();
+    Map<List<String>, Database> taken = new HashMap<>();
+    for (Database database : job.target().databases().values()) {
+      collect(
+          obstacles,
+          () -> {
+            databases.add(new DatabaseRestore(job, database));
+            databases.getLast().check(taken);
+          });
+    }
+    if (!job.manifest().topics().isEmpty()) {
+      collect(obstacles, () -> checkTopics(kafka));
+    }
+    BackupException.throwAll(obstacles);
+  }
+
+  private void checkTopics(Kafka kafka) throws BackupException, IOException, InterruptedException {
+    if (job.target().kafka().isEmpty()) {
+      throw BackupException.refused("the backup has topics, so the configuration needs \"kafka\"");
+    }
+    topics = new KafkaRestore(job, kafka);
+    topics.check();
+  }
+
+  private void prepare() throws BackupException, IOException, InterruptedException {
+    if (topics != null) {
+      topics
+          .prepare(); // This comes first: Kafka reports the rights on a topic only once it exists.
+    }
+    List<BackupException> obstacles = new ArrayList<>();
+    for (DatabaseRestore database : databases) {
+      collect(obstacles, database::prepare);
+    }
+    BackupException.throwAll(obstacles);
+  }
+
+  /** Runs a step, and adds its failure to {@code obstacles}. */
+  static void collect(List<BackupException> obstacles, Step step)
+      throws IOException, InterruptedException {
+    try {
+      step.run();
+    } catch (BackupException e) {
+      obstacles.add(e);
     }
   }
 }

@@ -1,0 +1,61 @@
+package cutline.backup.dump;
+
+import cutline.backup.model.BackupException;
+import cutline.backup.postgres.DatabaseObject;
+import cutline.backup.postgres.PostgresTool;
+import cutline.backup.postgres.Scope;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Runs {@code pg_dump}.
+ *
+ * @param encoding the database's own, because a conversion could fail
+ */
+record PgDump(PostgresTool tool, String encoding) {
+
+  void dump(String snapshot, Scope scope, int jobs, DumpDirectory to)
+      throws BackupException, InterruptedException {
+    List<String> arguments = arguments(to.path());
+    arguments.addAll(List.of("--format=directory", "--jobs=" + jobs, "--snapshot=" + snapshot));
+    scope
+        .outsideSchemas()
+        .forEach(schema -> arguments.add("--exclude-schema=" + schema.identity()));
+    scope.outsideRelations().forEach(table -> arguments.add("--exclude-table=" + table.identity()));
+    run(arguments);
+  }
+
+  /** This is a second, short run, because a dump locks each table that it defines until it ends. */
+  void dumpDefinitions(List<DatabaseObject> tables, Path to)
+      throws BackupException, InterruptedException {
+    if (!tables.isEmpty()) {
+      List<String> arguments = arguments(to);
+      arguments.add("--schema-only");
+      tables.forEach(table -> arguments.add("--table=" + table.identity()));
+      run(arguments);
+    }
+  }
+
+  private List<String> arguments(Path to) {
+    return new ArrayList<>(
+        List.of(
+            PostgresTool.CONNECT + " tcp_user_timeout=60000",
+            "--encoding=" + encoding,
+            "--lock-wait-timeout=5000",
+            "--no-sync", // The whole backup is synced at the end.
+            "--file=" + to));
+  }
+
+  private void run(List<String> arguments) throws BackupException, InterruptedException {
+    try {
+      tool.run("pg_dump", arguments);
+    } catch (BackupException e) {
+      // A parallel worker gives up if a statement is already waiting for its table.
+      String reason = String.valueOf(e.getMessage());
+      throw reason.matches(".*(could not obtain lock|LOCK TABLE).*")
+          ? DatabaseDump.disturbed(reason)
+          : e;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package cutline.backup.model;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The parts of a database that are neither saved nor restored.
+ *
+ * @param schemas names or regular expressions; a schema includes everything in it
+ * @param tables names or regular expressions, as in {@code public.scratch}, without quotes; a table
+ *     includes its partitions, indexes and sequences
+ * @param credentials whether a dump may lack the subscriptions and the options of user mappings
+ *     that its role can't read
+ */
+public record Outside(List<String> schemas, List<String> tables, boolean credentials) {
+
+  /** Copies the lists, and rejects invalid regular expressions. */
+  public Outside {
+    schemas = schemas.stream().map(Pattern::compile).map(Pattern::pattern).toList();
+    tables = tables.stream().map(Pattern::compile).map(Pattern::pattern).toList();
+  }
+
+  /**
+   * {@return whether a whole schema is outside}
+   *
+   * @param schema its name, without quotes
+   */
+  public boolean hasSchema(String schema) {
+    return schemas.stream().anyMatch(schema::matches);
+  }
+
+  /**
+   * {@return whether a table is outside, by itself or with its schema}
+   *
+   * @param schema the name of its schema, without quotes
+   * @param table its name, without quotes
+   */
+  public boolean hasTable(String schema, String table) {
+    return hasSchema(schema) || tables.stream().anyMatch((schema + "." + table)::matches);
+  }
+
+  /**
+   * {@return everything that is outside here or there}
+   *
+   * @param other more parts
+   */
+  public Outside and(Outside other) {
+    return new Outside(
+        Stream.concat(schemas.stream(), other.schemas.stream()).distinct().toList(),
+        Stream.concat(tables.stream(), other.tables.stream()).distinct().toList(),
+        credentials || other.credentials);
+  }
+}

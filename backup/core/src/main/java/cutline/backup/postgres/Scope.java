@@ -1,0 +1,93 @@
+package cutline.backup.postgres;
+
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
+
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Database;
+import cutline.backup.model.Outside;
+import cutline.backup.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Divides a database's objects into those that a backup covers and those that are outside. */
+public final class Scope {
+
+  private final Inventory inventory;
+  private final Outside declared;
+  private final Set<DatabaseObject> outside;
+
+  public Scope(Inventory inventory, Outside declared) {
+    this.inventory = inventory;
+    this.declared = declared;
+    outside = inventory.outside(declared);
+  }
+
+  /** Reads the inventory only if something may be outside. */
+  public static Scope read(Session session, Outside declared) throws BackupException {
+    boolean isWhole = declared.schemas().isEmpty() && declared.tables().isEmpty();
+    return new Scope(isWhole ? new Inventory(List.of()) : Inventory.read(session), declared);
+  }
+
+  /** Returns {@link Sql#RELATIONS} without those that are outside. */
+  public String relations() {
+    String oids =
+        outside.stream()
+            .filter(object -> object.relation() != null)
+            .map(object -> Long.toString(object.oid()))
+            .collect(joining(","));
+    return "(SELECT * FROM %s WHERE oid <> ALL ('{%s}')) c".formatted(Sql.RELATIONS, oids);
+  }
+
+  public Set<String> outsideKeys() {
+    return outside.stream().map(DatabaseObject::key).collect(toSet());
+  }
+
+  public List<DatabaseObject> outsideSchemas() {
+    return outside.stream().filter(object -> object.is("schema")).toList();
+  }
+
+  /** Returns the tables, views and sequences that are outside, although their schemas aren't. */
+  public List<DatabaseObject> outsideRelations() {
+    return outside.stream()
+        .filter(object ->
+            object.relation() != null
+                && object.schema() != null
+                && !declared.hasSchema(object.schema()))
+        .toList();
+  }
+
+  /** Returns the covered objects that can't be restored without an outside schema or relation. */
+  public List<String> usersOf(DatabaseObject needed) {
+    Set<String> keys =
+        inventory
+            .withParts(object ->
+                object.equals(needed)
+                    || (needed.is("schema") && Objects.equals(object.schema(), needed.schema())))
+            .stream()
+            .map(DatabaseObject::key)
+            .collect(toSet());
+    return inventory.objects().stream()
+        .filter(
+            object -> object.uses().stream().anyMatch(keys::contains) && !outside.contains(object))
+        .map(object -> object.name().replaceFirst("^rule \"_RETURN\" on", "view"))
+        .toList();
+  }
+
+  /** Names the outside schemas and tables, for a summary. */
+  public List<String> describeOutside(Database database) {
+    List<String> names = new ArrayList<>();
+    for (DatabaseObject schema : outsideSchemas()) {
+      List<String> users = usersOf(schema);
+      String need =
+          users.isEmpty() ? "" : " (a restore needs it for %s)".formatted(Words.some(users));
+      names.add(schema.name() + " in " + database.name() + need);
+    }
+    outsideRelations().stream()
+        .filter(relation -> relation.isNamedIn(declared))
+        .forEach(relation -> names.add(relation.name() + " in " + database.name()));
+    return names;
+  }
+}

@@ -1,0 +1,104 @@
+package cutline.backup.postgres;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A statement about a role or a database that one of PostgreSQL's programs wrote.
+ *
+ * <p>Those programs can't choose among roles, or rename a database, so we do. We only ever compare,
+ * drop or replace whole tokens. A quoted name or string is one token, so its content can't become
+ * SQL.
+ */
+public record SqlStatement(List<String> tokens) {
+
+  /**
+   * The programs double every quote, even in E'' strings, and use no dollar quotes in these
+   * statements. The quantifiers are possessive, so that long strings need no stack.
+   */
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          """
+          (?<ignored> (?:--|\\\\) [^\\n]*+ )  # A comment, or a command for psql.
+          | E?(?:'[^']*+')++
+          | (?:"[^"]*+")++
+          | -?[\\w$]++
+          | \\S
+          """,
+          Pattern.COMMENTS);
+
+  public static List<SqlStatement> parseAll(String script) {
+    List<SqlStatement> statements = new ArrayList<>();
+    List<String> tokens = new ArrayList<>();
+    for (Matcher token = TOKEN.matcher(script); token.find(); ) {
+      if (token.group().equals(";")) {
+        statements.add(new SqlStatement(List.copyOf(tokens)));
+        tokens.clear();
+      } else if (token.group("ignored") == null) {
+        tokens.add(token.group());
+      }
+    }
+    return statements;
+  }
+
+  public static SqlStatement parse(String statement) {
+    return parseAll(statement + "\n;").getFirst();
+  }
+
+  public boolean startsWith(String... keywords) {
+    return Collections.indexOfSubList(tokens, List.of(keywords)) == 0;
+  }
+
+  /**
+   * The programs write keywords in uppercase, and quote every name that has an uppercase letter.
+   */
+  public boolean has(String keyword) {
+    return tokens.contains(keyword);
+  }
+
+  /** Returns the name that follows a keyword, without quotes. */
+  public String nameAfter(String keyword) {
+    String name = tokens.get(indexOf(keyword) + 1);
+    return name.startsWith("\"")
+        ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
+        : name;
+  }
+
+  public SqlStatement withNameAfter(String keyword, String name) {
+    return with(indexOf(keyword) + 1, Sql.identifier(name));
+  }
+
+  public SqlStatement withVerb(String verb) {
+    return with(0, verb);
+  }
+
+  /** Drops a keyword, if it is there, and everything after it. */
+  public SqlStatement before(String keyword) {
+    return has(keyword) ? new SqlStatement(tokens.subList(0, indexOf(keyword))) : this;
+  }
+
+  private SqlStatement with(int index, String token) {
+    List<String> changed = new ArrayList<>(tokens);
+    changed.set(index, token);
+    return new SqlStatement(changed);
+  }
+
+  private int indexOf(String keyword) {
+    if (!has(keyword)) {
+      throw new IllegalArgumentException("no %s in %s".formatted(keyword, this));
+    }
+    return tokens.indexOf(keyword);
+  }
+
+  @Override
+  public String toString() {
+    StringBuilder sql = new StringBuilder();
+    for (String token : tokens) {
+      sql.append(sql.isEmpty() || token.equals(",") ? "" : " ").append(token);
+    }
+    return sql.toString();
+  }
+}

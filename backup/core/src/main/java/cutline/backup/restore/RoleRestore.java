@@ -1,0 +1,134 @@
+package cutline.backup.restore;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import cutline.backup.dump.DumpedRoles;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Manifest;
+import cutline.backup.postgres.Session;
+import cutline.backup.postgres.Sql;
+import cutline.backup.postgres.SqlStatement;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Creates the saved roles that a server lacks. An existing role keeps its attributes and settings:
+ * it may be a provider's, serve other databases, or have lost a right for a good reason.
+ */
+final class RoleRestore {
+
+  private final Session server;
+  private final Map<String, List<String>> saved;
+  private final Map<String, List<String>> present;
+  private final Set<String> missing;
+  private final Contents contents;
+  private final Findings findings;
+
+  RoleRestore(Session server, Manifest.Dump dump, Contents contents, Findings findings)
+      throws BackupException, InterruptedException {
+    this.server = server;
+    this.contents = contents;
+    this.findings = findings;
+    saved = new TreeMap<>(dump.roles());
+    if (!ownsSomething(dump.firstSuperuser())) {
+      saved.remove(dump.firstSuperuser());
+    }
+    present = DumpedRoles.all(server);
+    missing = new TreeSet<>(saved.keySet());
+    missing.removeAll(present.keySet());
+  }
+
+  /** Returns the names of the roles that it has created. */
+  Set<String> createMissing(Transaction transaction) throws BackupException {
+    Set<String> created = new TreeSet<>();
+    for (String role : missing) { // The memberships below need all roles to exist.
+      if (attempt(transaction, role, requireNonNull(saved.get(role)).getFirst())) {
+        created.add(role);
+      } else { // A plain role lets the other checks continue.
+        var _ = transaction.attempt("CREATE ROLE " + Sql.identifier(role));
+      }
+    }
+    for (var role : saved.entrySet()) {
+      for (String sql : role.getValue().stream().skip(1).toList()) {
+        if (created.contains(role.getKey()) || grantsOneOf(created, sql)) {
+          attempt(transaction, role.getKey(), sql);
+        }
+      }
+    }
+    for (String role : created) {
+      joinIfOwner(transaction, role);
+    }
+    return created;
+  }
+
+  private boolean attempt(Transaction transaction, String role, String sql) throws BackupException {
+    SqlStatement statement = SqlStatement.parse(sql);
+    // Since PostgreSQL 16, a role's creator administers it, and can't grant that to itself again.
+    if (statement.has("ADMIN")
+        && server.version() >= 16
+        && !server.isSuperuser()
+        && role.equals(server.text("SELECT current_user"))) {
+      return true;
+    }
+    Optional<String> rejection = transaction.attempt(sql);
+    rejection.ifPresent(why ->
+        findings.refuse(
+            "needs the role %s, but can't run %s (%s): create the role yourself, with the rights that you can give it"
+                .formatted(role, sql, why)));
+    return rejection.isEmpty();
+  }
+
+  /**
+   * Only a role's members can give it a table. The role's creator can join it at any time anyway.
+   */
+  private void joinIfOwner(Transaction transaction, String role) throws BackupException {
+    if (ownsSomething(role)
+        && !server.is("pg_has_role(%s, 'USAGE')".formatted(Sql.literal(role)))
+        && transaction
+            .attempt("GRANT %s TO CURRENT_USER".formatted(Sql.identifier(role)))
+            .isEmpty()) {
+      findings.note(
+          "was restored by %s, which has joined the new role %s for that"
+              .formatted(server.quotedRole(), role));
+    }
+  }
+
+  /** Notes what the existing roles had, and now lack. */
+  void noteDifferences() {
+    present.forEach((role, now) -> {
+      // PostgreSQL 16 and later spell out the default.
+      List<String> current =
+          now.stream()
+              .flatMap(sql -> Stream.of(sql, sql.replaceFirst("( WITH|,) INHERIT TRUE$", "")))
+              .toList();
+      String lacking =
+          saved.getOrDefault(role, List.of()).stream()
+              .filter(sql -> !current.contains(sql) && !grantsOneOf(missing, sql))
+              .map(sql -> sql.replaceFirst("^CREATE", "ALTER") + ";")
+              .collect(joining(" "));
+      if (!lacking.isEmpty()) {
+        findings.note(
+            "uses the existing role %s. To make it as it was, run: %s".formatted(role, lacking));
+      }
+    });
+  }
+
+  private boolean ownsSomething(String role) {
+    String end = " " + role.replaceAll("\\p{Cc}", " ").stripTrailing();
+    return contents.entries().stream()
+        .anyMatch(entry -> entry.creates() && entry.label().endsWith(end));
+  }
+
+  private static boolean grantsOneOf(Set<String> roles, String sql) {
+    SqlStatement statement = SqlStatement.parse(sql);
+    return statement.startsWith("GRANT")
+        && !statement.has("ON")
+        && roles.contains(statement.nameAfter("GRANT"));
+  }
+}
