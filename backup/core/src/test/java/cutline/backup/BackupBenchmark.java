@@ -208,30 +208,53 @@ class BackupBenchmark {
   /** Cutline's time includes the start of its JVM. */
   @Test
   void aGigabyte() throws Exception {
-    Map<String, String> urls = new TreeMap<>();
-    for (int i = 0; i < 3; i++) {
-      Fixture app = new Fixture();
-      app.sql(
-          "CREATE TABLE bulk AS SELECT i, repeat(md5(i::text), 8) FROM generate_series(1, 1150000) i; SELECT count(*) FROM bulk");
-      app.sql("VACUUM bulk");
-      urls.put(app.name, Fixture.postgres().url(app.name, PostgresCluster.BACKUP));
-    }
-    List<Double> ratios = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      long start = System.nanoTime();
-      List<Child> dumps = new ArrayList<>();
-      for (var each : urls.entrySet()) {
-        dumps.add(
-            start("pg_dump", "-Fc", "--file=" + directory.resolve(each.getKey()), each.getValue()));
+    try (PostgresCluster server = new PostgresCluster("autovacuum = off\nmax_wal_size = 4GB")) {
+      server.create("shop");
+      for (int i = 0; i < 8; i++) {
+        Fixture.sql(
+            server.url("shop", PostgresCluster.OWNER),
+            """
+            CREATE TABLE t%1$s AS SELECT i AS id, md5(i::text) AS code, repeat(md5((-i)::text), 6)
+              FROM generate_series(1, 480000) i;
+            ALTER TABLE t%1$s ADD PRIMARY KEY (id); CREATE INDEX ON t%1$s (code)
+            """
+                .formatted(i));
       }
-      for (Child dump : dumps) {
-        dump.assertSucceeds();
+      String source = server.url("shop", PostgresCluster.BACKUP);
+      String copy = server.url("copy", PostgresCluster.SUPERUSER);
+      String jobs = "--jobs=" + Fixture.defaults().jobsFor(1 << 30);
+      List<Double> takes = new ArrayList<>();
+      List<Double> restores = new ArrayList<>();
+      for (int i = 0; i < 5; i++) {
+        String dump = directory.resolve("plain" + i).toString();
+        double plainTake = secondsOf("pg_dump", "-Fd", jobs, "--file=" + dump, source);
+        double take = seconds("take", Fixture.json(Map.of("shop", source), ""), directory);
+        server.create("copy");
+        double plainRestore =
+            secondsOf("pg_restore", jobs, "--dbname=" + copy, dump)
+                + secondsOf("psql", "-Xc", "ANALYZE", copy);
+        server.execute("DROP DATABASE copy");
+        double restore =
+            seconds(
+                "restore",
+                Fixture.json(Map.of("shop", copy), ""),
+                Backup.list(directory).getFirst().directory());
+        server.execute("DROP DATABASE copy");
+        System.out.printf(
+            "take: %.1f s against %.1f s; restore: %.1f s against %.1f s%n",
+            take, plainTake, restore, plainRestore);
+        takes.add(take / plainTake);
+        restores.add(restore / plainRestore);
       }
-      double plain = (System.nanoTime() - start) / 1e9;
-      double own = seconds("take", Fixture.json(urls, ""), directory);
-      ratios.add(own / plain);
+      print("gigabyte.take.ratio", "ratio", takes);
+      print("gigabyte.restore.ratio", "ratio", restores);
     }
-    print("gigabyte.ratio", "ratio", ratios);
+  }
+
+  private static double secondsOf(String... command) throws Exception {
+    long start = System.nanoTime();
+    start(command).assertSucceeds();
+    return (System.nanoTime() - start) / 1e9;
   }
 
   @Test
@@ -260,7 +283,8 @@ class BackupBenchmark {
 
   private static double seconds(Object... arguments) throws Exception {
     long start = System.nanoTime();
-    Child.start(arguments).assertSucceeds();
+    // Like the launcher, use the optimizing compiler.
+    Child.startWith(Map.of("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4"), arguments).assertSucceeds();
     return (System.nanoTime() - start) / 1e9;
   }
 

@@ -42,7 +42,9 @@ class DumpTest {
   }
 
   private static Database place(PostgresCluster server, String database) throws BackupException {
-    return Database.parse(database, server.url(database, PostgresCluster.SUPERUSER));
+    return Database.parse(
+        database,
+        server.url(database, PostgresCluster.SUPERUSER) + "?options=-csearch_path=public");
   }
 
   private static PostgresTool tool(Database database) throws BackupException {
@@ -84,7 +86,7 @@ class DumpTest {
               "SELECT 'DELETE FROM ' || reltoastrelid::regclass FROM pg_class WHERE relname = 'page'"));
     }
     assertThatThrownBy(() -> dumpAfter(place, "SELECT"))
-        .hasMessageContainingAll("\"page\" failed", "missing chunk number 0");
+        .hasMessageContainingAll("\"page\" failed", "for toast value");
   }
 
   private static Database database(String name, String sql) throws Exception {

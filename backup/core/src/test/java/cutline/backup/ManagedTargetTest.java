@@ -160,7 +160,7 @@ class ManagedTargetTest {
     servers.createTarget("OWNER app");
     servers.inTarget(SUPERUSER, postgis);
     assertThat(String.join("\n", servers.refusals(extended, OWNER)))
-        .contains("TABLE DATA public spatial_ref_sys", "topology_id_seq");
+        .contains("INSERT ON public.spatial_ref_sys", "topology_id_seq");
     servers.restore(extended, SUPERUSER);
     servers.assertSame();
   }

@@ -46,6 +46,7 @@ BEGIN
       $sql$, 's' || attack, 't' || attack, attack, everything);
   END LOOP;
   EXECUTE format('COMMENT ON DATABASE shop IS %L', everything);
+  CREATE FUNCTION "begin"() RETURNS integer RETURN 1;
   CREATE TABLE plain AS SELECT ARRAY[NULL, everything] AS list;
 
   FOREACH holder IN ARRAY ARRAY['DATABASE shop', 'ROLE app', 'ROLE app IN DATABASE shop'] LOOP

@@ -43,6 +43,7 @@ record PgDump(PostgresTool tool, String encoding) {
             PostgresTool.CONNECT + " tcp_user_timeout=60000",
             "--encoding=" + encoding,
             "--lock-wait-timeout=5000",
+            "--quote-all-identifiers", // psql misreads everything after a function named begin.
             "--no-sync", // The whole backup is synced at the end.
             "--file=" + to));
   }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param name its name in the configuration
  * @param hosts one or more of {@code host:port}
  * @param dbname its name on the server
- * @param settings keys of {@link #VARIABLES}, with their values
+ * @param settings the JDBC driver's settings, which may include a password
  */
 public record Database(
     String name, List<String> hosts, String dbname, Map<String, String> settings) {
@@ -47,6 +47,14 @@ public record Database(
           "sslkey", "PGSSLKEY",
           "ApplicationName", "PGAPPNAME");
 
+  /**
+   * {@return the database that a URL names} Variables such as {@code PGPASSWORD} fill in what it
+   * lacks.
+   *
+   * @param name its name in the configuration
+   * @param url as in {@code postgresql://USER@HOST:5432/DATABASE}
+   * @throws BackupException if the URL is invalid
+   */
   public static Database parse(String name, String url) throws BackupException {
     Matcher parts = URL.matcher(url);
     if (!parts.matches() || url.matches(".*%(?!\\p{XDigit}{2}).*")) {
@@ -84,7 +92,11 @@ public record Database(
     return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
   }
 
-  /** Returns this database with another {@code application_name} for its connections. */
+  /**
+   * {@return this database with another name for its connections}
+   *
+   * @param application the new {@code application_name}
+   */
   public Database as(String application) {
     Map<String, String> changed = new HashMap<>(settings);
     changed.put("ApplicationName", application);
@@ -120,7 +132,7 @@ public record Database(
   }
 
   /**
-   * Returns the settings for client programs. On a command line, anyone could read the password.
+   * {@return the variables for client programs} On a command line, anyone could read the password.
    */
   public Map<String, String> environment() {
     Map<String, String> variables = new TreeMap<>();
@@ -136,6 +148,11 @@ public record Database(
     return variables;
   }
 
+  /**
+   * {@return a refusal that names this database}
+   *
+   * @param why continues "database x ..."
+   */
   public BackupException refused(String why) {
     return BackupException.refused(this + " " + why);
   }

@@ -296,6 +296,11 @@ public record Manifest(
     return database + ".outbox.ndjson.gz";
   }
 
+  /**
+   * {@return the name of the directory with a database's dump}
+   *
+   * @param database its name in the configuration
+   */
   public static String dumpFile(String database) {
     return database + ".dump";
   }

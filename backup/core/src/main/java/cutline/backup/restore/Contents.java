@@ -52,9 +52,10 @@ record Contents(List<Entry> entries) {
 
     /** A table in a schema named DATA has such a label, too, but creates an object. */
     boolean isData() {
-      return !creates()
-          && Stream.of("TABLE DATA", "MATERIALIZED VIEW DATA", "SEQUENCE SET", "BLOBS")
-              .anyMatch(this::is);
+      return is("BLOBS")
+          || (!creates()
+              && Stream.of("TABLE DATA", "MATERIALIZED VIEW DATA", "SEQUENCE SET")
+                  .anyMatch(this::is));
     }
   }
 
@@ -118,7 +119,7 @@ record Contents(List<Entry> entries) {
     Contents schemas =
         filter(entry ->
             entry.is("SCHEMA")
-                || (entry.is("ACL - SCHEMA public")
+                || (entry.is("ACL - SCHEMA \"public\"")
                     && Collections.disjoint(others, entry.needs())));
     Contents first =
         withDetails(new HashSet<>(schemas.entries)::contains)

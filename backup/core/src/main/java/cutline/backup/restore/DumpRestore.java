@@ -93,7 +93,7 @@ final class DumpRestore implements AutoCloseable {
       }
       if (!isLoaded && !options.isLoadedByHand()) {
         TrialLoad trial =
-            TrialLoad.run(pgRestore(), selection.forTrial(), options.searchPath(), preparation);
+            TrialLoad.run(pgRestore(), selection.contents(), options.searchPath(), preparation);
         if (!(isParallel()
             && trial.ranOutOfLocks())) { // A parallel load needs only a few at a time.
           trial.report(session.quotedRole(), findings);
@@ -140,7 +140,7 @@ final class DumpRestore implements AutoCloseable {
       case MISSING -> {
         selection.leaveOut(inventory.outside(rules.checkEmpty(present, inventory, outside)));
         selection.keepExisting(present);
-        selection.checkExtensionSequences(session, present);
+        selection.checkExtensionData(session, present);
         rules.checkDefaultPrivileges(outside);
       }
     }

@@ -10,6 +10,7 @@ import cutline.backup.postgres.Session;
 import cutline.backup.restore.Contents.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,11 +55,6 @@ final class Selection {
     return kept;
   }
 
-  /** Leaves out the application's rows, which take long. An extension's few rows may clash. */
-  Contents forTrial() {
-    return contents.filter(entry -> !entry.isData() || isExtensionData(entry));
-  }
-
   private boolean isExtensionData(Entry entry) {
     return entry.isData()
         && entry.is("TABLE DATA")
@@ -72,8 +68,8 @@ final class Selection {
             .filter(object -> object.is("sequence") && ofExtensions.contains(object))
             .map(sequence -> "SEQUENCE SET %s %s".formatted(sequence.schema(), sequence.relation()))
             .toList();
-    remove(entry ->
-        unwanted.contains(objects.get(entry.key())) || values.stream().anyMatch(entry::is));
+    Set<String> keys = unwanted.stream().map(DatabaseObject::key).collect(toSet());
+    remove(entry -> keys.contains(entry.key()) || values.stream().anyMatch(entry::is));
   }
 
   /** Leaves out entries, and the parts of the objects that they create. */
@@ -133,24 +129,26 @@ final class Selection {
   }
 
   /**
-   * Requires the right to set an extension's sequence if its table gets rows. The trial can't,
-   * because a rollback doesn't undo a change to a sequence.
+   * Requires the rights to write to an existing extension's tables, if the dump has rows for them.
    */
-  void checkExtensionSequences(Session target, Inventory present) throws BackupException {
+  void checkExtensionData(Session target, Inventory present) throws BackupException {
+    Set<String> filled =
+        contents.filter(this::isExtensionData).entries().stream().map(Entry::key).collect(toSet());
     Map<String, DatabaseObject> twins = present.byName();
-    for (DatabaseObject sequence : ofExtensions) {
-      DatabaseObject twin = twins.get(sequence.name());
-      if (twin != null
-          && twin.is("sequence")
-          && !target.is("has_sequence_privilege(%s::oid, 'UPDATE')".formatted(twin.oid()))) {
-        if (contents.entries().stream()
-            .anyMatch(entry -> entry.isData() && sequence.partOf().contains(entry.key()))) {
-          findings.refuse(
-              "doesn't let its role set %s: run GRANT UPDATE ON %s TO %s"
-                  .formatted(twin.name(), twin.identity(), target.quotedRole()));
-        }
-        leaveOut(Set.of(sequence));
+    for (DatabaseObject object : ofExtensions) {
+      DatabaseObject twin = twins.get(object.name());
+      String right = object.is("table") ? "INSERT" : "UPDATE";
+      if (twin == null
+          || !(twin.is("table") || twin.is("sequence"))
+          || target.is("has_table_privilege(%s::oid, '%s')".formatted(twin.oid(), right))) {
+        continue;
       }
+      if (filled.contains(object.key()) || !Collections.disjoint(filled, object.partOf())) {
+        findings.refuse(
+            "doesn't let its role restore the data in %1$s: run GRANT %2$s ON %1$s TO %3$s, or list that table in \"outside\""
+                .formatted(twin.identity(), right, target.quotedRole()));
+      }
+      leaveOut(Set.of(object));
     }
   }
 

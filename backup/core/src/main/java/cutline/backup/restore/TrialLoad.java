@@ -49,8 +49,10 @@ final class TrialLoad {
 
   /** {@code preparation} is SQL that creates the roles and sets the database's properties. */
   static TrialLoad run(
-      PgRestore source, Contents contents, @Nullable String searchPath, String preparation)
+      PgRestore source, Contents all, @Nullable String searchPath, String preparation)
       throws BackupException, IOException, InterruptedException {
+    // Never try rows: if a COPY is rejected, psql goes on to read them as SQL.
+    Contents contents = all.filter(entry -> !entry.isData());
     ByteArrayOutputStream script = new ByteArrayOutputStream();
     script.write(("BEGIN;\n" + preparation).getBytes(UTF_8));
     source.writeScript(contents, searchPath, script);
