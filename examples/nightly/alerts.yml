@@ -1,4 +1,4 @@
-# Rules for Prometheus. With several applications, copy the first rule for each directory.
+# Rules for Prometheus. With several applications, copy the rules that name a directory.
 # For the CronJob, use kube_cronjob_status_last_successful_time{cronjob="cutline-backup"} instead.
 groups:
   - name: cutline
@@ -15,3 +15,11 @@ groups:
         expr: cutline_backup_last_run_success == 0
         annotations:
           summary: The latest backup has failed. Its log says why.
+      # This also fires if no rehearsal has ever run.
+      - alert: RehearsalIsMissing
+        expr: >
+          absent(cutline_rehearsal_last_success_timestamp_seconds{directory="/var/lib/cutline/backups"}
+          > time() - 3 * 24 * 3600)
+        for: 15m
+        annotations:
+          summary: No backup has been restored and checked in the last three days.

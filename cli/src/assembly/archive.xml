@@ -67,6 +67,7 @@
       </includes>
       <excludes>
         <exclude>%regex[teaching/assignment/[^/]+/(branch|controller|run)]</exclude>
+        <exclude>%regex[examples/nightly/(rehearse|copy-off-site)]</exclude>
         <exclude>**/.classes/**</exclude>
         <exclude>**/__pycache__/**</exclude>
         <exclude>**/cutline-report.txt</exclude>
@@ -79,6 +80,7 @@
       <outputDirectory />
       <includes>
         <include>%regex[teaching/assignment/[^/]+/(branch|controller|run)]</include>
+        <include>%regex[examples/nightly/(rehearse|copy-off-site)]</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>

@@ -9,6 +9,7 @@ launch() {
   # user may read them. All other commands start faster with the quick compiler.
   case ${1:-} in
     branch | controller | client | demo | simulate) umask 077 ;;
+    backup) ;; # Only the optimizing compiler uses the processor's instructions for SHA-256.
     *) launch_compiler=-XX:TieredStopAtLevel=1 ;;
   esac
   launch_java -jar "$launch_jar" "$@"

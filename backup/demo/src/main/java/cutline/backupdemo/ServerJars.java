@@ -11,13 +11,13 @@ import java.util.List;
  * The jars of Kafka, and also of PostgreSQL if this machine has none. Maven downloads them on first
  * use, so they come from the user's usual Maven repository.
  */
-final class ServerJars {
+public final class ServerJars {
 
   private static final String PREFIX = "class-path=";
 
   private ServerJars() {}
 
-  static String classPath(Path repository) throws IOException, InterruptedException {
+  public static String classPath(Path repository) throws IOException, InterruptedException {
     boolean hasPostgres = PostgresCluster.isInstalled();
     System.err.printf(
         "Fetching %s, unless already downloaded …%n",
