@@ -251,7 +251,8 @@ public record Backup(Path directory) {
 
   private Manifest parse(String text) throws BackupException {
     try {
-      if (JsonMapper.shared().readValue(text, Manifest.class) instanceof Manifest manifest) {
+      Manifest manifest = JsonMapper.shared().readValue(text, Manifest.class);
+      if (manifest != null) {
         return manifest;
       }
     } catch (JacksonException e) {

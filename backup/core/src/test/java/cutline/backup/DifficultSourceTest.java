@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Pin;
+import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
 import java.nio.file.Path;
@@ -92,8 +93,14 @@ class DifficultSourceTest {
 
     servers.createTarget("OWNER app");
     String advice = servers.restore(backup, OWNER).getFirst().replaceFirst(".* run psql ", "");
-    TwoServers.tool(servers.target, "shop", OWNER).run("psql", "--set=ON_ERROR_STOP=1", advice);
+    TwoServers.tool(servers.source, "postgres", BACKUP).run("psql", advice.split(" ", -1));
     servers.assertSame();
+
+    try (Session longJob = Fixture.session(servers.source.url("shop", OWNER))) {
+      longJob.execute("BEGIN; TRUNCATE scratch");
+      assertThat(servers.take().manifest().outside())
+          .anyMatch(name -> name.contains("definitions"));
+    }
   }
 
   @Test

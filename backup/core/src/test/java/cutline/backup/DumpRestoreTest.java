@@ -44,11 +44,8 @@ class DumpRestoreTest {
   void restoresEveryKindOfObjectUnderAnotherName() throws Exception {
     Path schema = Path.of(requireNonNull(getClass().getResource("schema.sql")).toURI());
     TwoServers.tool(servers.source, "shop", SUPERUSER)
-        .run(
-            "psql",
-            "--set=ON_ERROR_STOP=1",
-            "--command=RESET ALL; SET search_path = public",
-            "--file=" + schema);
+        .run("psql", "--set=ON_ERROR_STOP=1", "--file=" + schema);
+
     servers.source.execute("ALTER ROLE backup BYPASSRLS");
     servers.target.execute("ALTER ROLE backup BYPASSRLS");
     Backup backup = servers.take();
@@ -141,6 +138,8 @@ class DumpRestoreTest {
     Backup backup = servers.take();
     assertThat(servers.refusals(backup, SUPERUSER).getFirst())
         .contains("\"here\"", "Failing row contains (4711)");
+    servers.createTarget("OWNER master");
+    servers.refusals(backup, SUPERUSER);
     servers.createTarget("OWNER app");
     String reason = servers.refusals(backup, OWNER).getFirst();
     assertThat(reason).contains("\"here\"", "Failing row contains (4711)");

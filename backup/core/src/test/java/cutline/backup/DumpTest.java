@@ -42,9 +42,7 @@ class DumpTest {
   }
 
   private static Database place(PostgresCluster server, String database) throws BackupException {
-    return Database.parse(
-        database,
-        server.url(database, PostgresCluster.SUPERUSER) + "?options=-csearch_path=public");
+    return Database.parse(database, server.url(database, PostgresCluster.SUPERUSER));
   }
 
   private static PostgresTool tool(Database database) throws BackupException {

@@ -5,7 +5,12 @@ import static cutline.servers.PostgresCluster.OWNER;
 import static cutline.servers.PostgresCluster.SUPERUSER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Pin;
+import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,13 +35,15 @@ class ManagedTargetTest {
         SUPERUSER,
         """
         CREATE ROLE guest; CREATE SCHEMA shared AUTHORIZATION app;
-        GRANT ALL ON SCHEMA public, shared TO guest;
+        GRANT ALL ON SCHEMA shared TO guest;
+        DO $$ BEGIN IF NOT has_schema_privilege('guest', 'public', 'CREATE') THEN -- Since version 15.
+          GRANT ALL ON SCHEMA public TO guest; END IF; END $$;
         SET ROLE guest; CREATE TABLE note (); CREATE TABLE shared.note ()
         """);
     servers.target.execute("DROP ROLE app");
     assertThat(servers.restore(servers.take(), MASTER))
         .hasSize(2)
-        .allMatch(note -> note.contains("joined the new role"));
+        .allMatch(note -> note.contains("TO master, which you may revoke"));
     servers.assertSame();
   }
 
@@ -113,7 +120,7 @@ class ManagedTargetTest {
         "skip": ["EXTENSION - pg_stat_statements", "PUBLICATION - everything postgres",
           "FUNCTION public one() postgres"]
         """);
-    assertThat(servers.restore(backup, MASTER)).hasSize(7);
+    assertThat(servers.restore(backup, MASTER)).hasSize(8);
     assertThat(servers.inTarget(OWNER, "SELECT id, one() FROM sale")).containsExactly("1", "2");
   }
 
@@ -161,7 +168,70 @@ class ManagedTargetTest {
     servers.inTarget(SUPERUSER, postgis);
     assertThat(String.join("\n", servers.refusals(extended, OWNER)))
         .contains("INSERT ON public.spatial_ref_sys", "topology_id_seq");
+    servers.inTarget(SUPERUSER, "INSERT INTO spatial_ref_sys (srid) VALUES (990001)");
+    assertThat(servers.refusals(extended, SUPERUSER).getFirst()).contains("rows of its own");
+    servers.inTarget(SUPERUSER, "DELETE FROM spatial_ref_sys WHERE srid = 990001");
     servers.restore(extended, SUPERUSER);
     servers.assertSame();
+
+    servers.name = "missing_before";
+    servers.restore(extended, SUPERUSER);
+    servers.assertSame();
+  }
+
+  @Test
+  void twoDatabasesMayShareANewRole() throws Exception {
+    servers.inSource(SUPERUSER, "CREATE ROLE payer; GRANT SELECT ON sale TO payer");
+    servers.source.execute("CREATE DATABASE till OWNER payer TEMPLATE template0");
+    servers.target.execute("DROP ROLE app");
+    Backup.take(both(servers.source, PostgresCluster.BACKUP), servers.directory, Pin.DUMP, _ -> {})
+        .restore(both(servers.target, MASTER), Trust.SIGNED, _ -> {});
+    assertThat(
+            servers.inTarget(
+                MASTER, "SELECT datdba::regrole FROM pg_database WHERE datname = 'till'"))
+        .containsExactly("payer");
+  }
+
+  private static Configuration both(PostgresCluster server, String role) throws Exception {
+    return Configuration.parse(
+        Fixture.json(
+            Map.of("shop", server.url("shop", role), "till", server.url("till", role)), ""));
+  }
+
+  @Test
+  void aSingleLoginNeedsNoMoreRights() throws Exception {
+    servers.inSource(
+        SUPERUSER, "CREATE ROLE clerk; GRANT SELECT ON sale TO clerk; CREATE TABLE audit ()");
+    Backup backup = servers.take();
+    servers.createTarget("OWNER app");
+    List<String> reasons = servers.refusals(backup, OWNER);
+    assertThat(reasons).noneMatch(reason -> reason.contains("run GRANT"));
+    servers.follow(reasons.getFirst());
+    servers.set("\"loadedByHand\": true");
+    TwoServers.tool(servers.target, "shop", OWNER)
+        .run(
+            "pg_restore",
+            "--dbname=shop",
+            "--no-owner",
+            "--no-acl",
+            backup.directory() + "/shop.dump");
+    assertThat(String.join("\n", servers.restore(backup, OWNER))).contains("by hand", "role clerk");
+  }
+
+  @Test
+  void theSummaryNamesWhatTheProviderHasChanged() throws Exception {
+    servers.inSource(
+        SUPERUSER, "CREATE SCHEMA api; CREATE TABLE users (); CREATE POLICY own ON users");
+    servers.createTarget("");
+    servers.inTarget(
+        SUPERUSER,
+        """
+        CREATE SCHEMA api; GRANT CREATE ON SCHEMA api TO PUBLIC; CREATE TABLE users ();
+        ALTER DATABASE shop SET work_mem = '5MB'
+        """);
+    Backup backup = servers.take();
+    servers.refusals(backup, SUPERUSER).forEach(servers::follow);
+    assertThat(String.join("\n", servers.restore(backup, SUPERUSER)))
+        .contains("CREATE for PUBLIC (schema api)", "work_mem=5MB", "policy own on public.users");
   }
 }

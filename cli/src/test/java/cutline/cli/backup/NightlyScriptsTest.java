@@ -101,7 +101,9 @@ class NightlyScriptsTest {
     assertThat(shell("cat metrics").lines()).hasSize(2).allMatch(line -> line.endsWith(" 0"));
     take("");
     Files.writeString(directory.resolve("metrics"), LAST_SUCCESS + "{} 1234\n");
-    assertThat(shell("! " + REHEARSE)).contains("your check has failed with exit code 3");
+    script("prepare", "psql 'service=shop dbname=postgres' -c 'CREATE ROLE early'");
+    assertThat(shell("! PREPARE=prepare " + REHEARSE))
+        .contains("CREATE ROLE", "your check has failed with exit code 3");
     assertThat(shell("cat metrics"))
         .containsPattern("run_success\\{.*} 0\n" + LAST_SUCCESS + "\\{.*} 1234");
   }

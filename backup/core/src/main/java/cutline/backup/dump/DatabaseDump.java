@@ -75,7 +75,12 @@ public record DatabaseDump(Database database, DumpOptions options, TableLocks lo
       }
       requireUnchanged(atCut, afterSchema);
       directory.write(inventory);
-      program.dumpDefinitions(outsideTables, directory.outsideTables());
+      boolean areDefined = program.dumpDefinitions(outsideTables, directory.outsideTables());
+      if (!areDefined || outsideTables.size() < scope.outsideRelations().size()) {
+        leftOut.accept(
+            "the definitions of outside tables in %s (some were locked, dropped or unreadable)"
+                .formatted(database.name()));
+      }
 
       scope.describeOutside(database).forEach(leftOut);
       if (options.outside().credentials()) {

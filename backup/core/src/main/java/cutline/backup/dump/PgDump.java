@@ -4,6 +4,8 @@ import cutline.backup.model.BackupException;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.PostgresTool;
 import cutline.backup.postgres.Scope;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,14 +28,25 @@ record PgDump(PostgresTool tool, String encoding) {
     run(arguments);
   }
 
-  /** This is a second, short run, because a dump locks each table that it defines until it ends. */
-  void dumpDefinitions(List<DatabaseObject> tables, Path to)
-      throws BackupException, InterruptedException {
-    if (!tables.isEmpty()) {
-      List<String> arguments = arguments(to);
-      arguments.add("--schema-only");
-      tables.forEach(table -> arguments.add("--table=" + table.identity()));
+  /**
+   * This is a second, short run, because a dump locks each table that it defines until it ends.
+   * Returns whether it has succeeded: whatever a job does to an outside table must not cost a
+   * backup.
+   */
+  boolean dumpDefinitions(List<DatabaseObject> tables, Path to)
+      throws IOException, InterruptedException {
+    if (tables.isEmpty()) {
+      return true;
+    }
+    List<String> arguments = arguments(to);
+    arguments.addAll(List.of("--schema-only", "--strict-names"));
+    tables.forEach(table -> arguments.add("--table=" + table.identity()));
+    try {
       run(arguments);
+      return true;
+    } catch (BackupException e) {
+      Files.deleteIfExists(to);
+      return false;
     }
   }
 

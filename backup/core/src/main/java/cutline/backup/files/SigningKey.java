@@ -84,8 +84,8 @@ public record SigningKey(Path file) {
   }
 
   private byte[] read() throws IOException {
-    if (Files.getFileAttributeView(file, PosixFileAttributeView.class)
-            instanceof PosixFileAttributeView view
+    PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+    if (view != null
         && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
       throw new IOException("all users can read it; run `chmod 600` on it");
     }

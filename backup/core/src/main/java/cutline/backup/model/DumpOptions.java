@@ -43,7 +43,9 @@ public record DumpOptions(
     /** The database's own owner, privileges, settings or comment can't be restored. */
     PROPERTIES,
     /** The target's default privileges apply to the restored objects. */
-    PRIVILEGES;
+    PRIVILEGES,
+    /** A missing role can't be created as it was. */
+    ROLES;
 
     /** Returns the name that the configuration uses. */
     @Override

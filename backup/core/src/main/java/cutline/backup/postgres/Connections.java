@@ -17,13 +17,11 @@ public final class Connections {
   private static final int POOLER_PROBES = 5;
 
   /**
-   * A database's owner chooses its settings. These override the ones that could make our SQL call
-   * the owner's functions, mean something else, or time out. They apply from the first statement
-   * on.
+   * A database's owner chooses its settings. These override the ones that could make SQL mean
+   * something else, or time out. They apply from the first statement on.
    */
   static final Map<String, String> SAFE_SETTINGS =
       Map.ofEntries(
-          Map.entry("search_path", "pg_catalog,pg_temp"),
           Map.entry("standard_conforming_strings", "on"),
           Map.entry("quote_all_identifiers", "off"),
           Map.entry("array_nulls", "on"),
@@ -33,6 +31,12 @@ public final class Connections {
           Map.entry("lock_timeout", "0"),
           Map.entry("idle_session_timeout", "0"),
           Map.entry("idle_in_transaction_session_timeout", "0"));
+
+  /**
+   * Hides the owner's functions and operators. This can't be among the settings above, because
+   * PostGIS can't be installed in a session that starts with it. Client programs set their own.
+   */
+  private static final String SAFE_PATH = "SET search_path = pg_catalog, pg_temp;";
 
   /** These are set later, because the first exists only in PostgreSQL 17 and later. */
   private static final String MORE_SETTINGS =
@@ -46,7 +50,7 @@ public final class Connections {
   public static Connection openSafely(Database database) throws SQLException {
     Connection connection = open(database.withOptions(SAFE_SETTINGS));
     try (Statement statement = connection.createStatement()) {
-      statement.execute(MORE_SETTINGS);
+      statement.execute(SAFE_PATH + MORE_SETTINGS);
       return connection;
     } catch (SQLException e) {
       connection.close();

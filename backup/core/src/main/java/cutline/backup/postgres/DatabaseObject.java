@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param uses the keys of the other objects that it needs
  * @param definition equal for interchangeable objects; {@code null} for types that we can't compare
  * @param owned whether the session's role may change it; known only if it has a definition
+ * @param traits what may differ even between interchangeable objects, such as "USAGE for PUBLIC"
  */
 public record DatabaseObject(
     String key,
@@ -28,7 +29,8 @@ public record DatabaseObject(
     List<String> partOf,
     List<String> uses,
     @Nullable String definition,
-    boolean owned) {
+    boolean owned,
+    List<String> traits) {
 
   public boolean is(String wantedType) {
     return type.equals(wantedType);
@@ -41,6 +43,10 @@ public record DatabaseObject(
   /** Returns a name such as "table public.sale", which is unique in its database. */
   public String name() {
     return type + " " + identity;
+  }
+
+  public List<String> traitsBeyond(DatabaseObject other) {
+    return traits.stream().filter(trait -> !other.traits.contains(trait)).toList();
   }
 
   boolean isNamedIn(Outside outside) {

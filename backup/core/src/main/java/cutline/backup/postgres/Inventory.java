@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The objects in a database, apart from the built-in ones. A backup saves this beside the dump, so
@@ -34,7 +35,8 @@ public record Inventory(List<DatabaseObject> objects) {
         keys(row, "part_of"),
         keys(row, "uses"),
         row.findText("definition").orElse(null),
-        row.is("owned"));
+        row.is("owned"),
+        List.of(JsonMapper.shared().readValue(row.text("traits"), String[].class)));
   }
 
   private static List<String> keys(Row row, String column) {
@@ -76,5 +78,10 @@ public record Inventory(List<DatabaseObject> objects) {
     Map<String, DatabaseObject> byName = new HashMap<>();
     objects.forEach(object -> byName.put(object.name(), object));
     return byName;
+  }
+
+  /** Returns the object that stands for the database itself. */
+  public DatabaseObject database() {
+    return objects.stream().filter(object -> object.is("database")).findFirst().orElseThrow();
   }
 }

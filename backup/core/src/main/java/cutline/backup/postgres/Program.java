@@ -75,7 +75,9 @@ public final class Program implements AutoCloseable {
   private String readErrors() throws IOException {
     InputStream in = process.getErrorStream();
     StringBuilder text = new StringBuilder();
-    for (byte[] block; (block = in.readNBytes(MAX_ERROR_BYTES)).length > 0; ) {
+    for (byte[] block = in.readNBytes(MAX_ERROR_BYTES);
+        block.length > 0;
+        block = in.readNBytes(MAX_ERROR_BYTES)) {
       text.append(new String(block, UTF_8));
       if (text.length() > 2 * MAX_ERROR_BYTES) {
         text.delete(MAX_ERROR_BYTES, text.length() - MAX_ERROR_BYTES);

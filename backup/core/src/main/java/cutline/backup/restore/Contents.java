@@ -24,7 +24,7 @@ record Contents(List<Entry> entries) {
           "^(?<id>\\d+); (?<catalog>\\d+) (?<oid>\\d+) (?<label>.*)(\n;\tdepends on: (?<needs>.*))?",
           Pattern.MULTILINE | Pattern.UNIX_LINES);
 
-  private static final long PG_CLASS = 1259;
+  static final long PG_CLASS = 1259;
   private static final long PG_DATABASE = 1262;
 
   /**
@@ -125,6 +125,10 @@ record Contents(List<Entry> entries) {
         withDetails(new HashSet<>(schemas.entries)::contains)
             .filter(entry -> entry.is("SCHEMA") || entry.is("ACL"));
     return Stream.of(first, without(first)).filter(stage -> !stage.entries.isEmpty()).toList();
+  }
+
+  Contents withoutLargeObjects() {
+    return without(withDetails(entry -> entry.is("BLOB")));
   }
 
   List<String> labels() {

@@ -28,6 +28,13 @@ record DatabaseDefinition(
         statements.getFirst(), statements.subList(1, statements.size()), comment);
   }
 
+  DatabaseDefinition onlySettings() {
+    return new DatabaseDefinition(
+        creation,
+        properties.stream().filter(each -> each.startsWith("ALTER") && each.has("SET")).toList(),
+        null);
+  }
+
   String create(String name) {
     return renamed(creation, name);
   }

@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -132,10 +133,14 @@ final class DatabaseRestore implements AutoCloseable {
     }
   }
 
-  /** Call this for one database at a time, because those on one server may need the same role. */
-  void prepare() throws BackupException, InterruptedException {
+  /**
+   * Call this for one database at a time, because those on one server may need the same role.
+   *
+   * @param newRoles the roles that this run has created, for each server
+   */
+  void prepare(Map<String, Set<String>> newRoles) throws BackupException, InterruptedException {
     if (dump != null) {
-      dump.prepare();
+      dump.prepare(newRoles.computeIfAbsent(server.text(Session.SERVER), _ -> new TreeSet<>()));
     }
   }
 

@@ -13,7 +13,6 @@ import cutline.backup.model.Database;
 import cutline.backup.model.DumpOptions;
 import cutline.backup.model.Manifest;
 import cutline.backup.model.Outside;
-import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
 import cutline.backup.postgres.PostgresTool;
 import cutline.backup.postgres.Scope;
@@ -21,14 +20,16 @@ import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import cutline.backup.text.Words;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a dump, so that its database is either complete or untouched, whenever we are killed.
+ * Restores a dump, so that its database has all of it or none, whenever we are killed.
  *
  * <p>A missing database is loaded in parallel as an {@link UnfinishedDatabase}. An existing one is
  * loaded in one transaction, because we couldn't undo half a load without deleting from it. Either
@@ -49,6 +50,9 @@ final class DumpRestore implements AutoCloseable {
   private final DatabaseDefinition definition;
   private @Nullable UnfinishedDatabase unfinished;
   private boolean isLoaded;
+
+  /** The properties that an existing database is going to lose. */
+  private final List<String> replaced = new ArrayList<>();
 
   DumpRestore(
       RestoreJob job, Session server, Database target, Manifest.Dump saved, Findings findings)
@@ -84,20 +88,23 @@ final class DumpRestore implements AutoCloseable {
       createUnfinished();
     }
     try (Session session = Session.open(destination())) {
-      checkContent(session);
+      Inventory present = Inventory.read(session);
+      checkContent(session, present);
       String preparation;
       try (Transaction trial = new Transaction(session)) {
         roles(session).createMissing(trial);
         definition.applyProperties(trial, destination().dbname(), findings);
         preparation = trial.script();
+        if (unfinished == null && !isLoaded) {
+          replaced.addAll(present.database().traitsBeyond(Inventory.read(session).database()));
+        }
       }
       if (!isLoaded && !options.isLoadedByHand()) {
-        TrialLoad trial =
-            TrialLoad.run(pgRestore(), selection.contents(), options.searchPath(), preparation);
-        if (!(isParallel()
-            && trial.ranOutOfLocks())) { // A parallel load needs only a few at a time.
-          trial.report(session.quotedRole(), findings);
-        }
+        // Each large object takes a lock, and the server's other databases need some, too.
+        Contents tried =
+            isParallel() ? selection.contents().withoutLargeObjects() : selection.contents();
+        TrialLoad.run(pgRestore(), tried, options.searchPath(), preparation)
+            .report(session, isParallel(), findings);
       }
     }
   }
@@ -124,10 +131,10 @@ final class DumpRestore implements AutoCloseable {
     }
   }
 
-  private void checkContent(Session session) throws BackupException, IOException {
+  private void checkContent(Session session, Inventory present)
+      throws BackupException, IOException {
     TargetRules rules = new TargetRules(session, findings);
     rules.checkText(saved);
-    Inventory present = Inventory.read(session);
     if (options.isLoadedByHand()) {
       isLoaded = unfinished == null && rules.isLoadedByHand(selection.objects(), present);
       return;
@@ -140,20 +147,37 @@ final class DumpRestore implements AutoCloseable {
       case MISSING -> {
         selection.leaveOut(inventory.outside(rules.checkEmpty(present, inventory, outside)));
         selection.keepExisting(present);
-        selection.checkExtensionData(session, present);
+        new ExtensionData(session, selection, findings).check(inventory, present);
         rules.checkDefaultPrivileges(outside);
       }
     }
   }
 
-  /** Creates the roles, and sets the database's properties, on which its functions may depend. */
-  void prepare() throws BackupException, InterruptedException {
+  /**
+   * Creates the roles, and restores the database's settings, on which its functions may depend. An
+   * existing database gets its other properties together with its data.
+   *
+   * @param newRoles the roles that this run has created on the server; this adds to them
+   */
+  void prepare(Set<String> newRoles) throws BackupException, InterruptedException {
     try (Session session = Session.open(destination());
         Transaction transaction = new Transaction(session)) {
+      if (!replaced.isEmpty()) {
+        job.progress()
+            .accept(
+                "Replacing these in %s with the backup's: %s."
+                    .formatted(target, String.join(", ", replaced)));
+      }
       RoleRestore roles = roles(session);
       roles.noteDifferences();
       Set<String> created = roles.createMissing(transaction);
-      definition.applyProperties(transaction, destination().dbname(), findings);
+      for (String role : newRoles) {
+        roles.joinIfOwner(transaction, role);
+      }
+      newRoles.addAll(created);
+      boolean isEarly = unfinished == null && !options.isLoadedByHand();
+      (isEarly ? definition.onlySettings() : definition)
+          .applyProperties(transaction, destination().dbname(), findings);
       BackupException.throwAll(findings.obstacles());
       transaction.commit();
       if (!created.isEmpty()) {
@@ -166,20 +190,12 @@ final class DumpRestore implements AutoCloseable {
     if (options.isLoadedByHand() && !isLoaded) {
       finish();
       throw target.refused(
-          "is ready for you to load its dump. Do that, and then restore again. For example: pg_restore --dbname=postgresql://%s@%s %s"
-              .formatted(server.text("SELECT session_user"), target.address(), dump.path()));
+          "is ready for you to load its dump. Do that, and then restore again. For example: pg_restore --dbname=%s %s"
+              .formatted(url(), dump.path()));
     }
   }
 
   void restore() throws BackupException, IOException, InterruptedException {
-    if (!isLoaded) {
-      job.progress().accept("Restoring %s ...".formatted(target));
-      if (!selection.kept().isEmpty()) {
-        job.progress()
-            .accept(
-                "Keeping what %s already has: %s.".formatted(target, Words.some(selection.kept())));
-      }
-    }
     try {
       if (!isLoaded) {
         load();
@@ -188,20 +204,38 @@ final class DumpRestore implements AutoCloseable {
     } catch (BackupException e) {
       throw Remedies.addTo(e);
     }
+    try (Session session = Session.open(destination())) {
+      new Comparison(inventory, Inventory.read(session), findings).run(saved.outside(), outside);
+    }
     finish();
     job.progress()
         .accept(
-            (options.isLoadedByHand() ? "Analyzed %s." : "Restored and analyzed %s.")
+            (isLoaded ? "Analyzed %s, which was already restored." : "Restored and analyzed %s.")
                 .formatted(target));
-    noteOutside();
+    if (Files.exists(dump.outsideTables())) {
+      findings.note(
+          "was saved without some tables. To create them, empty, run psql %s --file=%s"
+              .formatted(url(), dump.outsideTables()));
+    }
   }
 
   private void load() throws BackupException, IOException, InterruptedException {
+    job.progress().accept("Restoring %s ...".formatted(target));
+    if (!selection.kept().isEmpty()) {
+      job.progress()
+          .accept(
+              "Keeping what %s already has: %s.".formatted(target, Words.some(selection.kept())));
+    }
     PgRestore source = pgRestore();
     RestoreMark mark;
-    try (Session session = Session.open(destination())) {
+    String properties;
+    try (Session session = Session.open(destination());
+        Transaction trial = new Transaction(session)) {
       mark = mark(session);
+      definition.applyProperties(trial, destination().dbname(), findings);
+      properties = trial.script();
     }
+    BackupException.throwAll(findings.obstacles());
     if (isParallel()) {
       source.load(selection.contents(), options.jobsFor(BackupFiles.size(dump.path())));
       requireNonNull(unfinished).mark(mark);
@@ -210,6 +244,7 @@ final class DumpRestore implements AutoCloseable {
           .tool()
           .runPsql(
               out -> {
+                out.write(("BEGIN;\n" + properties).getBytes(UTF_8));
                 source.writeScript(selection.contents(), options.searchPath(), out);
                 out.write((mark.sql() + "COMMIT;\n").getBytes(UTF_8));
               },
@@ -230,7 +265,7 @@ final class DumpRestore implements AutoCloseable {
             "psql",
             PostgresTool.CONNECT,
             "--no-psqlrc",
-            "--command=SELECT set_config('search_path', %s, false)".formatted(path),
+            "--command=SELECT pg_catalog.set_config('search_path', %s, false)".formatted(path),
             "--command=ANALYZE");
   }
 
@@ -240,24 +275,9 @@ final class DumpRestore implements AutoCloseable {
     }
   }
 
-  private void noteOutside() {
-    Set<DatabaseObject> unsaved = inventory.outside(saved.outside());
-    List<String> names =
-        inventory.outside(outside).stream()
-            .filter(object ->
-                (object.is("schema") || object.relation() != null)
-                    && object.schema() != null
-                    && !unsaved.contains(object))
-            .map(DatabaseObject::name)
-            .toList();
-    if (!names.isEmpty()) {
-      findings.note("was restored without the backup's " + Words.some(names));
-    }
-    if (Files.exists(dump.outsideTables())) {
-      findings.note(
-          "was saved without some tables. To create them, empty, run psql --file="
-              + dump.outsideTables());
-    }
+  private String url() throws BackupException {
+    return "postgresql://%s@%s"
+        .formatted(URLEncoder.encode(server.text("SELECT session_user"), UTF_8), target.address());
   }
 
   private RestoreMark mark(Session session) throws BackupException {

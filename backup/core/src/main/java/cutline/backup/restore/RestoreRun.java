@@ -86,8 +86,9 @@ public final class RestoreRun {
           .prepare(); // This comes first: Kafka reports the rights on a topic only once it exists.
     }
     List<BackupException> obstacles = new ArrayList<>();
+    Map<String, Set<String>> newRoles = new HashMap<>();
     for (DatabaseRestore database : databases) {
-      collect(obstacles, database::prepare);
+      collect(obstacles, () -> database.prepare(newRoles));
     }
     BackupException.throwAll(obstacles);
   }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import cutline.backup.dump.DumpedRoles;
 import cutline.backup.model.BackupException;
+import cutline.backup.model.DumpOptions;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
@@ -50,8 +51,8 @@ final class RoleRestore {
     for (String role : missing) { // The memberships below need all roles to exist.
       if (attempt(transaction, role, requireNonNull(saved.get(role)).getFirst())) {
         created.add(role);
-      } else { // A plain role lets the other checks continue.
-        var _ = transaction.attempt("CREATE ROLE " + Sql.identifier(role));
+      } else if (transaction.attempt("CREATE ROLE " + Sql.identifier(role)).isEmpty()) {
+        created.add(role); // Even without its attributes, it can own objects and have privileges.
       }
     }
     for (var role : saved.entrySet()) {
@@ -78,24 +79,25 @@ final class RoleRestore {
     }
     Optional<String> rejection = transaction.attempt(sql);
     rejection.ifPresent(why ->
-        findings.refuse(
-            "needs the role %s, but can't run %s (%s): create the role yourself, with the rights that you can give it"
-                .formatted(role, sql, why)));
+        findings.differ(
+            DumpOptions.Difference.ROLES,
+            "needs the role %s, but can't run %s (%s)".formatted(role, sql, why),
+            "create the role yourself, with the rights that you can give it"));
     return rejection.isEmpty();
   }
 
   /**
    * Only a role's members can give it a table. The role's creator can join it at any time anyway.
    */
-  private void joinIfOwner(Transaction transaction, String role) throws BackupException {
+  void joinIfOwner(Transaction transaction, String role) throws BackupException {
     if (ownsSomething(role)
         && !server.is("pg_has_role(%s, 'USAGE')".formatted(Sql.literal(role)))
         && transaction
             .attempt("GRANT %s TO CURRENT_USER".formatted(Sql.identifier(role)))
             .isEmpty()) {
       findings.note(
-          "was restored by %s, which has joined the new role %s for that"
-              .formatted(server.quotedRole(), role));
+          "needed GRANT %s TO %s, which you may revoke when you no longer restore"
+              .formatted(Sql.identifier(role), server.quotedRole()));
     }
   }
 

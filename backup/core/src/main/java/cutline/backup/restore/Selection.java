@@ -3,14 +3,11 @@ package cutline.backup.restore;
 import static java.util.stream.Collectors.toSet;
 
 import cutline.backup.dump.DumpDirectory;
-import cutline.backup.model.BackupException;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
-import cutline.backup.postgres.Session;
 import cutline.backup.restore.Contents.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +31,9 @@ final class Selection {
     this.saved = saved;
     this.findings = findings;
     contents = all;
-    saved.objects().forEach(object -> objects.put(object.key(), object));
+    saved.objects().stream()
+        .filter(object -> !object.is("database"))
+        .forEach(object -> objects.put(object.key(), object));
     ofExtensions = saved.withParts(object -> object.is("extension"));
   }
 
@@ -119,37 +118,16 @@ final class Selection {
     kept.add(twin.name());
     if (twin.owned()) {
       contents = contents.filter(each -> !each.equals(entry));
-      return;
+    } else {
+      remove(entry::equals); // Only its owner could restore its comment and privileges.
     }
-    if (contents.withDetails(entry::equals).entries().stream().anyMatch(each -> each.is("ACL"))) {
-      findings.note(
-          "keeps its own privileges on %s, which belongs to another role".formatted(twin.name()));
-    }
-    remove(entry::equals);
   }
 
-  /**
-   * Requires the rights to write to an existing extension's tables, if the dump has rows for them.
-   */
-  void checkExtensionData(Session target, Inventory present) throws BackupException {
-    Set<String> filled =
-        contents.filter(this::isExtensionData).entries().stream().map(Entry::key).collect(toSet());
-    Map<String, DatabaseObject> twins = present.byName();
-    for (DatabaseObject object : ofExtensions) {
-      DatabaseObject twin = twins.get(object.name());
-      String right = object.is("table") ? "INSERT" : "UPDATE";
-      if (twin == null
-          || !(twin.is("table") || twin.is("sequence"))
-          || target.is("has_table_privilege(%s::oid, '%s')".formatted(twin.oid(), right))) {
-        continue;
-      }
-      if (filled.contains(object.key()) || !Collections.disjoint(filled, object.partOf())) {
-        findings.refuse(
-            "doesn't let its role restore the data in %1$s: run GRANT %2$s ON %1$s TO %3$s, or list that table in \"outside\""
-                .formatted(twin.identity(), right, target.quotedRole()));
-      }
-      leaveOut(Set.of(object));
-    }
+  /** Returns the keys of the extensions' tables that get rows. */
+  Set<String> filledExtensionTables() {
+    return contents.filter(this::isExtensionData).entries().stream()
+        .map(Entry::key)
+        .collect(toSet());
   }
 
   private void remove(Predicate<Entry> isUnwanted) {

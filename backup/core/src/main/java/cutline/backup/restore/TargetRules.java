@@ -92,7 +92,7 @@ record TargetRules(Session target, Findings findings) {
     json.values().removeIf(List::isEmpty);
     findings.refuse(
         reason
-            + ". If these tables are your provider's, and should stay as they are, "
+            + ". If these tables are your provider's, and should stay as they are, without the backup's rows, "
             + Findings.add("outside", json));
     return suggestion;
   }

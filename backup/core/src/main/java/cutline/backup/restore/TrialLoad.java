@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import cutline.backup.model.BackupException;
+import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import cutline.backup.restore.Contents.Entry;
 import cutline.backup.text.Words;
@@ -35,6 +36,14 @@ final class TrialLoad {
           "(?ms)^psql:<stdin>:(?<line>\\d{1,9}): (?<level>[^:\n]+): +(?<state>\\w{5}): (?<text>.*?)\n[^\n]*, \\w+\\.\\w:\\d+$");
   private static final Pattern FOREIGN_OWNER =
       Pattern.compile("must be (?:member of role|able to SET ROLE) \"(.*)\"");
+
+  /** Only an administrator is advised to join a role, and never one that leads to a superuser. */
+  private static final String MAY_JOIN =
+      """
+      me.rolcreaterole
+        AND NOT EXISTS (SELECT FROM pg_roles WHERE rolsuper AND pg_has_role(other.oid, oid, 'MEMBER'))
+      FROM pg_roles me, pg_roles other WHERE me.rolname = current_user AND other.rolname = %s
+      """;
 
   private record Rejection(String state, String text) {}
 
@@ -93,13 +102,12 @@ final class TrialLoad {
     return entries;
   }
 
-  boolean ranOutOfLocks() {
-    return rejections.values().stream()
-        .anyMatch(rejection -> rejection.state().equals(OUT_OF_LOCKS));
-  }
-
-  /** Refuses each reason once, and ignores entries that only failed because an earlier one did. */
-  void report(String role, Findings findings) {
+  /**
+   * Refuses each reason once, and ignores entries that only failed because an earlier one did.
+   *
+   * @param isParallel whether the real load commits each entry, and so needs only a few locks
+   */
+  void report(Session target, boolean isParallel, Findings findings) throws BackupException {
     Map<Rejection, List<Entry>> causes = new LinkedHashMap<>();
     for (Entry entry : contents.entries()) {
       Rejection rejection = rejections.get(entry.id());
@@ -107,29 +115,24 @@ final class TrialLoad {
         causes.computeIfAbsent(rejection, _ -> new ArrayList<>()).add(entry);
       }
     }
-    causes.entrySet().stream()
-        .limit(MAX_REASONS)
-        .forEach(cause -> {
-          Contents rejected = new Contents(cause.getValue());
-          findings.refuse(
-              "can't load %s (%s): %s"
-                  .formatted(
-                      Words.some(rejected.labels()),
-                      cause.getKey().text(),
-                      remedy(cause.getKey(), rejected, role)));
-        });
+    causes.keySet().removeIf(rejection -> isParallel && rejection.state().equals(OUT_OF_LOCKS));
+    for (var cause : causes.entrySet().stream().limit(MAX_REASONS).toList()) {
+      Contents rejected = new Contents(cause.getValue());
+      findings.refuse(
+          "can't load %s (%s): %s"
+              .formatted(
+                  Words.some(rejected.labels()),
+                  cause.getKey().text(),
+                  remedy(cause.getKey(), rejected, target)));
+    }
     if (causes.size() > MAX_REASONS) {
       findings.refuse(
           "rejects entries for " + Words.count(causes.size() - MAX_REASONS, "more reason"));
     }
   }
 
-  private static String remedy(Rejection rejection, Contents rejected, String role) {
-    Matcher owner = FOREIGN_OWNER.matcher(rejection.text());
-    if (owner.matches()) {
-      return "run GRANT %s TO %s, list a provider's schemas in \"outside\", or %s"
-          .formatted(Sql.identifier(owner.group(1)), role, Remedies.BY_HAND);
-    }
+  private static String remedy(Rejection rejection, Contents rejected, Session target)
+      throws BackupException {
     if (rejection.state().equals(OUT_OF_LOCKS)) {
       return "raise max_locks_per_transaction, or restore to a database that doesn't exist yet";
     }
@@ -140,6 +143,12 @@ final class TrialLoad {
         rejected.entries().size() > MAX_SKIPPED
             ? Remedies.BY_HAND
             : "do without it: " + Findings.add("skip", rejected.labels());
+    Matcher owner = FOREIGN_OWNER.matcher(rejection.text());
+    if (owner.matches()) {
+      return target.is(MAY_JOIN.formatted(Sql.literal(owner.group(1))))
+          ? "run GRANT %s TO %s".formatted(Sql.identifier(owner.group(1)), target.quotedRole())
+          : "restore as that role, list a provider's schemas in \"outside\", or " + otherwise;
+    }
     return rejected.entries().getFirst().is("EXTENSION")
         ? "have an administrator install the extension and create it in the database, or "
             + otherwise

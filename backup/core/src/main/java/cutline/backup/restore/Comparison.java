@@ -1,0 +1,69 @@
+package cutline.backup.restore;
+
+import cutline.backup.model.Outside;
+import cutline.backup.postgres.DatabaseObject;
+import cutline.backup.postgres.Inventory;
+import cutline.backup.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Notes how a restored database differs from the saved one. A dump assumes a pristine target, so it
+ * doesn't undo what a provider has granted or set.
+ */
+record Comparison(Inventory saved, Inventory restored, Findings findings) {
+
+  void run(Outside ofBackup, Outside ofRestore) {
+    Map<String, DatabaseObject> twins = restored.byName();
+    twins.put(saved.database().name(), restored.database());
+    Set<DatabaseObject> outside = saved.outside(ofRestore);
+    noteTraits(twins, outside);
+    noteLostRules(twins.keySet(), outside);
+    outside.removeAll(saved.outside(ofBackup));
+    note(
+        "was restored without the backup's ",
+        outside.stream()
+            .filter(object ->
+                object.is("schema") || (object.relation() != null && object.schema() != null))
+            .map(DatabaseObject::name)
+            .toList());
+  }
+
+  private void noteTraits(Map<String, DatabaseObject> twins, Set<DatabaseObject> outside) {
+    List<String> gained = new ArrayList<>();
+    List<String> lost = new ArrayList<>();
+    for (DatabaseObject object : saved.objects()) {
+      DatabaseObject twin = twins.get(object.name());
+      if (twin != null && !outside.contains(object)) {
+        String where = object.is("database") ? "" : " (%s)".formatted(object.name());
+        twin.traitsBeyond(object).forEach(trait -> gained.add(trait + where));
+        object.traitsBeyond(twin).forEach(trait -> lost.add(trait + where));
+      }
+    }
+    note("has, unlike the backup: ", gained);
+    note("lacks, unlike the backup: ", lost);
+  }
+
+  /** Applications add triggers and policies to their providers' tables. */
+  private void noteLostRules(Set<String> present, Set<DatabaseObject> outside) {
+    note(
+        "lacks these on outside tables: ",
+        outside.stream()
+            .filter(object -> object.is("policy") || object.is("trigger"))
+            .filter(object ->
+                object.partOf().stream()
+                    .anyMatch(
+                        key -> key.startsWith(Contents.PG_CLASS + " "))) // Not a foreign key's.
+            .map(DatabaseObject::name)
+            .filter(name -> !present.contains(name))
+            .toList());
+  }
+
+  private void note(String start, List<String> names) {
+    if (!names.isEmpty()) {
+      findings.note(start + Words.some(names));
+    }
+  }
+}
