@@ -112,6 +112,11 @@ class DumpRestoreTest {
                   "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
               .isEmpty());
       first.signal(signal);
+      assertThat(
+              Fixture.sql(
+                  servers.target.url("postgres", OWNER),
+                  "SELECT has_database_privilege(oid, 'CONNECT') FROM pg_database ORDER BY oid DESC LIMIT 1"))
+          .containsExactly(exists ? "t" : "f");
       assertThat(servers.targetDatabases().contains("shop")).isEqualTo(exists);
       servers.target.execute("DROP ROLE stall");
       servers.restore(backup, SUPERUSER);
@@ -159,5 +164,44 @@ class DumpRestoreTest {
 
     servers.inTarget(OWNER, "DROP TABLE sale");
     assertThat(servers.refusals(backup, OWNER).getFirst()).contains("lacks table public.sale");
+  }
+
+  @Test
+  @Tag("long")
+  void membershipsGiveNeitherLessNorMoreThanBefore() throws Exception {
+    servers.inSource(
+        TwoServers.MASTER, "CREATE ROLE team; GRANT team TO master; CREATE ROLE dba ROLE team");
+    servers.inSource(OWNER, "GRANT CONNECT ON DATABASE shop TO team");
+    servers.target.execute("CREATE ROLE dba SUPERUSER; GRANT app TO master");
+    Backup backup = servers.take();
+    servers.refusals(backup, SUPERUSER).forEach(servers::follow);
+    servers.restore(backup, TwoServers.MASTER);
+    assertThat(
+            servers.inTarget(
+                TwoServers.MASTER, "SET ROLE team; SELECT pg_has_role('dba', 'MEMBER')"))
+        .containsExactly("f");
+  }
+
+  @Test
+  @Tag("long")
+  void neitherAForeignServerNorBadStatisticsStopARestore() throws Exception {
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE EXTENSION postgres_fdw; CREATE SERVER gone FOREIGN DATA WRAPPER postgres_fdw;
+        CREATE TABLE sale (id integer) PARTITION BY LIST (id);
+        CREATE FOREIGN TABLE old PARTITION OF sale DEFAULT SERVER gone;
+        CREATE TABLE zero AS SELECT 0 AS n; CREATE STATISTICS inverse ON (1 / n) FROM zero
+        """);
+    Backup backup = servers.take();
+    assertThat(servers.restore(backup, SUPERUSER))
+        .singleElement()
+        .asString()
+        .contains("ANALYZE public.zero")
+        .doesNotContain("sale");
+    servers.assertSame();
+    servers.inTarget(SUPERUSER, "DROP STATISTICS inverse");
+    assertThat(servers.restore(backup, SUPERUSER))
+        .containsExactly("database shop lacks statistics object public.inverse");
   }
 }

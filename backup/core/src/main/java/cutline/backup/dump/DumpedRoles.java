@@ -71,10 +71,30 @@ public final class DumpedRoles {
       } else if (statement.has("ROLE") || statement.startsWith("GRANT")) {
         List<String> own = roles.get(statement.nameAfter(statement.has("ROLE") ? "ROLE" : "TO"));
         if (own != null) {
-          own.add(statement.before("GRANTED").toString()); // The target may lack the grantor.
+          add(own, statement.before("GRANTED")); // The target may lack the grantor.
         }
       }
     }
     return roles;
+  }
+
+  /** Since PostgreSQL 16, a membership can be granted several times. Its options then add up. */
+  private static void add(List<String> statements, SqlStatement next) {
+    SqlStatement membership = next.before("WITH");
+    for (int i = 0; i < statements.size() && next.has("INHERIT"); i++) {
+      SqlStatement earlier = SqlStatement.parse(statements.get(i));
+      if (earlier.before("WITH").equals(membership)) {
+        boolean inherits = earlier.has("TRUE") || next.has("TRUE");
+        statements.set(
+            i,
+            membership
+                + " WITH "
+                + (earlier.has("ADMIN") || next.has("ADMIN") ? "ADMIN OPTION, " : "")
+                + (inherits ? "INHERIT TRUE" : "INHERIT FALSE")
+                + (earlier.has("SET") && next.has("SET") ? ", SET FALSE" : ""));
+        return;
+      }
+    }
+    statements.add(next.toString());
   }
 }

@@ -80,6 +80,14 @@ public record SqlStatement(List<String> tokens) {
     return has(keyword) ? new SqlStatement(tokens.subList(0, indexOf(keyword))) : this;
   }
 
+  /** Drops a sequence of tokens, which must be there. */
+  public SqlStatement without(String... sequence) {
+    List<String> rest = new ArrayList<>(tokens);
+    int start = Collections.indexOfSubList(tokens, List.of(sequence));
+    rest.subList(start, start + sequence.length).clear();
+    return new SqlStatement(rest);
+  }
+
   private SqlStatement with(int index, String token) {
     List<String> changed = new ArrayList<>(tokens);
     changed.set(index, token);

@@ -15,10 +15,17 @@ import java.util.Set;
  */
 record Comparison(Inventory saved, Inventory restored, Findings findings) {
 
-  void run(Outside ofBackup, Outside ofRestore) {
+  /** {@code wanted} are the objects that the load should have created. */
+  void run(List<DatabaseObject> wanted, Outside ofBackup, Outside ofRestore) {
     Map<String, DatabaseObject> twins = restored.byName();
     twins.put(saved.database().name(), restored.database());
     Set<DatabaseObject> outside = saved.outside(ofRestore);
+    note(
+        "lacks ",
+        wanted.stream()
+            .map(DatabaseObject::name)
+            .filter(name -> !twins.containsKey(name))
+            .toList());
     noteTraits(twins, outside);
     noteLostRules(twins.keySet(), outside);
     outside.removeAll(saved.outside(ofBackup));

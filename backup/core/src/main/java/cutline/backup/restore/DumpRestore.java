@@ -154,8 +154,7 @@ final class DumpRestore implements AutoCloseable {
   }
 
   /**
-   * Creates the roles, and restores the database's settings, on which its functions may depend. An
-   * existing database gets its other properties together with its data.
+   * Creates the roles, and restores the properties that must come before the data.
    *
    * @param newRoles the roles that this run has created on the server; this adds to them
    */
@@ -175,9 +174,7 @@ final class DumpRestore implements AutoCloseable {
         roles.joinIfOwner(transaction, role);
       }
       newRoles.addAll(created);
-      boolean isEarly = unfinished == null && !options.isLoadedByHand();
-      (isEarly ? definition.onlySettings() : definition)
-          .applyProperties(transaction, destination().dbname(), findings);
+      earlyProperties().applyProperties(transaction, destination().dbname(), findings);
       BackupException.throwAll(findings.obstacles());
       transaction.commit();
       if (!created.isEmpty()) {
@@ -195,19 +192,33 @@ final class DumpRestore implements AutoCloseable {
     }
   }
 
+  /**
+   * Functions may depend on settings. Without a superuser, the owner needs its rights on public.
+   */
+  private DatabaseDefinition earlyProperties() throws BackupException {
+    if (options.isLoadedByHand()) {
+      return definition;
+    }
+    return isParallel() && !server.isSuperuser()
+        ? definition.only("SET", "OWNER")
+        : definition.only("SET");
+  }
+
   void restore() throws BackupException, IOException, InterruptedException {
     try {
       if (!isLoaded) {
         load();
       }
-      analyze();
     } catch (BackupException e) {
       throw Remedies.addTo(e);
     }
-    try (Session session = Session.open(destination())) {
-      new Comparison(inventory, Inventory.read(session), findings).run(saved.outside(), outside);
-    }
     finish();
+    try (Session session = Session.open(destination())) {
+      Inventory restored = Inventory.read(session);
+      new Comparison(inventory, restored, findings)
+          .run(selection.objects(), saved.outside(), outside);
+      Analysis.run(session, new Scope(restored, outside), options.searchPath(), findings);
+    }
     job.progress()
         .accept(
             (isLoaded ? "Analyzed %s, which was already restored." : "Restored and analyzed %s.")
@@ -257,21 +268,9 @@ final class DumpRestore implements AutoCloseable {
     return unfinished != null && options.searchPath() == null;
   }
 
-  private void analyze() throws BackupException, InterruptedException {
-    String path = Sql.literal(requireNonNullElse(options.searchPath(), ""));
-    pgRestore()
-        .tool()
-        .run(
-            "psql",
-            PostgresTool.CONNECT,
-            "--no-psqlrc",
-            "--command=SELECT pg_catalog.set_config('search_path', %s, false)".formatted(path),
-            "--command=ANALYZE");
-  }
-
   private void finish() throws BackupException {
     if (unfinished != null) {
-      unfinished.finish();
+      unfinished.finish(definition, findings);
     }
   }
 

@@ -43,7 +43,10 @@ record RestoreMark(String restore, String relations, List<String> outboxes) {
         CASE WHEN NOT current_setting('track_counts')::boolean THEN random() END,
         ARRAY(SELECT query_to_xml('SELECT count(*) FROM ' || outbox::regclass, true, true, '')
           FROM unnest(ARRAY[%s]::oid[]) outbox),
-        ARRAY(SELECT (relname, relfilenode, attname)::text
+        (SELECT count(*) FROM pg_largeobject_metadata),
+        ARRAY(SELECT pg_sequence_last_value(oid) FROM %3$s
+          WHERE relkind = 'S' AND has_table_privilege(oid, 'SELECT') ORDER BY oid),
+        ARRAY(SELECT (relname, relfilenode, relrowsecurity, attname)::text
           FROM %s JOIN pg_attribute ON attrelid = c.oid
           WHERE relkind = 'r' ORDER BY c.oid, attnum)))), 'hex')
       """;

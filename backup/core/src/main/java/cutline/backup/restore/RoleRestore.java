@@ -10,6 +10,7 @@ import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import cutline.backup.postgres.SqlStatement;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,12 +25,18 @@ import java.util.stream.Stream;
  */
 final class RoleRestore {
 
+  private static final List<String> POWERS =
+      List.of("SUPERUSER", "CREATEROLE", "CREATEDB", "REPLICATION", "BYPASSRLS");
+
   private final Session server;
   private final Map<String, List<String>> saved;
   private final Map<String, List<String>> present;
   private final Set<String> missing;
   private final Contents contents;
   private final Findings findings;
+
+  /** The existing roles that have more rights than their saved namesakes. */
+  private final Set<String> stronger = new HashSet<>();
 
   RoleRestore(Session server, Manifest.Dump dump, Contents contents, Findings findings)
       throws BackupException, InterruptedException {
@@ -43,6 +50,11 @@ final class RoleRestore {
     present = DumpedRoles.all(server);
     missing = new TreeSet<>(saved.keySet());
     missing.removeAll(present.keySet());
+    saved.forEach((role, before) -> {
+      if (!powers(before).containsAll(powers(present.getOrDefault(role, before)))) {
+        stronger.add(role);
+      }
+    });
   }
 
   /** Returns the names of the roles that it has created. */
@@ -58,7 +70,7 @@ final class RoleRestore {
     for (var role : saved.entrySet()) {
       for (String sql : role.getValue().stream().skip(1).toList()) {
         if (created.contains(role.getKey()) || grantsOneOf(created, sql)) {
-          attempt(transaction, role.getKey(), sql);
+          complete(transaction, role.getKey(), sql);
         }
       }
     }
@@ -68,15 +80,37 @@ final class RoleRestore {
     return created;
   }
 
-  private boolean attempt(Transaction transaction, String role, String sql) throws BackupException {
+  /** Restores a membership, a setting or a comment. */
+  private void complete(Transaction transaction, String role, String sql) throws BackupException {
     SqlStatement statement = SqlStatement.parse(sql);
-    // Since PostgreSQL 16, a role's creator administers it, and can't grant that to itself again.
-    if (statement.has("ADMIN")
+    if (grantsOneOf(stronger, sql)) {
+      findings.differ(
+          DumpOptions.Difference.ROLES,
+          "doesn't get %s, because that role has more rights here than in the backup"
+              .formatted(sql),
+          "create the role %s yourself".formatted(role));
+    } else if (statement.has("ADMIN")
         && server.version() >= 16
         && !server.isSuperuser()
         && role.equals(server.text("SELECT current_user"))) {
-      return true;
+      // A role's creator already administers it, and can't grant that to itself again.
+      attempt(
+          transaction,
+          role,
+          (statement.has("INHERIT")
+                  ? statement.without("ADMIN", "OPTION", ",")
+                  : statement.before("WITH"))
+              .toString());
+    } else {
+      attempt(transaction, role, sql);
     }
+  }
+
+  private static List<String> powers(List<String> role) {
+    return POWERS.stream().filter(SqlStatement.parse(role.getFirst())::has).toList();
+  }
+
+  private boolean attempt(Transaction transaction, String role, String sql) throws BackupException {
     Optional<String> rejection = transaction.attempt(sql);
     rejection.ifPresent(why ->
         findings.differ(

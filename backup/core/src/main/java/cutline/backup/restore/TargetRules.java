@@ -132,9 +132,6 @@ record TargetRules(Session target, Findings findings) {
               .formatted(Words.some(lackingTables)));
     }
     findings.note("was loaded by hand, so Cutline hasn't checked its rows");
-    if (!lacking.isEmpty()) {
-      findings.note("lacks " + Words.some(lacking.stream().map(DatabaseObject::name).toList()));
-    }
     return true;
   }
 

@@ -142,7 +142,8 @@ final class TrialLoad {
     String otherwise =
         rejected.entries().size() > MAX_SKIPPED
             ? Remedies.BY_HAND
-            : "do without it: " + Findings.add("skip", rejected.labels());
+            : "do without it: %s. Or %s"
+                .formatted(Findings.add("skip", rejected.labels()), Remedies.BY_HAND);
     Matcher owner = FOREIGN_OWNER.matcher(rejection.text());
     if (owner.matches()) {
       return target.is(MAY_JOIN.formatted(Sql.literal(owner.group(1))))

@@ -43,6 +43,9 @@ final class UnfinishedDatabase implements AutoCloseable {
     this.target = target;
     name = prefix(target) + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
     server.execute(definition.create(name));
+    // A dump revokes privileges last. Until then, any visitor could call any function.
+    server.execute("REVOKE CONNECT ON DATABASE %s FROM PUBLIC".formatted(name));
+    disconnect(server, name);
   }
 
   private static String prefix(Database target) {
@@ -61,7 +64,7 @@ final class UnfinishedDatabase implements AutoCloseable {
   }
 
   Database database() {
-    return target.sibling(name);
+    return isFinished ? target : target.sibling(name);
   }
 
   void mark(RestoreMark mark) throws BackupException, InterruptedException {
@@ -74,7 +77,15 @@ final class UnfinishedDatabase implements AutoCloseable {
     }
   }
 
-  void finish() throws BackupException {
+  /** Gives the database its properties, which let others in, and then its name. */
+  void finish(DatabaseDefinition definition, Findings findings) throws BackupException {
+    try (Session session = Session.open(database());
+        Transaction transaction = new Transaction(session)) {
+      session.execute("GRANT CONNECT ON DATABASE %s TO PUBLIC".formatted(name));
+      definition.applyProperties(transaction, name, findings);
+      BackupException.throwAll(findings.obstacles());
+      transaction.commit();
+    }
     disconnect(server, name);
     server.execute(
         "ALTER DATABASE %s RENAME TO %s"
