@@ -225,7 +225,7 @@ class BackupBenchmark {
       String jobs = "--jobs=" + Fixture.defaults().jobsFor(1 << 30);
       List<Double> takes = new ArrayList<>();
       List<Double> restores = new ArrayList<>();
-      for (int i = 0; i < 5; i++) {
+      for (int i = 0; i < 3; i++) {
         String dump = directory.resolve("plain" + i).toString();
         double plainTake = secondsOf("pg_dump", "-Fd", jobs, "--file=" + dump, source);
         double take = seconds("take", Fixture.json(Map.of("shop", source), ""), directory);

@@ -1,5 +1,6 @@
 package cutline.backup;
 
+import static cutline.servers.PostgresCluster.BACKUP;
 import static cutline.servers.PostgresCluster.OWNER;
 import static cutline.servers.PostgresCluster.SUPERUSER;
 import static java.util.Objects.requireNonNull;
@@ -114,7 +115,7 @@ class DumpRestoreTest {
       first.signal(signal);
       assertThat(
               Fixture.sql(
-                  servers.target.url("postgres", OWNER),
+                  servers.target.url("postgres", BACKUP),
                   "SELECT has_database_privilege(oid, 'CONNECT') FROM pg_database ORDER BY oid DESC LIMIT 1"))
           .containsExactly(exists ? "t" : "f");
       assertThat(servers.targetDatabases().contains("shop")).isEqualTo(exists);
@@ -172,7 +173,8 @@ class DumpRestoreTest {
     servers.inSource(
         TwoServers.MASTER, "CREATE ROLE team; GRANT team TO master; CREATE ROLE dba ROLE team");
     servers.inSource(OWNER, "GRANT CONNECT ON DATABASE shop TO team");
-    servers.target.execute("CREATE ROLE dba SUPERUSER; GRANT app TO master");
+    servers.target.execute(
+        "CREATE ROLE dba IN ROLE pg_execute_server_program; GRANT app TO master");
     Backup backup = servers.take();
     servers.refusals(backup, SUPERUSER).forEach(servers::follow);
     servers.restore(backup, TwoServers.MASTER);

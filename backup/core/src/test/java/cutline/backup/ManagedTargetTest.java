@@ -38,7 +38,8 @@ class ManagedTargetTest {
         GRANT ALL ON SCHEMA shared TO guest;
         DO $$ BEGIN IF NOT has_schema_privilege('guest', 'public', 'CREATE') THEN -- Since version 15.
           GRANT ALL ON SCHEMA public TO guest; END IF; END $$;
-        SET ROLE guest; CREATE TABLE note (); CREATE TABLE shared.note ()
+        GRANT ALL ON DATABASE shop TO guest; SET ROLE guest; CREATE PUBLICATION news;
+        CREATE TABLE note (); CREATE TABLE shared.note ()
         """);
     servers.target.execute("DROP ROLE app");
     assertThat(servers.restore(servers.take(), MASTER))
@@ -232,6 +233,7 @@ class ManagedTargetTest {
     Backup backup = servers.take();
     servers.refusals(backup, SUPERUSER).forEach(servers::follow);
     assertThat(String.join("\n", servers.restore(backup, SUPERUSER)))
-        .contains("CREATE for PUBLIC (schema api)", "work_mem=5MB", "policy own on public.users");
+        .contains(
+            "CREATE for PUBLIC (schema api)", "setting work_mem", "policy own on public.users");
   }
 }

@@ -89,7 +89,7 @@ record OutboxReplay(Database database, Manifest.Outbox outbox) {
                   OutboxTable.columns(
                       outbox, "attname", "attgenerated = '' AND attidentity <> 'a'")));
       session.execute(
-          "%s; RESET search_path; CREATE TEMPORARY TABLE kept (LIKE %s, PRIMARY KEY (%s))"
+          "%s; CREATE TEMPORARY TABLE kept (LIKE %s, PRIMARY KEY (%s))"
               .formatted(BEGIN, table, names(key)));
       runForEach(file, session, row -> SET_ASIDE.formatted(table, where(key, row)));
       long count =

@@ -15,6 +15,8 @@ import java.util.Set;
  */
 record Comparison(Inventory saved, Inventory restored, Findings findings) {
 
+  private static final int MAX_LENGTH = 20_000;
+
   /** {@code wanted} are the objects that the load should have created. */
   void run(List<DatabaseObject> wanted, Outside ofBackup, Outside ofRestore) {
     Map<String, DatabaseObject> twins = restored.byName();
@@ -70,7 +72,7 @@ record Comparison(Inventory saved, Inventory restored, Findings findings) {
 
   private void note(String start, List<String> names) {
     if (!names.isEmpty()) {
-      findings.note(start + Words.some(names));
+      findings.note(start + Words.shortened(String.join(", ", names), MAX_LENGTH));
     }
   }
 }

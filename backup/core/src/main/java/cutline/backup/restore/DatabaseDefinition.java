@@ -7,7 +7,6 @@ import cutline.backup.postgres.SqlStatement;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +28,10 @@ record DatabaseDefinition(
         statements.getFirst(), statements.subList(1, statements.size()), comment);
   }
 
-  /** Keeps only the {@code ALTER} statements that have one of these keywords. */
-  DatabaseDefinition only(String... keywords) {
+  DatabaseDefinition onlySettings() {
     return new DatabaseDefinition(
         creation,
-        properties.stream()
-            .filter(each -> each.startsWith("ALTER") && Stream.of(keywords).anyMatch(each::has))
-            .toList(),
+        properties.stream().filter(each -> each.startsWith("ALTER") && each.has("SET")).toList(),
         null);
   }
 

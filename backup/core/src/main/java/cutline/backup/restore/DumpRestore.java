@@ -174,7 +174,13 @@ final class DumpRestore implements AutoCloseable {
         roles.joinIfOwner(transaction, role);
       }
       newRoles.addAll(created);
-      earlyProperties().applyProperties(transaction, destination().dbname(), findings);
+      // A load in one transaction includes the rest, but its functions may depend on the settings.
+      DatabaseDefinition early =
+          isParallel() || options.isLoadedByHand() ? definition : definition.onlySettings();
+      early.applyProperties(transaction, destination().dbname(), findings);
+      if (unfinished != null) {
+        unfinished.keepOthersOut(session);
+      }
       BackupException.throwAll(findings.obstacles());
       transaction.commit();
       if (!created.isEmpty()) {
@@ -190,18 +196,6 @@ final class DumpRestore implements AutoCloseable {
           "is ready for you to load its dump. Do that, and then restore again. For example: pg_restore --dbname=%s %s"
               .formatted(url(), dump.path()));
     }
-  }
-
-  /**
-   * Functions may depend on settings. Without a superuser, the owner needs its rights on public.
-   */
-  private DatabaseDefinition earlyProperties() throws BackupException {
-    if (options.isLoadedByHand()) {
-      return definition;
-    }
-    return isParallel() && !server.isSuperuser()
-        ? definition.only("SET", "OWNER")
-        : definition.only("SET");
   }
 
   void restore() throws BackupException, IOException, InterruptedException {
@@ -248,7 +242,10 @@ final class DumpRestore implements AutoCloseable {
     }
     BackupException.throwAll(findings.obstacles());
     if (isParallel()) {
-      source.load(selection.contents(), options.jobsFor(BackupFiles.size(dump.path())));
+      Contents contents = selection.contents();
+      source.load(
+          server.isSuperuser() ? List.of(contents) : contents.stages(),
+          options.jobsFor(BackupFiles.size(dump.path())));
       requireNonNull(unfinished).mark(mark);
     } else {
       source

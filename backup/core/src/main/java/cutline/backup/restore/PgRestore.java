@@ -30,8 +30,9 @@ record PgRestore(PostgresTool tool, DumpDirectory dump) {
   private static final int BLOCK_SIZE = 1 << 16;
 
   /** Loads the entries over several connections. If this fails, some of them stay. */
-  void load(Contents contents, int jobs) throws BackupException, IOException, InterruptedException {
-    for (Contents stage : contents.stages()) {
+  void load(List<Contents> stages, int jobs)
+      throws BackupException, IOException, InterruptedException {
+    for (Contents stage : stages) {
       try (ListFile list = ListFile.of(stage)) {
         tool.run(
             "pg_restore",

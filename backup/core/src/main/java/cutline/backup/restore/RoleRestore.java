@@ -50,8 +50,8 @@ final class RoleRestore {
     present = DumpedRoles.all(server);
     missing = new TreeSet<>(saved.keySet());
     missing.removeAll(present.keySet());
-    saved.forEach((role, before) -> {
-      if (!powers(before).containsAll(powers(present.getOrDefault(role, before)))) {
+    saved.forEach((role, _) -> {
+      if (!powers(role, dump.roles()).containsAll(powers(role, present))) {
         stronger.add(role);
       }
     });
@@ -106,8 +106,18 @@ final class RoleRestore {
     }
   }
 
-  private static List<String> powers(List<String> role) {
-    return POWERS.stream().filter(SqlStatement.parse(role.getFirst())::has).toList();
+  /** Returns a role's attributes and groups, and those of its groups. */
+  private static Set<String> powers(String role, Map<String, List<String>> roles) {
+    Set<String> powers = new HashSet<>();
+    for (String sql : roles.getOrDefault(role, List.of())) {
+      SqlStatement statement = SqlStatement.parse(sql);
+      POWERS.stream().filter(statement::has).forEach(powers::add);
+      if (statement.startsWith("GRANT") && !statement.has("ON")) {
+        powers.add("member of " + statement.nameAfter("GRANT"));
+        powers.addAll(powers(statement.nameAfter("GRANT"), roles));
+      }
+    }
+    return powers;
   }
 
   private boolean attempt(Transaction transaction, String role, String sql) throws BackupException {

@@ -43,9 +43,20 @@ final class UnfinishedDatabase implements AutoCloseable {
     this.target = target;
     name = prefix(target) + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
     server.execute(definition.create(name));
-    // A dump revokes privileges last. Until then, any visitor could call any function.
-    server.execute("REVOKE CONNECT ON DATABASE %s FROM PUBLIC".formatted(name));
+    keepOthersOut(server);
     disconnect(server, name);
+  }
+
+  /** A dump revokes privileges last. Until then, any visitor could call any function. */
+  void keepOthersOut(Session session) throws BackupException {
+    String grantees =
+        """
+        SELECT 'PUBLIC' UNION SELECT grantee::regrole::text FROM pg_database, aclexplode(datacl)
+        WHERE datname = '%s' AND grantee NOT IN (0, datdba)
+        """;
+    session.execute(
+        "REVOKE CONNECT ON DATABASE %s FROM %s CASCADE"
+            .formatted(name, String.join(", ", session.texts(grantees.formatted(name)))));
   }
 
   private static String prefix(Database target) {

@@ -39,7 +39,9 @@ WITH here AS (
   UNION SELECT catalog, oid, 'the owner ' || datdba::regrole FROM here
   UNION SELECT catalog, oid, 'the comment ' || quote_literal(description)
     FROM here JOIN pg_shdescription ON (classoid, objoid) = (catalog, oid)
-  UNION SELECT catalog, oid, concat('the setting ', setting, ' for ' || nullif(setrole, 0)::regrole)
+  -- Traits are printed, and a value may be a secret.
+  UNION SELECT catalog, oid, concat('the setting ', split_part(setting, '=', 1),
+      ' with the checksum ', to_hex(hashtext(setting)), ' for ' || nullif(setrole, 0)::regrole)
     FROM here JOIN pg_db_role_setting ON setdatabase = oid, unnest(setconfig) setting
 )
 SELECT classid || ' ' || objid AS key, id.type, id.identity, o.schema, relname AS relation,
