@@ -10,16 +10,22 @@
 
   <description>Kafka Connect and Debezium for DebeziumTest, which downloads them when it runs</description>
 
+  <!-- The test also asks for older versions. -->
+  <properties>
+    <connect.version>4.3.1</connect.version>
+    <debezium.version>3.7.1.Final</debezium.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>
-      <version>4.3.1</version>
+      <version>${connect.version}</version>
     </dependency>
     <dependency>
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-postgres</artifactId>
-      <version>3.7.1.Final</version>
+      <version>${debezium.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -34,6 +40,7 @@
   </dependencies>
 
   <build>
+    <directory>target/${debezium.version}</directory>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
