@@ -1,7 +1,8 @@
 ------------------------------- MODULE Backup -------------------------------
 (* One attempt to back up databases and Kafka while an application uses them.
-   The attempt reads every source in two rounds, and is accepted if nothing has
-   moved. A check that fails is a step that can't be taken.
+   The attempt reads the databases and partitions in two rounds, and the groups
+   once in between. It is accepted if the two rounds agree.
+   A check that fails is a step that can't be taken.
 
    The application takes any MaxSteps steps, in any order. It has one
    transaction in each database, and one in Kafka. *)
@@ -80,12 +81,18 @@ Round2(s) ==
   ELSE IF s \in Partitions THEN CASE Mistake = "partitions-read-once" -> <<>>
                                   [] Mistake = "stable-offsets-twice" -> <<"last stable offset">>
                                   [] OTHER -> <<"high watermark">>
-  ELSE CASE Mistake = "groups-read-once" -> <<>>
-         [] OTHER -> <<"group offset">>
+  ELSE <<>>
 
 Readings(s) == Round1(s) \o Round2(s)
 InRound1(s) == done[s] < Len(Round1(s))
-Barrier == Mistake = "no-barrier" \/ \A s \in Sources : ~InRound1(s)
+IsDone(s) == done[s] = Len(Readings(s))
+
+\* A reading starts only when all readings of earlier phases have finished.
+Phase(s) == IF s \in Groups THEN CASE Mistake = "groups-read-first" -> 0
+                                   [] Mistake = "groups-read-last" -> 4
+                                   [] OTHER -> 2
+            ELSE IF InRound1(s) THEN 1 ELSE 3
+Barrier(s) == Mistake = "no-barrier" \/ \A other \in Sources : IsDone(other) \/ Phase(other) >= Phase(s)
 
 \* Round 1 saves a position. Round 2 must find the same one.
 Found(s, position) == /\ IF InRound1(s) THEN cut' = [cut EXCEPT ![s] = position]
@@ -97,8 +104,8 @@ LastStableOffset(p) ==
                        ELSE Len(now.log[p])
 
 Read(s) ==
-  /\ done[s] < Len(Readings(s))
-  /\ ~InRound1(s) => Barrier
+  /\ ~IsDone(s)
+  /\ Barrier(s)
   /\ LET what == Readings(s)[done[s] + 1] IN
      CASE what = "snapshot" -> Found(s, IF now.visible[s] = "committed" THEN "committed" ELSE "nothing")
        [] what = "lsn" -> lsn' = [lsn EXCEPT ![s] = now.wal[s]] /\ UNCHANGED cut
@@ -111,7 +118,7 @@ Read(s) ==
   /\ UNCHANGED history
 
 Next == Work \/ \E s \in Sources : Read(s)
-Accepted == \A s \in Sources : done[s] = Len(Readings(s))
+Accepted == \A s \in Sources : IsDone(s)
 
 -----------------------------------------------------------------------------
 \* The law and the goal
@@ -124,10 +131,16 @@ Copied(p) == Committed(now, p) \cap 1..cut[p]
 
 \* A crash may keep or lose a commit that isn't visible yet. It keeps prepared
 \* transactions. Kafka finishes a decided transaction, and aborts an open one.
-CrashCouldLeave(restored) == \E t \in DOMAIN history :
+DataAt(t, restored) ==
   /\ \A d \in Databases : restored[d] \in {history[t].visible[d], history[t].wal[d]}
   /\ \A p \in Partitions : Copied(p) = Committed(history[t], p)
-  /\ \A g \in Groups : cut[g] = DecidedOffset(history[t], g)
+
+\* Two groups may be read at different instants, but the data is the same at both.
+\* So no work that a backup contains lies between these instants.
+CrashCouldLeave(restored) ==
+  LET instants == {t \in DOMAIN history : DataAt(t, restored)} IN
+  /\ instants # {}
+  /\ \A g \in Groups : \E t \in instants : cut[g] = DecidedOffset(history[t], g)
 
 \* The law covers both ways to restore databases: from dumps, and to LSNs.
 CrashConsistent == Accepted => CrashCouldLeave(cut) /\ CrashCouldLeave(lsn)

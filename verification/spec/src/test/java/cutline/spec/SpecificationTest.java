@@ -17,15 +17,15 @@ class SpecificationTest {
   private static final Duration LONG = Duration.ofHours(2);
 
   static List<Path> clean() {
-    return Tlc.configurations("clean", "backup/clean");
+    return Tlc.configurations("clean", "backup/clean", "compaction/clean");
   }
 
   static List<Path> mistakes() {
-    return Tlc.configurations("mistakes", "backup/mistakes");
+    return Tlc.configurations("mistakes", "backup/mistakes", "compaction/mistakes");
   }
 
   static List<Path> goals() {
-    return Tlc.configurations("goals", "backup/goals");
+    return Tlc.configurations("goals", "backup/goals", "compaction/goals");
   }
 
   static List<Path> larger() {
@@ -39,7 +39,7 @@ class SpecificationTest {
 
   @Tag("long")
   @ParameterizedTest
-  @ValueSource(strings = {"clean/fifo.cfg", "clean/non-fifo-crash.cfg"})
+  @ValueSource(strings = {"clean/fifo.cfg", "clean/non-fifo-crash.cfg", "compaction/clean/two-keys.cfg"})
   void protocolObeysItsLaws(Path configuration) throws Exception {
     assertObeysItsLaws(configuration, SHORT);
   }

@@ -72,6 +72,14 @@ record Tlc(String output, boolean finished, Optional<String> broken) {
     return run(configuration, timeout, QUICK);
   }
 
+  private static String model(Path configuration) {
+    return switch (configuration.getName(0).toString()) {
+      case "backup" -> "backup/Backup.tla";
+      case "compaction" -> "compaction/Compaction.tla";
+      default -> "Laws.tla";
+    };
+  }
+
   private static Tlc run(Path configuration, Duration timeout, List<String> machine)
       throws IOException, InterruptedException, URISyntaxException {
     Path scratch = SCRATCH.resolve(configuration.toString().replace(".cfg", ""));
@@ -98,7 +106,7 @@ record Tlc(String output, boolean finished, Optional<String> broken) {
             scratch.resolve("states").toString(),
             "-config",
             configuration.toString(),
-            configuration.startsWith("backup") ? "backup/Backup.tla" : "Laws.tla"));
+            model(configuration)));
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
