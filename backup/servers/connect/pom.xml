@@ -8,9 +8,9 @@
   <version>1</version>
   <packaging>pom</packaging>
 
-  <description>Kafka Connect and Debezium for DebeziumTest, which downloads them when it runs</description>
+  <description>Kafka Connect and Debezium for the tests, which download them when they run</description>
 
-  <!-- The test also asks for older versions. -->
+  <!-- One test also asks for older versions. -->
   <properties>
     <connect.version>4.3.1</connect.version>
     <debezium.version>3.7.1.Final</debezium.version>
@@ -26,6 +26,13 @@
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-postgres</artifactId>
       <version>${debezium.version}</version>
+      <exclusions>
+        <!-- Kafka Connect needs its own, newer version. -->
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

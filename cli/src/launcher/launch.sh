@@ -12,6 +12,9 @@ launch() {
     backup) ;; # Only the optimizing compiler uses the processor's instructions for SHA-256.
     *) launch_compiler=-XX:TieredStopAtLevel=1 ;;
   esac
+  if [ -n "${CUTLINE_CLASSPATH:-}" ]; then # more jars, such as a login plug-in for Kafka
+    launch_java -cp "$launch_jar:$CUTLINE_CLASSPATH" cutline.cli.Main "$@"
+  fi
   launch_java -jar "$launch_jar" "$@"
 }
 

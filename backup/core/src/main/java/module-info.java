@@ -12,6 +12,8 @@ module cutline.backup {
   exports cutline.backup;
   exports cutline.backup.model;
 
+  opens cutline.backup.debezium to
+      tools.jackson.databind;
   opens cutline.backup.kafka to
       tools.jackson.databind;
   opens cutline.backup.model to

@@ -339,6 +339,14 @@ class LauncherTest {
     }
 
     @Test
+    void addsPlugInsToTheClassPath() throws Exception {
+      Path jar = build();
+      environment.put("CUTLINE_CLASSPATH", "/plug ins/*");
+      assertThat(run("cutline", "backup").arguments())
+          .endsWith("-cp", jar + ":/plug ins/*", Main.class.getName(), "backup");
+    }
+
+    @Test
     void exitsWhenThereIsNoMemory() throws Exception {
       build();
       assertThat(run("branch").arguments()).contains("-XX:+ExitOnOutOfMemoryError");

@@ -5,14 +5,15 @@ import cutline.backup.cut.Cut;
 import cutline.backup.cut.Survey;
 import cutline.backup.dump.DatabaseDump;
 import cutline.backup.files.BackupFiles;
+import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.KafkaSurvey;
-import cutline.backup.kafka.RecordFile;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
 import cutline.backup.model.Pin;
+import cutline.backup.model.SavedConnector;
 import cutline.backup.postgres.ArchivedLog;
 import cutline.backup.postgres.DatabaseSurvey;
 import cutline.backup.text.Words;
@@ -46,7 +47,7 @@ final class BackupRun {
   private final Map<String, Manifest.Database> databases = new ConcurrentHashMap<>();
   private final Set<String> leftOut = new ConcurrentSkipListSet<>();
   private final Map<String, String> files = new ConcurrentHashMap<>();
-  private volatile long inFlight;
+  private final Map<String, Manifest.Topic> topics = new ConcurrentHashMap<>();
 
   BackupRun(Configuration configuration, Kafka kafka, Pin pin, Consumer<String> progress) {
     this.configuration = configuration;
@@ -58,7 +59,7 @@ final class BackupRun {
   Manifest saveTo(BackupFiles backup) throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
     Survey survey = Survey.of(configuration, kafka, pin).orThrow();
-    try (Cut cut = new Cut(survey, kafka)) {
+    try (Cut cut = new Cut(survey, kafka, Spool.in(backup))) {
       if (pin == Pin.DUMP) {
         Parallel.each(
             survey.databases(),
@@ -69,17 +70,19 @@ final class BackupRun {
                         each.database(), configuration.dumpOptions(each.database().name()))));
       }
       progress.accept("Looking for a cut ...");
-      String found = cut.findAndSaveOutboxes(configuration.timeout(), backup);
+      String found = cut.find(configuration.timeout());
       Instant at = Instant.now();
       progress.accept(found);
-      Map<String, Manifest.Topic> topics = cut.topics();
-      save(survey, cut, topics, backup);
+      for (SavedConnector connector : cut.connectors()) {
+        files.put(connector.file(), backup.digest(connector.file()));
+      }
+      save(survey, cut, backup);
       return Manifest.of(
           at,
           Duration.ofNanos(System.nanoTime() - start),
           databases,
           topics,
-          inFlight,
+          cut.connectors(),
           Stream.concat(configuration.outside().stream(), leftOut.stream()).toList(),
           files);
     } catch (BackupException e) {
@@ -102,12 +105,12 @@ final class BackupRun {
     return e;
   }
 
-  private void save(Survey survey, Cut cut, Map<String, Manifest.Topic> topics, BackupFiles backup)
+  private void save(Survey survey, Cut cut, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
     List<Parallel.Step<BackupFiles>> parts = new ArrayList<>();
     survey.databases().forEach(database -> parts.add(to -> saveDatabase(database, cut, to)));
-    if (!topics.isEmpty()) {
-      parts.add(to -> saveRecords(survey.kafka(), topics, to));
+    if (!cut.topics().isEmpty()) {
+      parts.add(to -> saveRecords(survey.kafka(), cut, to));
     }
     try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
       long seconds = PROGRESS_INTERVAL.toSeconds();
@@ -125,9 +128,7 @@ final class BackupRun {
       throws BackupException, IOException, InterruptedException {
     Database database = survey.database();
     String name = database.name();
-    if (survey.outbox() != null) {
-      files.put(Manifest.outboxFile(name), backup.digest(Manifest.outboxFile(name)));
-    }
+
     if (dumps.get(name) instanceof DatabaseDump dump) {
       String file = Manifest.dumpFile(name);
       String snapshot =
@@ -139,25 +140,21 @@ final class BackupRun {
               survey.origin(),
               survey.version(),
               dump.save(snapshot, backup.file(file), leftOut::add),
-              null,
-              survey.outbox()));
+              null));
       files.put(file, backup.digest(file));
       progress.accept("Dumped %s (%s).".formatted(database, size(backup.file(file))));
     } else {
       Manifest.LogPosition position =
           ArchivedLog.await(cut.database(name).session(), cut.lsn(name));
-      databases.put(
-          name,
-          new Manifest.Database(
-              survey.origin(), survey.version(), null, position, survey.outbox()));
+      databases.put(name, new Manifest.Database(survey.origin(), survey.version(), null, position));
       progress.accept("The log of %s is archived beyond %s.".formatted(database, position.lsn()));
     }
   }
 
-  private void saveRecords(
-      KafkaSurvey survey, Map<String, Manifest.Topic> topics, BackupFiles backup)
+  private void saveRecords(KafkaSurvey survey, Cut cut, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
-    inFlight = RecordFile.write(backup.file(Manifest.RECORDS_FILE), kafka, topics);
+    topics.putAll(cut.saveRecords());
+    long inFlight = topics.values().stream().mapToLong(Manifest.Topic::records).sum();
     survey.requireUnchanged();
     files.put(Manifest.RECORDS_FILE, backup.digest(Manifest.RECORDS_FILE));
     progress.accept("Copied %s from Kafka.".formatted(Words.count(inFlight, "record")));

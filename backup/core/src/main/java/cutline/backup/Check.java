@@ -2,21 +2,25 @@ package cutline.backup;
 
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.Survey;
+import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Pin;
+import cutline.backup.model.SavedConnector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * Whether an application can be backed up.
  *
- * @param findings the databases, topics and groups, and the result of a trial cut; one line each
+ * @param findings the databases, topics, groups and connectors, and the result of a trial cut; one
+ *     line each
  * @param failures why a backup would fail; empty if it would work
  */
 public record Check(List<String> findings, List<BackupException> failures) {
@@ -30,11 +34,9 @@ public record Check(List<String> findings, List<BackupException> failures) {
           "repeats or undoes direct calls that a crash has interrupted",
           "keeps its state only in these databases and topics");
 
-  private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(10);
-
   /**
-   * Surveys the servers and tries a cut, for about ten seconds. Changes nothing, but uses the brake
-   * if it is installed and needed.
+   * Surveys the servers and tries a cut, for which it reads the compacted topics and the outboxes'
+   * events. Changes nothing, but uses the brake if it is installed and needed.
    *
    * @param configuration the application
    * @param pin how the backup would save the databases
@@ -46,18 +48,38 @@ public record Check(List<String> findings, List<BackupException> failures) {
     try (Kafka kafka = new Kafka(configuration)) {
       Survey survey = Survey.of(configuration, kafka, pin);
       survey.databases().forEach(database -> findings.add(database.finding()));
-      findings.addAll(survey.kafka().findings());
-      if (survey.failures().isEmpty()) {
-        try (Cut cut = new Cut(survey, kafka)) {
-          findings.add(cut.find(Collections.min(List.of(TRIAL_TIMEOUT, configuration.timeout()))));
-          cut.topics(); // Refuses groups without offsets.
+      List<BackupException> failures = new ArrayList<>(survey.failures());
+      if (failures.isEmpty()) {
+        try {
+          findings.addAll(tryCut(survey, kafka, configuration.timeout()));
+          return new Check(findings, failures);
+        } catch (BackupException e) {
+          failures.add(e);
+        } catch (KafkaException e) {
+          failures.add(kafka.failed(e));
         }
       }
-      return new Check(findings, survey.failures());
+      findings.addAll(survey.kafka().findings(Map.of()));
+      survey.debezium().connectors().forEach(each -> findings.add("connector " + each.summary()));
+      return new Check(findings, failures);
     } catch (BackupException e) {
       return new Check(findings, List.of(e));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Finds a cut in the same way as a backup, so that both refuse the same things. */
+  private static List<String> tryCut(Survey survey, Kafka kafka, Duration timeout)
+      throws BackupException, IOException, InterruptedException {
+    try (Cut cut = new Cut(survey, kafka, Spool.NOWHERE)) {
+      String found = cut.find(timeout);
+      List<String> findings = new ArrayList<>(survey.kafka().findings(cut.topics()));
+      for (SavedConnector each : cut.connectors()) {
+        findings.add("connector %s; would save %s".formatted(each.summary(), each.extent()));
+      }
+      findings.add(found);
+      return findings;
     }
   }
 }

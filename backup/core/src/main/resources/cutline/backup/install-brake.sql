@@ -2,8 +2,9 @@
 -- you add tables. It locks one table at a time. If a lock times out, run it again.
 DO $install$
 DECLARE
-  target regclass;
+  target pg_catalog.regclass;
 BEGIN
+  SET LOCAL search_path = pg_catalog, pg_temp; -- Keeps out other roles' functions, until the next COMMIT.
   IF to_regproc('cutline_brake.wait') IS NULL THEN
     CREATE SCHEMA cutline_brake;
     GRANT USAGE ON SCHEMA cutline_brake TO PUBLIC;
@@ -22,6 +23,11 @@ BEGIN
         RETURN NULL;
       END;
     END $wait$;
+  ELSIF NOT EXISTS (SELECT FROM pg_proc p JOIN pg_roles r ON r.oid = proowner
+      WHERE p.oid = to_regproc('cutline_brake.wait') AND pg_has_role(r.oid, current_user, 'MEMBER')) THEN
+    -- Its owner could run code as anyone who writes to your tables.
+    RAISE 'cutline_brake.wait() belongs to a role that lacks your rights'
+      USING HINT = 'Run this as that role. Or remove the brake, and install it as a member of all owners.';
   END IF;
   FOR target IN
     SELECT oid FROM pg_class c
@@ -34,5 +40,6 @@ BEGIN
     EXECUTE format('CREATE TRIGGER cutline_brake BEFORE INSERT OR UPDATE OR DELETE ON %s
       FOR EACH STATEMENT EXECUTE FUNCTION cutline_brake.wait()', target);
     COMMIT;
+    SET LOCAL search_path = pg_catalog, pg_temp;
   END LOOP;
 END $install$;

@@ -2,12 +2,14 @@
 -- a time. If a lock times out, run it again.
 DO $remove$
 DECLARE
-  target regclass;
+  target pg_catalog.regclass;
 BEGIN
+  SET LOCAL search_path = pg_catalog, pg_temp; -- Keeps out other roles' functions, until the next COMMIT.
   FOR target IN SELECT tgrelid FROM pg_trigger WHERE tgname = 'cutline_brake' LOOP
     SET LOCAL lock_timeout = '2s';
     EXECUTE format('DROP TRIGGER cutline_brake ON %s', target);
     COMMIT;
+    SET LOCAL search_path = pg_catalog, pg_temp;
   END LOOP;
   DROP FUNCTION IF EXISTS cutline_brake.wait();
   DROP SCHEMA IF EXISTS cutline_brake;

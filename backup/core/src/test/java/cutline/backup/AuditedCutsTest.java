@@ -8,6 +8,8 @@ import cutline.backup.cut.Brake;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.DoubleCollect;
 import cutline.backup.cut.Survey;
+import cutline.backup.files.BackupFiles;
+import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.RecordFile;
 import cutline.backup.kafka.SavedRecord;
@@ -102,17 +104,17 @@ class AuditedCutsTest {
       servers.awaitTransfers();
       Survey survey = Survey.of(servers.source(), kafka, Pin.LSN);
       Brake brake = new Brake(survey.databases());
-      try (Cut cut = new Cut(survey, kafka)) {
+      try (Cut cut = new Cut(survey, kafka, Spool.in(new BackupFiles(directory)))) {
         var sources =
             cut.sources().stream().<Source>map(source -> new Stalling(source, readsAgain)).toList();
         do {
-          DoubleCollect collect = new DoubleCollect(sources, brake);
+          DoubleCollect collect = new DoubleCollect(sources, cut.middleReadings(), brake);
           if (isBraked) { // Otherwise, many cuts would be found before the brake is used.
-            Fixture.until(() -> collect.attemptWithBrake(Duration.ofMillis(200)));
+            Fixture.until(collect::attemptWithBrake);
           } else {
             collect.find(Fixture.TIMEOUT);
           }
-          audits.add(audit(cut, kafka));
+          audits.add(audit(cut));
         } while (audits.size() < count && audits.getLast().total() == servers.bank.total());
       } finally {
         brake.close();
@@ -121,12 +123,12 @@ class AuditedCutsTest {
     return audits;
   }
 
-  private Audit audit(Cut cut, Kafka kafka) throws Exception {
+  private Audit audit(Cut cut) throws Exception {
     Path file = directory.resolve(Manifest.RECORDS_FILE);
-    RecordFile.write(file, kafka, cut.topics());
+    cut.saveRecords();
     List<Transfer> unread = new ArrayList<>();
     try (RecordFile records = new RecordFile(file)) {
-      while (records.next() instanceof SavedRecord record) {
+      for (SavedRecord record = records.next(); record != null; record = records.next()) {
         unread.add(
             new Transfer(
                 new String(record.key(), UTF_8),

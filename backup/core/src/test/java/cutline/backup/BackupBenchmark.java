@@ -3,12 +3,13 @@ package cutline.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.concurrent.MiddleReading;
 import cutline.backup.concurrent.Source;
 import cutline.backup.cut.Brake;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.DoubleCollect;
 import cutline.backup.cut.Survey;
-import cutline.backup.kafka.GroupOffsets;
+import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
@@ -50,7 +51,7 @@ class BackupBenchmark {
 
   @TempDir private Path directory;
 
-  /** Adds a network's delay. Reading groups takes two round trips, but only once per attempt. */
+  /** Adds a network's delay. */
   private record Distant(Source source, int millis) implements Source {
     @Override
     public void read() throws BackupException, InterruptedException {
@@ -60,7 +61,7 @@ class BackupBenchmark {
 
     @Override
     public Set<String> readAgain() throws BackupException, InterruptedException {
-      Thread.sleep(source instanceof GroupOffsets ? 2L * millis : millis);
+      Thread.sleep(millis);
       return source.readAgain();
     }
   }
@@ -80,7 +81,7 @@ class BackupBenchmark {
         Configuration configuration =
             Configuration.parse(servers.json(PostgresCluster.BACKUP, more));
         try (Kafka kafka = new Kafka(configuration);
-            Cut cut = new Cut(Survey.of(configuration, kafka, Pin.DUMP), kafka)) {
+            Cut cut = new Cut(Survey.of(configuration, kafka, Pin.DUMP), kafka, Spool.NOWHERE)) {
           for (int interval : List.of(64, 28, 12)) {
             try (var _ =
                 servers.bank.start(
@@ -102,13 +103,12 @@ class BackupBenchmark {
 
   /** Returns how many cuts are found in {@link #CELL_TIME}. */
   private static double cuts(Cut cut, int roundTrip) throws Exception {
-    var sources =
-        cut.sources().stream().<Source>map(source -> new Distant(source, roundTrip)).toList();
+
     long end = System.nanoTime() + CELL_TIME.toNanos();
     int found = 0;
     while (System.nanoTime() < end) {
       try {
-        new DoubleCollect(sources, new Brake(List.of()))
+        distant(cut, roundTrip, new Brake(List.of()))
             .find(Duration.ofNanos(end - System.nanoTime()));
         found += System.nanoTime() < end ? 1 : 0;
       } catch (BackupException e) {
@@ -117,6 +117,68 @@ class BackupBenchmark {
       Thread.sleep(30); // Don't find the same quiet moment twice.
     }
     return found;
+  }
+
+  private static DoubleCollect distant(Cut cut, int roundTrip, Brake brake) {
+    var sources =
+        cut.sources().stream().<Source>map(source -> new Distant(source, roundTrip)).toList();
+    List<MiddleReading> middle = new ArrayList<>();
+    for (MiddleReading reading : cut.middleReadings()) {
+      middle.add(() -> {
+        Thread.sleep(2L * roundTrip); // Reading groups takes two round trips.
+        return reading.read();
+      });
+    }
+    return new DoubleCollect(sources, middle, brake);
+  }
+
+  /** Alternates between 3 and 30 braked databases, while the bank saturates three of them. */
+  @Test
+  void timeToABrakedCut() throws Exception {
+    try (KafkaCluster cluster = new KafkaCluster(1, "");
+        BankServers servers = new BankServers(cluster, "", "A", "B", "C");
+        Kafka kafka = new Kafka(servers.source())) {
+      servers.everywhere(BrakeScripts.install());
+      Map<String, String> urls = new TreeMap<>();
+      for (var server : servers.servers.entrySet()) {
+        urls.put(server.getKey(), server.getValue().url("bank", PostgresCluster.BACKUP));
+        for (int i = 1; i < 10; i++) {
+          server.getValue().create("more" + i);
+          String owner = server.getValue().url("more" + i, PostgresCluster.OWNER);
+          Fixture.sql(owner, "CREATE TABLE sale ()");
+          Fixture.sql(owner, BrakeScripts.install());
+          urls.put(server.getKey() + i, server.getValue().url("more" + i, PostgresCluster.BACKUP));
+        }
+      }
+      Configuration thirty =
+          Configuration.parse(
+              Fixture.json(
+                  urls,
+                  ", 'kafka': {'bootstrap.servers': '%s'}, 'topics': ['transfers-.*']"
+                      .formatted(cluster.address())));
+      try (var _ = servers.bank.start(new BranchService.Pace(2, Duration.ZERO, Duration.ZERO))) {
+        servers.awaitTransfers();
+        List<Double> few = new ArrayList<>();
+        List<Double> many = new ArrayList<>();
+        long before = committed(servers);
+        long start = System.nanoTime();
+        for (int round = 0; round < 11; round++) {
+          few.add(millisToACut(servers.source(), kafka));
+          many.add(millisToACut(thirty, kafka));
+        }
+        print("braked.3", "ms", few);
+        print("braked.30", "ms", many);
+        print("braked.30.commits", "1/s", List.of(commitsPerSecond(servers, before, start)));
+      }
+    }
+  }
+
+  private static double millisToACut(Configuration configuration, Kafka kafka) throws Exception {
+    try (Cut cut = new Cut(Survey.of(configuration, kafka, Pin.DUMP), kafka, Spool.NOWHERE)) {
+      long start = System.nanoTime();
+      cut.find(Fixture.TIMEOUT);
+      return (System.nanoTime() - start) / 1e6;
+    }
   }
 
   private static long committed(BankServers servers) throws Exception {
@@ -151,7 +213,7 @@ class BackupBenchmark {
       Map<String, List<Double>> millis = new TreeMap<>();
       Function<String, List<Double>> series =
           name -> millis.computeIfAbsent(name, _ -> new ArrayList<>());
-      try (Cut cut = new Cut(Survey.of(servers.source(), kafka, Pin.DUMP), kafka)) {
+      try (Cut cut = new Cut(Survey.of(servers.source(), kafka, Pin.DUMP), kafka, Spool.NOWHERE)) {
         long before = committed(servers);
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < 20e9) {

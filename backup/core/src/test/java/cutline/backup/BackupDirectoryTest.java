@@ -24,7 +24,7 @@ class BackupDirectoryTest {
 
   private Backup write(int second, String origin) throws Exception {
     var database =
-        new Manifest.Database(origin, 15, null, new Manifest.LogPosition("7", 1, "0/1"), null);
+        new Manifest.Database(origin, 15, null, new Manifest.LogPosition("7", 1, "0/1"));
     SigningKey.ofThisUser().prepare(_ -> {});
     try (UnfinishedBackup unfinished = new UnfinishedBackup(directory)) {
       return new Backup(
@@ -33,8 +33,7 @@ class BackupDirectoryTest {
                   Instant.ofEpochSecond(second),
                   Duration.ZERO,
                   Map.of("orders", database),
-                  Map.of(),
-                  0,
+                  Map.of(), List.of(),
                   List.of(),
                   Map.of()),
               SigningKey.ofThisUser()));

@@ -60,6 +60,30 @@ class BrakeTest {
   }
 
   @Test
+  void aFailureOtherThanATimeoutIsReported() throws Exception {
+    Fixture.sql(
+        Fixture.postgres().url(app.name, PostgresCluster.SUPERUSER),
+        "REVOKE EXECUTE ON FUNCTION pg_advisory_xact_lock(bigint) FROM PUBLIC");
+    Brake brake = brake();
+    brake.connect();
+    assertThatThrownBy(brake::hold).hasMessageContaining("permission denied");
+    brake.close();
+  }
+
+  @Test
+  void theScriptsIgnoreAnOwnersOverloads() throws Exception {
+    app.sql(
+        """
+        CREATE TABLE "a""; b" (); CREATE TABLE c ();
+        CREATE FUNCTION format(text, regclass) RETURNS text LANGUAGE plpgsql AS $$BEGIN RAISE 'hijacked'; END$$
+        """);
+    String superuser = Fixture.postgres().url(app.name, PostgresCluster.SUPERUSER);
+    Fixture.sql(superuser, BrakeScripts.remove());
+    Fixture.sql(superuser, BrakeScripts.install());
+    assertThat(app.sql("SELECT tgname FROM pg_trigger")).hasSize(3);
+  }
+
+  @Test
   void migrationsKeepWorking() throws Exception {
     Brake brake = brake();
     brake.connect();
@@ -83,14 +107,17 @@ class BrakeTest {
   @Test
   void withoutACutTheMessageNamesTheBusyPartAndTheRemedy() throws Exception {
     app.sql(BrakeScripts.remove());
-    assertThatThrownBy(
-            () -> new DoubleCollect(List.of(new StillWhenBraked()), brake()).find(Duration.ZERO))
+    assertThatThrownBy(() ->
+            new DoubleCollect(List.of(new StillWhenBraked()), List.of(), brake())
+                .find(Duration.ZERO))
         .hasMessageContainingAll("database shop committed", "install the brake in shop");
   }
 
   @Test
   void aSearchUsesTheBrakeIfItHasTo() throws Exception {
-    assertThat(new DoubleCollect(List.of(new StillWhenBraked()), brake()).find(Fixture.TIMEOUT))
+    assertThat(
+            new DoubleCollect(List.of(new StillWhenBraked()), List.of(), brake())
+                .find(Fixture.TIMEOUT))
         .contains("braking for");
   }
 

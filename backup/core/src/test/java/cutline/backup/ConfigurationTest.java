@@ -28,6 +28,9 @@ class ConfigurationTest {
           {DB, 'topics': 'a'}                                      | must be a list
           {DB, 'topics': ['*']}                                    | not a regular expression
           {DB, 'groups': {'g': {}}}                                | group g needs "auto.offset.reset"
+          {DB, 'connect': {'url': 'http://u:secret@h h'}}          | like http://HOST:8083
+          {DB, 'connect': {'url': 'http://u:secret@h'}}            | bootstrap.servers
+          {DB, 'connect': {'settings': {'password': 'secret'}}}    | must be a JSON object
           {DB, 'timeoutSeconds': '1m'}                             | positive whole number
           {'databases': {'../a': {}}}                              | only letters
           {'databases': {'a': {'url': {}}}}                        | needs a "url" like

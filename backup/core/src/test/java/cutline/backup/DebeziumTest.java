@@ -44,7 +44,7 @@ class DebeziumTest {
       """;
 
   private enum Connector {
-    FROZEN,
+    PAUSED,
     RUNNING,
     STOPPED
   }
@@ -60,9 +60,9 @@ class DebeziumTest {
   @BeforeEach
   void start() throws Exception {
     Fixture.requireClientPrograms();
-    KafkaConnect.download();
+
     kafka = new KafkaCluster(1, "");
-    connect = new KafkaConnect(kafka, directory);
+    connect = new KafkaConnect(kafka, directory, KafkaConnect.Release.CURRENT);
     servers = new BankServers(kafka, PostgresCluster.ARCHIVED + "wal_level = logical", "A", "B");
     for (String branch : BRANCHES) {
       server(branch).execute("ALTER ROLE app REPLICATION; ALTER ROLE backup REPLICATION");
@@ -80,36 +80,44 @@ class DebeziumTest {
   @Test
   void allMoneyArrivesButOnlyWithTheCopyOfTheSlot() throws Exception {
     String source = servers.json(PostgresCluster.BACKUP);
-    String withOutboxes =
-        source.replace("/bank\"", "/bank\", \"debezium\": {\"table\": \"public.outbox\"}");
+
     for (int i = 0; i < Integer.getInteger("cutline.restores", 2); i++) {
       Connector state = List.of(Connector.values()).get(i % 3);
-      Backup backup = takeUnderLoad(withOutboxes, i % 2 == 0 ? Pin.DUMP : Pin.LSN, state);
+      Backup backup = takeUnderLoad(withConnect(source), i % 2 == 0 ? Pin.DUMP : Pin.LSN, state);
       destroyAndRestore(backup, i % 5 == 1);
-      long onlyInTheLog = servers.bank.total() - servers.bank.audit().total();
+      long events = backup.manifest().connectors().getFirst().events();
       System.out.printf(
-          "%s, connector %s: $%d only in the log%n", backup.manifest().pin(), state, onlyInTheLog);
-      assertThat(onlyInTheLog).isGreaterThanOrEqualTo(state == Connector.RUNNING ? 0 : 1);
+          "%s, connector %s: %d events only in the log%n", backup.manifest().pin(), state, events);
+      assertThat(events).isGreaterThanOrEqualTo(state == Connector.RUNNING ? 0 : 1);
+      assertThat(servers.bank.audit().total()).isEqualTo(servers.bank.total());
       assertThat(settle()).isEqualTo(servers.bank.total());
     }
 
     String withoutSlots =
         source.replace("\"topics\"", "\"outside\": {\"slots\": [\".*\"]}, \"topics\"");
     destroyAndRestore(takeUnderLoad(withoutSlots, Pin.DUMP, Connector.STOPPED), false);
+    startConnectors();
     assertThat(settle()).isLessThan(servers.bank.total());
+  }
+
+  private String withConnect(String json) {
+    String entry =
+        "'connect': {'url': '%s', 'settings': {'.*': {'database.password': '%s'}}}, 'topics'"
+            .formatted(connect.url(), PostgresCluster.PASSWORD);
+    return json.replace("\"topics\"", entry.replace('\'', '"'));
   }
 
   private Backup takeUnderLoad(String json, Pin pin, Connector state) throws Exception {
     try (var _ = run(BankServers.CALM)) {
       awaitMore("SELECT count(*) FROM received");
-      if (state == Connector.FROZEN) {
-        connect.worker().signal("STOP");
+      if (state == Connector.PAUSED) {
+        connect.names().forEach(name -> connect.call("PUT", name + "/pause", ""));
       } else if (state == Connector.STOPPED) {
         stopConnectors();
       }
       awaitMore("SELECT count(*) FROM outbox");
       Backup backup = Backup.take(Configuration.parse(json), directory, pin, _ -> {});
-      connect.worker().signal("CONT");
+
       awaitMore("SELECT count(*) FROM outbox");
       return backup;
     }
@@ -121,9 +129,9 @@ class DebeziumTest {
     if (losesKafka) {
       connect.close();
       kafka.wipe();
-      connect = new KafkaConnect(kafka, directory);
+      connect = new KafkaConnect(kafka, directory, KafkaConnect.Release.CURRENT);
     } else {
-      BRANCHES.forEach(branch -> connect.call("DELETE", name(branch), ""));
+      connect.deleteAll();
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
         admin.deleteTopics(BRANCHES.stream().map(ServiceBank::topic).toList()).all().get();
         Fixture.until(() ->
@@ -139,14 +147,15 @@ class DebeziumTest {
       }
     }
     backup.restore(
-        Configuration.parse(servers.json(PostgresCluster.SUPERUSER)), Trust.SIGNED, _ -> {});
+        Configuration.parse(withConnect(servers.json(PostgresCluster.SUPERUSER))),
+        Trust.SIGNED,
+        _ -> {});
   }
 
   /**
    * Returns the money in accounts and in Kafka, after Debezium has published all that it ever will.
    */
   private long settle() throws Exception {
-    startConnectors();
     String last = UUID.randomUUID().toString();
     for (String branch : BRANCHES) { // Enough empty transfers to end every partition.
       Fixture.sql(
@@ -175,7 +184,7 @@ class DebeziumTest {
   }
 
   private void stopConnectors() {
-    BRANCHES.forEach(branch -> connect.call("PUT", name(branch) + "/stop", ""));
+    connect.stopAll();
     awaitActiveSlots(0);
   }
 

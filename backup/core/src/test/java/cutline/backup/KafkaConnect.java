@@ -5,33 +5,62 @@ import static org.awaitility.Awaitility.await;
 import cutline.servers.KafkaCluster;
 import cutline.servers.Ports;
 import cutline.servers.PostgresCluster;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A Kafka Connect worker with Debezium. */
 final class KafkaConnect implements AutoCloseable {
 
+  /** Versions that fit together. Debezium 2.5 is the last one without {@code no_data}. */
+  enum Release {
+    CURRENT("4.3.1", "3.7.1.Final"),
+    OLD("3.9.1", "2.5.4.Final");
+
+    final String connect;
+    final String debezium;
+
+    Release(String connect, String debezium) {
+      this.connect = connect;
+      this.debezium = debezium;
+    }
+  }
+
+  private static final Set<Release> DOWNLOADED = new HashSet<>();
   private static final Path PROJECT = Path.of("../servers/connect");
 
   private final int port = Ports.free();
   private final HttpClient http = HttpClient.newHttpClient();
   private final Child worker;
 
-  static void download() throws Exception {
-    new Child(
-            PostgresCluster.program(
-                    List.of("../../mvnw", "-B", "-q", "-f", PROJECT.toString(), "validate"))
-                .start())
-        .assertSucceeds();
+  private static void download(Release release) throws Exception {
+    List<String> maven =
+        List.of(
+            "../../mvnw",
+            "-B",
+            "-q",
+            "-f",
+            PROJECT.toString(),
+            "-Dconnect.version=" + release.connect,
+            "-Ddebezium.version=" + release.debezium,
+            "validate");
+    if (!DOWNLOADED.contains(release)) {
+      new Child(PostgresCluster.program(maven).start()).assertSucceeds();
+      DOWNLOADED.add(release);
+    }
   }
 
-  KafkaConnect(KafkaCluster kafka, Path directory) throws IOException {
+  KafkaConnect(KafkaCluster kafka, Path directory, Release release) throws Exception {
+    download(release);
     StringBuilder settings =
         new StringBuilder(
             """
@@ -44,6 +73,7 @@ final class KafkaConnect implements AutoCloseable {
             offset.storage.partitions=1
             status.storage.partitions=1
             plugin.discovery=service_load
+            scheduled.rebalance.max.delay.ms=0
             """
                 .formatted(kafka.address(), port));
     for (String topic : List.of("offset", "config", "status")) {
@@ -60,11 +90,54 @@ final class KafkaConnect implements AutoCloseable {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
-                        PROJECT + "/target/dependency/*",
+                        "%s/target/%s/dependency/*".formatted(PROJECT, release.debezium),
                         "org.apache.kafka.connect.cli.ConnectDistributed",
                         file.toString()))
                 .redirectOutput(directory.resolve("connect.log").toFile())
                 .start());
+    call("GET", "", "");
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + port;
+  }
+
+  /** Returns the settings of an outbox connector as people write them, with Debezium's defaults. */
+  static Map<String, String> usualSettings(PostgresCluster server, String database) {
+    Map<String, String> settings = new TreeMap<>();
+    settings.put("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+    settings.put("database.hostname", "127.0.0.1");
+    settings.put("database.port", Integer.toString(server.port()));
+    settings.put("database.user", PostgresCluster.OWNER);
+    settings.put("database.password", PostgresCluster.PASSWORD);
+    settings.put("database.dbname", database);
+    settings.put("topic.prefix", database);
+    settings.put("table.include.list", "public.outbox");
+    settings.put("transforms", "outbox");
+    settings.put("transforms.outbox.type", "io.debezium.transforms.outbox.EventRouter");
+    return settings;
+  }
+
+  void put(String name, Map<String, String> settings) {
+    call("PUT", name + "/config", JsonMapper.shared().writeValueAsString(settings));
+  }
+
+  void createStopped(String name, Map<String, String> settings) {
+    var request = Map.of("name", name, "config", settings, "initial_state", "STOPPED");
+    call("POST", "", JsonMapper.shared().writeValueAsString(request));
+  }
+
+  List<String> names() {
+    return JsonMapper.shared().readerForListOf(String.class).readValue(call("GET", "", ""));
+  }
+
+  void stopAll() {
+    names().forEach(name -> call("PUT", name + "/stop", ""));
+  }
+
+  void deleteAll() {
+    names().forEach(name -> call("DELETE", name, ""));
+    Fixture.until(() -> names().isEmpty());
   }
 
   /** Repeats a request until it succeeds, because the worker may be starting or rebalancing. */
@@ -85,11 +158,8 @@ final class KafkaConnect implements AutoCloseable {
                   http.send(request, HttpResponse.BodyHandlers.ofString());
               return response.statusCode() + " " + response.body();
             },
-            answer -> answer.startsWith("2"));
-  }
-
-  Child worker() {
-    return worker;
+            answer -> answer.startsWith("2"))
+        .substring("200 ".length());
   }
 
   @Override

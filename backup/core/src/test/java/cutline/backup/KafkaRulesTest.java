@@ -11,15 +11,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.kafka.EndOffsets;
-import cutline.backup.kafka.GroupOffsets;
 import cutline.backup.kafka.Kafka;
+import cutline.backup.kafka.RecordFile;
+import cutline.backup.kafka.SavedRecord;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Manifest;
+import cutline.backup.model.Pin;
 import cutline.servers.PostgresCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -129,16 +136,14 @@ class KafkaRulesTest {
   }
 
   @Test
-  void theSecondReadingNoticesRecordsAndCommits() throws Exception {
+  void theSecondReadingNoticesRecords() throws Exception {
     try (Kafka kafka = new Kafka(app.source())) {
       EndOffsets ends = new EndOffsets(kafka, Kafka.partitions(name, 2));
-      GroupOffsets groups = new GroupOffsets(kafka, Map.of(name, Kafka.partitions(name, 2)));
+
       ends.read();
-      groups.read();
+
       send(name, "d");
-      commit(name, name, 1, 0);
       assertThat(ends.readAgain()).hasSize(1);
-      assertThat(groups.readAgain()).hasSize(1);
     }
   }
 
@@ -170,8 +175,8 @@ class KafkaRulesTest {
           """
           _connect-offsets,  cleanup.policy,                 compact, belong to Kafka Connect
           _risky,            unclean.leader.election.enable, true,    can lose acknowledged records
-          _sum-repartition,  cleanup.policy,                 delete,  belongs to Kafka Streams
-          -sum-changelog,    cleanup.policy,                 compact, is a Kafka Streams application
+          _sum-repartition,  cleanup.policy,                 delete,  belong to Kafka Streams
+          -sum-changelog,    cleanup.policy,                 compact, be a Kafka Streams application
           -retry-1000,       cleanup.policy,                 delete,  seems to hold failed records
           .DLT,              cleanup.policy,                 delete,  seems to hold failed records
           """)
@@ -200,6 +205,61 @@ class KafkaRulesTest {
     app.restore(takeAndDestroy());
     assertThat(unread(name + "_retry", name + "_retry")).containsExactly("y");
     assertThat(unread("operator", name + "_dlt")).containsExactly("x", "y");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"_log, -1", "_pay.DLT, 604800000", "_dead-letters, 604800000", "_payDlq, 604800000"})
+  void historyIsSavedWholeUnlessTheUserOptsOut(String suffix, String retention) throws Exception {
+    String topic = name + suffix;
+    app.createTopic(topic, 1, Map.of("retention.ms", retention));
+    send(topic, "x", "y", "z");
+    commit(name, topic, 0, 2);
+    app.extra = ", 'queueTopics': ['%s']".formatted(topic);
+    String extent = "1 unfinished record, but not about 2 finished ones";
+    assertThat(Check.of(app.source(), Pin.DUMP).findings())
+        .anyMatch(line -> line.contains(topic) && line.endsWith(extent));
+    assertThat(app.take().manifest().coverage())
+        .contains("topic      %s: %s".formatted(topic, extent));
+
+    app.extra = "";
+    app.restore(takeAndDestroy());
+    assertThat(unread("newcomer", topic)).containsExactly("x", "y", "z");
+    assertThat(unread(name, topic)).containsExactly("z");
+  }
+
+  @Test
+  void onlyATopicsFullNameOverrulesAGuess() throws Exception {
+    String topic = name + "_price-changelog";
+    app.createTopic(topic, 1, Map.of());
+    app.extra = ", 'wholeTopics': ['.*']";
+    app.assertRefused("add its full name");
+    app.extra = ", 'wholeTopics': ['%s']".formatted(topic);
+    assertThat(app.take().manifest().topics()).containsKey(topic);
+  }
+
+  @Test
+  void namesASettingThatTheTargetRejects() throws Exception {
+    Backup backup = takeAndDestroy();
+    Path manifest = backup.directory().resolve(Manifest.FILE);
+    Files.writeString(manifest, Files.readString(manifest).replace("segment.ms", "vendor.ms"));
+    Configuration target =
+        Configuration.parse(app.json(app.copy, PostgresCluster.SUPERUSER, "restorer"));
+    assertThatThrownBy(() -> backup.restore(target, Trust.UNSIGNED, _ -> {}))
+        .hasMessageContainingAll(
+            "topic %s with vendor.ms=7777777 (".formatted(name),
+            "create it yourself, with 2 partitions");
+    app.createTopic(name, 2, Map.of());
+    backup.restore(target, Trust.UNSIGNED, _ -> {});
+    assertThat(unread(name, name)).containsExactly("b", "c");
+  }
+
+  @Test
+  void restoredRecordsAreCompressed() throws Exception {
+    send(name, "x".repeat(500_000));
+    app.restore(takeAndDestroy());
+    var disks = requireNonNull(admin().describeLogDirs(List.of(0)).allDescriptions().get().get(0));
+    var replica = disks.values().iterator().next().replicaInfos().get(new TopicPartition(name, 0));
+    assertThat(requireNonNull(replica).size()).isLessThan(50_000);
   }
 
   @Test
@@ -262,6 +322,7 @@ class KafkaRulesTest {
     Map<String, String> limits =
         Map.of("retention.ms", "3600000", "message.timestamp.before.max.ms", "3600000");
     String topic = name + "_old";
+    app.extra = ", 'queueTopics': ['.*_old']";
     app.createTopic(topic, 1, exists ? Map.of("retention.ms", "-1") : limits);
     try (var producer = producer(Map.of())) {
       producer
@@ -384,18 +445,24 @@ class KafkaRulesTest {
     put(schemas, "2", null);
     commit(name, schemas, 0, 3);
     app.extra = ", 'wholeTopics': ['%s']".formatted(name);
-    Backup backup =
-        app.takeWith(() -> {
-          put(schemas, "3", "late");
-          return true;
-        });
-    assertThat(app.said)
-        .anyMatch(sentence -> sentence.startsWith("Starting over: the compacted topic"));
+    put(schemas, "3", "late");
+    Backup backup = app.take();
     deleteTopics(name);
     app.createTopic(name, 2, Map.of("retention.ms", "1000"));
     app.assertRestoreRefused(backup, "set retention.ms=604800000");
     deleteTopics(name);
-    for (int run = 0; run < 3; run++) {
+    // An interrupted run has appended the first record, which Kafka can't delete.
+    app.createTopic(schemas, 1, Map.of("cleanup.policy", "compact"));
+    try (RecordFile file = new RecordFile(backup.directory().resolve(Manifest.RECORDS_FILE));
+        var producer = producer(Map.of())) {
+      SavedRecord first =
+          Stream.generate(() -> requireNonNull(file.next()))
+              .filter(each -> each.topic().equals(schemas))
+              .findFirst()
+              .orElseThrow();
+      producer.send(new ProducerRecord<>(schemas, 0, first.timestamp(), "1", "first")).get();
+    }
+    for (int run = 0; run < 2; run++) {
       app.restore(backup);
       assertThat(unread("registry", schemas))
           .filteredOn(value -> !"dropped".equals(value))
@@ -403,8 +470,7 @@ class KafkaRulesTest {
       assertThat(unread(name, schemas)).containsExactly("late");
     }
     assertThat(unread("registry", name)).containsExactly("a", "b", "c");
-    Fixture.until(() -> unread("registry", schemas).size() < 9); // Compaction has run.
-    app.restore(backup);
+
     put(schemas, "1", "foreign");
     assertThatThrownBy(() -> app.restore(backup)).hasMessageContaining("is not empty");
   }

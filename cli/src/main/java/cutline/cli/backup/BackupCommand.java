@@ -199,7 +199,7 @@ public final class BackupCommand implements Runnable {
     List<String> differences =
         backup.restore(Configuration.read(config), saved.trust(), out::progress);
     out.print(
-        "✓ Restored %s. Continue with step 6 of docs/backup/runbook.md.".formatted(saved.directory),
+        "✓ Restored %s. Continue with step 5 of docs/backup/runbook.md.".formatted(saved.directory),
         backup.manifest());
     differences.forEach(difference -> out.remark("  but        " + difference));
   }

@@ -5,9 +5,11 @@ import cutline.backup.model.BackupException;
 import cutline.backup.postgres.DatabaseSurvey;
 import cutline.backup.postgres.Session;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -29,6 +31,13 @@ public final class Brake {
       SELECT pg_advisory_xact_lock(27995165589859941)
       """
           .formatted(MAX_HOLD.toMillis());
+
+  /**
+   * The lock wasn't granted in time, or the server has ended the idle session. The driver may see
+   * the latter only as a lost connection. If the server itself is gone, its other sessions report
+   * that.
+   */
+  private static final Set<String> TIMEOUTS = Set.of("55P03", "25P03", "08006");
 
   private final Collection<DatabaseSurvey> databases;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
@@ -63,11 +72,19 @@ public final class Brake {
         session -> {
           try {
             session.execute(sql);
-          } catch (BackupException e) { // One of the two timeouts has struck.
+          } catch (BackupException e) {
+            if (!isTimeout(e)) {
+              throw e;
+            }
             sessions.remove(session.database().name());
             session.close();
           }
         });
+  }
+
+  private static boolean isTimeout(BackupException e) {
+    return e.getCause() instanceof SQLException cause
+        && TIMEOUTS.contains(String.valueOf(cause.getSQLState()));
   }
 
   String remedy() {

@@ -2,28 +2,30 @@ package cutline.backup.cut;
 
 import static java.util.Objects.requireNonNull;
 
+import cutline.backup.concurrent.MiddleReading;
 import cutline.backup.concurrent.Parallel;
 import cutline.backup.concurrent.Source;
 import cutline.backup.debezium.SlotCopy;
-import cutline.backup.files.BackupFiles;
+import cutline.backup.files.Spool;
 import cutline.backup.kafka.EndOffsets;
 import cutline.backup.kafka.GroupOffsets;
 import cutline.backup.kafka.Kafka;
+import cutline.backup.kafka.RecordCopy;
+import cutline.backup.kafka.SavedRanges;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
+import cutline.backup.model.SavedConnector;
 import cutline.backup.postgres.PinnedDatabase;
 import cutline.backup.postgres.Session;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -32,31 +34,41 @@ import java.util.concurrent.ConcurrentSkipListSet;
 public final class Cut implements AutoCloseable {
 
   private final Survey survey;
+  private final Spool spool;
   private final Queue<Session> sessions = new ConcurrentLinkedQueue<>();
   private final SortedMap<String, PinnedDatabase> databases = new ConcurrentSkipListMap<>();
-  private final Map<String, SlotCopy> slots = new ConcurrentHashMap<>();
+  private final SortedMap<String, SlotCopy> slots = new ConcurrentSkipListMap<>();
   private final EndOffsets ends;
   private final GroupOffsets groups;
+  private final RecordCopy records;
   private final Brake brake;
 
-  public Cut(Survey survey, Kafka kafka) throws BackupException, IOException, InterruptedException {
+  /** Copies the compacted topics as they are now, which may take long, and then connects. */
+  public Cut(Survey survey, Kafka kafka, Spool spool)
+      throws BackupException, IOException, InterruptedException {
     this.survey = survey;
+    this.spool = spool;
     ends = new EndOffsets(kafka, survey.kafka().partitions());
     groups = new GroupOffsets(kafka, survey.kafka().subscriptions());
+    records = new RecordCopy(kafka, survey.kafka(), ends, spool);
     brake = new Brake(survey.databases());
     try {
-      Parallel.each(
-          survey.databases(),
-          each -> {
-            Database database = each.database();
-            databases.put(database.name(), new PinnedDatabase(open(database), open(database)));
-            if (each.outbox() instanceof Manifest.Outbox outbox) {
-              slots.put(database.name(), new SlotCopy(open(database), outbox));
-            }
-          });
-    } catch (BackupException | InterruptedException e) {
+      records.copyAhead();
+      Parallel.each(survey.databases(), each -> connect(each.database()));
+      brake.connect(); // Connecting later would keep the tables locked for longer.
+    } catch (BackupException | IOException | InterruptedException | RuntimeException e) {
       close();
       throw e;
+    }
+  }
+
+  private void connect(Database database) throws BackupException {
+    databases.put(database.name(), new PinnedDatabase(open(database), open(database)));
+    for (SavedConnector connector : survey.debezium().connectors()) {
+      if (connector.database().equals(database.name())) {
+        slots.put(
+            connector.name(), new SlotCopy(open(database), connector, database(database.name())));
+      }
     }
   }
 
@@ -66,24 +78,21 @@ public final class Cut implements AutoCloseable {
     return session;
   }
 
-  /** Returns a sentence that says what it took to find the cut. */
+  /**
+   * Finds a cut that no connector is ahead of, and saves the events in flight to the connectors.
+   *
+   * @return a sentence that says what it took to find the cut
+   */
   public String find(Duration timeout) throws BackupException, IOException, InterruptedException {
-    return new DoubleCollect(sources(), brake).find(timeout);
-  }
-
-  /** Finds a cut that no Debezium is ahead of, and saves the events in flight to Debezium. */
-  public String findAndSaveOutboxes(Duration timeout, BackupFiles backup)
-      throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
     while (true) {
-      String found = find(timeout);
+      String found = new DoubleCollect(sources(), middleReadings(), brake).find(timeout);
       Set<String> ahead = new ConcurrentSkipListSet<>();
       Parallel.each(
-          slots.entrySet(),
+          slots.values(),
           slot -> {
-            if (!slot.getValue()
-                .save(database(slot.getKey()), backup.file(Manifest.outboxFile(slot.getKey())))) {
-              ahead.add(slot.getKey());
+            if (!slot.save(spool)) {
+              ahead.add(slot.saved().database());
             }
           });
       if (ahead.isEmpty()) {
@@ -100,9 +109,13 @@ public final class Cut implements AutoCloseable {
   }
 
   public List<Source> sources() {
-    List<Source> sources = new ArrayList<>(List.of(ends, groups));
+    List<Source> sources = new ArrayList<>(List.of(ends));
     sources.addAll(databases.values());
     return sources;
+  }
+
+  public List<MiddleReading> middleReadings() {
+    return List.of(groups, records);
   }
 
   public PinnedDatabase database(String name) {
@@ -121,13 +134,23 @@ public final class Cut implements AutoCloseable {
         .lsn();
   }
 
+  public List<SavedConnector> connectors() {
+    return slots.values().stream().map(SlotCopy::saved).toList();
+  }
+
+  /** Returns what {@link #saveRecords} would save. The numbers of records are upper bounds. */
   public SortedMap<String, Manifest.Topic> topics() throws BackupException {
-    return survey.kafka().topicsAt(ends.ends(), groups.offsets());
+    return records.counted(SavedRanges.of(survey.kafka(), ends, groups));
+  }
+
+  public SortedMap<String, Manifest.Topic> saveRecords() throws BackupException, IOException {
+    return records.save(topics());
   }
 
   @Override
   public void close() {
     brake.close();
     sessions.forEach(Session::close);
+    records.close();
   }
 }

@@ -1,5 +1,6 @@
 package cutline.backup.cut;
 
+import cutline.backup.concurrent.MiddleReading;
 import cutline.backup.concurrent.Parallel;
 import cutline.backup.concurrent.Source;
 import cutline.backup.model.BackupException;
@@ -23,19 +24,23 @@ import java.util.stream.Collectors;
  */
 public final class DoubleCollect {
 
-  /** Before each hold, the application runs freely for this many times as long. */
+  /** How long to try before the brake is used at all. */
+  private static final Duration FIRST_HOLD_DELAY = Duration.ofMillis(450);
+
+  /** After each hold, the application runs freely for this many times as long. */
   private static final int FREE_PER_HOLD = 15;
 
-  private static final Duration MIN_HOLD = Duration.ofMillis(30);
   private static final int MAX_NAMED = 3;
 
   private final List<Source> sources;
+  private final List<MiddleReading> middle;
   private final Brake brake;
   private final Map<String, Integer> movements = new ConcurrentHashMap<>();
   private int attempts;
   private Duration longestHold = Duration.ZERO;
 
-  public DoubleCollect(List<Source> sources, Brake brake) {
+  public DoubleCollect(List<Source> sources, List<MiddleReading> middle, Brake brake) {
+    this.middle = middle;
     this.sources = sources;
     this.brake = brake;
   }
@@ -44,6 +49,7 @@ public final class DoubleCollect {
     attempts++;
     Set<String> moved = ConcurrentHashMap.newKeySet();
     Parallel.each(sources, Source::read);
+    Parallel.each(middle, reading -> moved.addAll(reading.read()));
     Parallel.each(sources, source -> moved.addAll(source.readAgain()));
     moved.forEach(what -> movements.merge(what, 1, Integer::sum));
     return moved.isEmpty();
@@ -56,14 +62,13 @@ public final class DoubleCollect {
    */
   public String find(Duration timeout) throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
-    Duration hold = MIN_HOLD;
-    while (!attemptFor(hold.multipliedBy(FREE_PER_HOLD)) && !attemptWithBrake(hold)) {
-      if (since(start).compareTo(timeout) > 0) {
+    Duration free = FIRST_HOLD_DELAY;
+    while (!attemptFor(free) && !attemptWithBrake()) {
+      Duration left = timeout.minus(since(start));
+      if (left.isNegative()) {
         throw busy(timeout);
       }
-      if (!longestHold.isZero()) { // Slow transactions need longer to end.
-        hold = Collections.min(List.of(hold.multipliedBy(5).dividedBy(4), Brake.MAX_HOLD));
-      }
+      free = Collections.min(List.of(Brake.MAX_HOLD.multipliedBy(FREE_PER_HOLD), left));
     }
     return "Found a cut in %d ms, at attempt %d, %s."
         .formatted(
@@ -85,15 +90,15 @@ public final class DoubleCollect {
     return false;
   }
 
-  public boolean attemptWithBrake(Duration hold)
-      throws BackupException, IOException, InterruptedException {
+  /** Holds the brake until a cut is found, or until the servers release it. */
+  public boolean attemptWithBrake() throws BackupException, IOException, InterruptedException {
     if (!brake.connect()) {
       return false;
     }
     long start = System.nanoTime();
     try {
       brake.hold();
-      return attemptFor(hold);
+      return attemptFor(Brake.MAX_HOLD.minus(since(start)));
     } finally {
       brake.release();
       longestHold = Collections.max(List.of(longestHold, since(start)));

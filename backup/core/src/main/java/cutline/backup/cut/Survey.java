@@ -1,10 +1,11 @@
 package cutline.backup.cut;
 
 import cutline.backup.concurrent.Parallel;
-import cutline.backup.debezium.SlotSurvey;
+import cutline.backup.debezium.DebeziumSurvey;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.KafkaSurvey;
 import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.Pin;
@@ -26,7 +27,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * @param failures the refusals, and the errors of servers that couldn't be surveyed
  */
 public record Survey(
-    List<DatabaseSurvey> databases, KafkaSurvey kafka, List<BackupException> failures) {
+    List<DatabaseSurvey> databases,
+    KafkaSurvey kafka,
+    DebeziumSurvey debezium,
+    List<BackupException> failures) {
 
   private interface Part {
     List<String> survey() throws BackupException, InterruptedException;
@@ -46,9 +50,7 @@ public record Survey(
                   DatabaseSurvey.of(
                       database.as("cutline backup " + UUID.randomUUID()), configuration, pin);
               databases.put(name, survey);
-              List<String> refusals = new ArrayList<>(survey.refusals());
-              refusals.addAll(SlotSurvey.refusals(database, configuration));
-              return refusals;
+              return survey.refusals();
             }));
     List<BackupException> failures = Collections.synchronizedList(new ArrayList<>());
     Parallel.each(
@@ -62,13 +64,20 @@ public record Survey(
         });
     Map<String, Database> seen = new HashMap<>();
     for (DatabaseSurvey each : databases.values()) {
-      if (seen.put(each.server() + each.database().dbname(), each.database())
-          instanceof Database same) {
+      Database same = seen.put(each.server() + each.database().dbname(), each.database());
+      if (same != null) {
         failures.add(each.database().refused("is the same as %s: correct its url".formatted(same)));
       }
     }
+    DebeziumSurvey debezium = new DebeziumSurvey(configuration, kafka);
+    boolean areServersUp =
+        databases.size() == configuration.databases().size()
+            && failures.stream().noneMatch(failure -> failure.kind() == Kind.SERVER);
+    if (areServersUp) {
+      failures.addAll(debezium.run());
+    }
     failures.sort(Comparator.comparing(BackupException::toString));
-    return new Survey(List.copyOf(databases.values()), topics, failures);
+    return new Survey(List.copyOf(databases.values()), topics, debezium, failures);
   }
 
   public Survey orThrow() throws BackupException {

@@ -1,142 +1,123 @@
 package cutline.backup.debezium;
 
+import static java.util.Objects.requireNonNull;
+
+import cutline.backup.debezium.OutboxTable.Column;
+import cutline.backup.files.BackupFiles;
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Database;
-import cutline.backup.model.Manifest;
+import cutline.backup.model.BackupException.Kind;
+import cutline.backup.model.SavedConnector;
+import cutline.backup.model.SavedConnector.Table;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.zip.GZIPInputStream;
-import tools.jackson.databind.MappingIterator;
-import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Creates Debezium's slot, and writes the saved events to the log again, without changing the
- * outbox's content. A repeated restore starts over with a new slot.
- */
-record OutboxReplay(Database database, Manifest.Outbox outbox) {
+/** Writes an outbox's saved events to the log again, without changing the table's content. */
+final class OutboxReplay {
 
-  /** Turns off the table's triggers and foreign keys. */
-  private static final String BEGIN = "BEGIN; SET LOCAL session_replication_role = replica";
+  /** Turns off triggers, rules and foreign keys. */
+  private static final String BEGIN =
+      "BEGIN READ WRITE; SET LOCAL session_replication_role = replica";
 
   /**
    * A row that is still in the table could violate a unique index together with an earlier event.
    */
   private static final String SET_ASIDE =
-      "WITH gone AS (DELETE FROM %1$s WHERE %2$s RETURNING *) INSERT INTO pg_temp.kept TABLE gone";
+      "WITH gone AS (DELETE FROM %s WHERE %s RETURNING *) INSERT INTO %s TABLE gone";
 
   /** Inserts an event, and then deletes or updates its row as the application did. */
   private static final String REPLAY =
       """
       DELETE FROM %1$s WHERE %2$s;
-      INSERT INTO %1$s (%3$s) OVERRIDING SYSTEM VALUE VALUES (%4$s);
-      DELETE FROM %1$s WHERE %2$s AND NOT EXISTS (SELECT FROM pg_temp.kept WHERE %2$s);
-      UPDATE %1$s t SET (%5$s) = (SELECT %5$s FROM pg_temp.kept WHERE %2$s)
-        WHERE %2$s AND ROW(t.*)::text <> (SELECT ROW(k.*)::text FROM pg_temp.kept k WHERE %2$s)
+      INSERT INTO %1$s (%4$s) OVERRIDING SYSTEM VALUE VALUES (%5$s);
+      DELETE FROM %1$s WHERE %2$s AND NOT EXISTS (SELECT FROM %3$s WHERE %2$s);
+      UPDATE %1$s t SET (%6$s) = (SELECT %6$s FROM %3$s WHERE %2$s)
+        WHERE %2$s AND ROW(t.*)::text <> (SELECT ROW(k.*)::text FROM %3$s k WHERE %2$s)
       """;
 
-  /** If the database {@code isRestored} already, an earlier run may have created the slot. */
-  void check(Session server, boolean isRestored) throws BackupException {
-    if (!server.is("current_setting('wal_level') = 'logical'")) {
-      throw database.refused("can't have a slot for Debezium: set wal_level = logical");
-    }
-    if (server.is("active" + fromSlot())) {
-      throw database.refused(
-          "can't get the slot %s, which is in use: stop the connector".formatted(outbox.slot()));
-    }
-    String owner = server.findText("SELECT database" + fromSlot()).orElse("");
-    if (owner.isEmpty()) {
-      List<String> refusals = server.texts(SlotCopy.NO_RIGHT + SlotCopy.NO_SPARE_SLOT);
-      if (!refusals.isEmpty()) {
-        throw database.refused(refusals.getFirst());
+  private final Session session;
+  private final OutboxTable outbox;
+  private final List<String> key;
+
+  /** A temporary table for the restored rows of the replayed events. */
+  private final String kept;
+
+  private OutboxReplay(Session session, Table table, int number) throws BackupException {
+    this.session = session;
+    outbox = OutboxTable.read(session, table);
+    outbox.requireReplayable(session);
+    key = outbox.names(Column::isKey);
+    kept = "pg_temp.kept_" + number;
+    session.execute(
+        "CREATE TABLE %s (LIKE %s, PRIMARY KEY (%s))"
+            .formatted(kept, outbox.quotedName(), names(key)));
+  }
+
+  /** Providers grant this right in their own ways, so only trying it tells. */
+  static void requireRight(Session server) throws BackupException {
+    try {
+      server.execute(BEGIN);
+    } catch (BackupException e) {
+      if (e.kind() != Kind.REFUSED) {
+        throw e;
       }
-    } else if (!isRestored || !owner.equals(database.dbname())) {
-      throw database.refused(
-          "can't get the slot %s, which exists in %s: drop it, or choose another \"slot\" for this restore and its connector"
-              .formatted(outbox.slot(), owner));
-    }
-    server.execute(BEGIN + "; ROLLBACK");
-  }
-
-  /** Returns the number of events. */
-  long run(Session server, Path file) throws BackupException, IOException {
-    try (Session session = Session.open(database)) {
-      server.execute("SELECT"); // Throws if this run has been fenced.
-      session.execute(
-          "SELECT pg_drop_replication_slot(slot_name) %s AND database = current_database()"
-              .formatted(fromSlot()));
-      session.execute(
-          "SELECT pg_create_logical_replication_slot(%s, 'pgoutput')"
-              .formatted(Sql.literal(outbox.slot())));
-      String table = session.text("SELECT %s::regclass".formatted(OutboxTable.oid(outbox)));
-      List<String> key =
-          session.texts(
-              OutboxTable.columns(
-                  outbox,
-                  "attname",
-                  "attnum IN (SELECT unnest(conkey) FROM pg_constraint WHERE conrelid = attrelid AND contype = 'p')"));
-      String updatable =
-          names(
-              session.texts(
-                  OutboxTable.columns(
-                      outbox, "attname", "attgenerated = '' AND attidentity <> 'a'")));
-      session.execute(
-          "%s; CREATE TEMPORARY TABLE kept (LIKE %s, PRIMARY KEY (%s))"
-              .formatted(BEGIN, table, names(key)));
-      runForEach(file, session, row -> SET_ASIDE.formatted(table, where(key, row)));
-      long count =
-          runForEach(
-              file,
-              session,
-              row ->
-                  REPLAY.formatted(
-                      table,
-                      where(key, row),
-                      names(row.keySet()),
-                      values(row.keySet(), row),
-                      updatable));
-      session.execute("COMMIT");
-      return count;
+      throw server
+          .database()
+          .refused(
+              "doesn't let its role replay events without firing triggers: restore as a superuser, or GRANT SET ON PARAMETER session_replication_role to it");
+    } finally {
+      server.execute("ROLLBACK");
     }
   }
 
-  private static long runForEach(
-      Path file, Session session, Function<Map<String, String>, String> sql)
+  /** Replays the events of all of a connector's outboxes, in one transaction. */
+  static void run(Session session, BackupFiles backup, SavedConnector connector)
       throws BackupException, IOException {
-    try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
-      MappingIterator<Map<String, String>> rows =
-          JsonMapper.shared().readerForMapOf(String.class).readValues(in);
-      long count = 0;
-      for (; rows.hasNextValue(); count++) {
-        session.execute(sql.apply(rows.nextValue()));
-      }
-      return count;
+    session.execute(SlotCopy.TEXT_FORMATS);
+    session.execute(BEGIN);
+    Map<Table, OutboxReplay> replays = new HashMap<>();
+    for (Table table : connector.outboxes()) {
+      replays.put(table, new OutboxReplay(session, table, replays.size()));
     }
+    Event.forEach(
+        backup, connector, event -> requireNonNull(replays.get(event.table())).setAside(event));
+    Event.forEach(
+        backup, connector, event -> requireNonNull(replays.get(event.table())).replay(event));
+    session.execute("COMMIT");
   }
 
-  private static String where(List<String> key, Map<String, String> row) {
-    return "(%s) = (%s)".formatted(names(key), values(key, row));
+  private void setAside(Event event) throws BackupException {
+    session.execute(SET_ASIDE.formatted(outbox.quotedName(), hasKeyOf(event), kept));
   }
 
-  private static String names(Collection<String> columns) {
+  private void replay(Event event) throws BackupException {
+    List<String> inserted =
+        outbox.names(column -> !column.isGenerated() && event.row().containsKey(column.name()));
+    session.execute(
+        REPLAY.formatted(
+            outbox.quotedName(),
+            hasKeyOf(event),
+            kept,
+            names(inserted),
+            values(inserted, event),
+            names(outbox.names(Column::isUpdatable))));
+  }
+
+  private String hasKeyOf(Event event) {
+    return "(%s) = (%s)".formatted(names(key), values(key, event));
+  }
+
+  private static String names(List<String> columns) {
     return columns.stream().map(Sql::identifier).collect(Collectors.joining(", "));
   }
 
-  private static String values(Collection<String> columns, Map<String, String> row) {
+  private static String values(List<String> columns, Event event) {
     return columns.stream()
-        .map(column -> Sql.literal(row.get(column)))
+        .map(column -> Sql.literal(event.row().get(column)))
         .collect(Collectors.joining(", "));
-  }
-
-  private String fromSlot() {
-    return " FROM pg_replication_slots WHERE slot_name = " + Sql.literal(outbox.slot());
   }
 }

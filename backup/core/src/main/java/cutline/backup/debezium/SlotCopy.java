@@ -2,26 +2,25 @@ package cutline.backup.debezium;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import cutline.backup.files.Spool;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
-import cutline.backup.model.Manifest;
+import cutline.backup.model.SavedConnector;
+import cutline.backup.model.SavedConnector.Table;
 import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.PinnedDatabase;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
+import java.util.Map;
 import java.util.UUID;
-import java.util.zip.GZIPOutputStream;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyOut;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The channel from an outbox to Debezium: the log between Debezium's slot and the cut. An event
@@ -38,119 +37,119 @@ public final class SlotCopy {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  static final String NO_RIGHT =
+  /** Makes values mean the same on the restored server, whatever the database's own settings. */
+  static final String TEXT_FORMATS =
       """
-      SELECT 'doesn''t let its role create a slot: run ALTER ROLE ' || quote_ident(current_user) || ' REPLICATION'
-        FROM pg_roles WHERE rolname = current_user AND NOT (rolsuper OR rolreplication
-          OR coalesce(pg_has_role(to_regrole('rds_replication'), 'USAGE'), false));
-      """;
-
-  private static final String REFUSALS =
-      """
-      SELECT 'has no usable pgoutput slot named ' || %1$s || ': check the connector''s slot.name and plugin.name'
-        WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = %1$s AND database = current_database()
-          AND plugin = 'pgoutput' AND wal_status <> 'lost');
-      SELECT 'doesn''t publish ' || %3$s || ' in ' || %2$s || ': check the names, and write the table as SCHEMA.TABLE'
-        WHERE NOT EXISTS (SELECT FROM pg_publication_tables WHERE pubname = %2$s AND schemaname || '.' || tablename = %3$s);
-      SELECT 'needs a primary key on ' || %3$s || ', so that its events can be replayed'
-        FROM pg_class c WHERE oid = %4$s AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary);
-      SELECT 'would fire the trigger ' || tgname || ' again when it replays events: enable it without ALWAYS or REPLICA'
-        FROM pg_trigger WHERE tgrelid = %4$s AND tgenabled IN ('A', 'R');
-      """;
-
-  static final String NO_SPARE_SLOT =
-      """
-      SELECT 'has no spare replication slot: raise max_replication_slots'
-      FROM pg_replication_slots HAVING count(*) >= current_setting('max_replication_slots')::integer
-      """;
-
-  private static final String CHANGES =
-      """
-      COPY (SELECT encode(data, 'hex') FROM pg_logical_slot_peek_binary_changes('%s', '%s', NULL,
-        'proto_version', '1', 'publication_names', quote_ident(%s))) TO STDOUT
+      SET intervalstyle = postgres; SET extra_float_digits = 3; SET bytea_output = hex;
+      SET lc_monetary = 'C'; SET array_nulls = on; SET xmloption = content
       """;
 
   private final Session session;
-  private final Manifest.Outbox outbox;
+  private final SavedConnector surveyed;
+  private final Connector connector;
+  private final PinnedDatabase pinned;
+  private final LogDecoder decoder;
   private final String name = "cutline_" + UUID.randomUUID().toString().replace('-', '_');
+  private final Map<Table, OutboxTable> outboxes = new HashMap<>();
+  private long events;
 
-  public static List<String> refusals(Session session, Manifest.Outbox outbox)
+  public SlotCopy(Session session, SavedConnector surveyed, PinnedDatabase pinned)
       throws BackupException {
-    return session.texts(
-        REFUSALS.formatted(
-                Sql.literal(outbox.slot()),
-                Sql.literal(outbox.publication()),
-                Sql.literal(outbox.table()),
-                OutboxTable.oid(outbox))
-            + NO_RIGHT
-            + NO_SPARE_SLOT);
-  }
-
-  public SlotCopy(Session session, Manifest.Outbox outbox) throws BackupException {
     this.session = session;
-    this.outbox = outbox;
+    this.surveyed = surveyed;
+    this.pinned = pinned;
+    connector = Connector.of(surveyed);
+    decoder =
+        surveyed.plugin().equals(PgOutput.PLUGIN)
+            ? new PgOutput(connector.publication())
+            : new TextOutput();
+    session.execute(TEXT_FORMATS);
     session.execute(
-        "SET intervalstyle = postgres; SET extra_float_digits = 3; SET tcp_user_timeout = 60000; SET idle_session_timeout = "
-            + TIMEOUT.toMillis());
+        "SET tcp_user_timeout = 60000; SET idle_session_timeout = " + TIMEOUT.toMillis());
     session.execute(
-        "SELECT pg_copy_logical_replication_slot(%s, '%s', true)"
-            .formatted(Sql.literal(outbox.slot()), name));
+        "SELECT pg_copy_logical_replication_slot(%s, '%s', true, '%s')"
+            .formatted(Sql.literal(surveyed.slot()), name, decoder.plugin()));
   }
 
   /**
-   * Saves the inserted rows as gzipped lines of JSON. Returns {@code false} if the log has an event
-   * that the pinned snapshot lacks. Debezium may have published it, so the cut is invalid.
+   * Saves the events. Returns {@code false} if the log has one that the pinned snapshot lacks.
+   * Debezium may have published it, so the cut is invalid.
    */
-  public boolean save(PinnedDatabase pinned, Path file)
-      throws BackupException, IOException, InterruptedException {
+  public boolean save(Spool spool) throws BackupException, IOException, InterruptedException {
     awaitFlush(pinned.secondLsn());
-    List<String> columns =
-        pinned.session().texts(OutboxTable.columns(outbox, "attname", "attgenerated = ''"));
-    List<String> generated =
-        pinned.session().texts(OutboxTable.columns(outbox, "attname", "attgenerated <> ''"));
-    List<String> required =
-        pinned
-            .session()
-            .texts(OutboxTable.columns(outbox, "attname", "attnotnull AND NOT atthasdef"));
-    List<String> oids =
-        pinned
-            .session()
-            .texts(
-                "SELECT %1$s UNION SELECT relid::oid FROM pg_partition_tree(%1$s)"
-                    .formatted(OutboxTable.oid(outbox)));
-    OutboxDecoder decoder = new OutboxDecoder(outbox.table(), oids);
-    boolean isValid = true;
-    try (OutputStream plain = Files.newOutputStream(file);
-        OutputStream out = new GZIPOutputStream(plain)) {
+    for (Table table : surveyed.outboxes()) {
+      outboxes.put(table, OutboxTable.read(pinned.session(), table));
+    }
+    spool.delete(surveyed.file());
+    try (OutputStream out = spool.append(surveyed.file())) {
       session.connection().setNetworkTimeout(Runnable::run, (int) TIMEOUT.toMillis());
-      CopyOut changes =
-          session
-              .connection()
-              .unwrap(PGConnection.class)
-              .getCopyAPI()
-              .copyOut(
-                  CHANGES.formatted(name, pinned.secondLsn(), Sql.literal(outbox.publication())));
-      while (changes.readFromCopy() instanceof byte[] line) {
-        if (decoder.decode(HexFormat.of().parseHex(new String(line, UTF_8).strip()))
-            instanceof OutboxDecoder.Insert insert) {
-          generated.forEach(insert.row()::remove);
-          if (!columns.containsAll(insert.row().keySet())
-              || required.stream().anyMatch(column -> insert.row().get(column) == null)) {
-            throw session
-                .database()
-                .refused(
-                    "has events whose columns differ from those of %s: publish all columns, and let Debezium catch up"
-                        .formatted(outbox.table()));
-          }
-          isValid &= pinned.sees(insert.transaction());
-          out.write(JsonMapper.shared().writeValueAsBytes(insert.row()));
-          out.write('\n');
-        }
-      }
+      String copy = "COPY (%s) TO STDOUT".formatted(decoder.query(name, pinned.secondLsn()));
+      return decode(
+          session.connection().unwrap(PGConnection.class).getCopyAPI().copyOut(copy), out);
     } catch (SQLException e) {
       throw Connections.failed(session.database(), e);
     }
+  }
+
+  private boolean decode(CopyOut changes, OutputStream out)
+      throws BackupException, IOException, SQLException {
+    events = 0;
+    int transaction = 0;
+    boolean isValid = true;
+    for (byte[] line = changes.readFromCopy(); line != null; line = changes.readFromCopy()) {
+      switch (decoder.decode(HexFormat.of().parseHex(new String(line, UTF_8).strip()))) {
+        case LogDecoder.Begin begin -> transaction = begin.transaction();
+        case LogDecoder.LogicalMessage message -> requireIgnored(message);
+        case Event event when isPublished(event.table()) -> {
+          requireFits(event);
+          isValid &= pinned.sees(transaction);
+          event.writeTo(out);
+          events++;
+        }
+        default -> {}
+      }
+    }
     return isValid;
+  }
+
+  /** The log may also have events of a table that has been dropped or renamed since. */
+  private boolean isPublished(Table table) {
+    return outboxes.containsKey(table)
+        || (connector.captures(table) && !connector.isHousekeeping(table));
+  }
+
+  private void requireFits(Event event) throws BackupException {
+    OutboxTable outbox = outboxes.get(event.table());
+    if (outbox == null || !outbox.fits(event.row())) {
+      throw session
+          .database()
+          .refused(
+              "has events that no longer fit the table %s: publish all its columns, and let Debezium catch up"
+                  .formatted(event.table()));
+    }
+  }
+
+  private void requireIgnored(LogDecoder.LogicalMessage message) throws BackupException {
+    if (connector.capturesMessage(message.prefix())) {
+      throw BackupException.refused(
+          "%s publishes logical messages with the prefix \"%s\", which a restore would lose: add it to message.prefix.exclude.list%s"
+              .formatted(connector, message.prefix(), ConnectorSurvey.OR_LEAVE_OUT));
+    }
+  }
+
+  /** Returns the connector with the number of events that {@link #save} has found. */
+  public SavedConnector saved() {
+    return new SavedConnector(
+        surveyed.name(),
+        surveyed.database(),
+        surveyed.version(),
+        surveyed.slot(),
+        surveyed.plugin(),
+        surveyed.outboxes(),
+        surveyed.heartbeatTables(),
+        surveyed.settings(),
+        surveyed.withheld(),
+        events);
   }
 
   /**

@@ -18,6 +18,7 @@ public final class EndOffsets implements Source {
   private final Kafka kafka;
   private final List<TopicPartition> partitions;
   private Map<TopicPartition, Long> ends = Map.of();
+  private long readAtNanos;
 
   public EndOffsets(Kafka kafka, List<TopicPartition> partitions) {
     this.kafka = kafka;
@@ -26,6 +27,7 @@ public final class EndOffsets implements Source {
 
   @Override
   public void read() throws BackupException, InterruptedException {
+    readAtNanos = System.nanoTime();
     ends = kafka.lastStableOffsets(partitions);
   }
 
@@ -36,6 +38,11 @@ public final class EndOffsets implements Source {
         .filter(partition -> !Objects.equals(ends.get(partition), later.get(partition)))
         .map(partition -> "topic %s had new or uncommitted records".formatted(partition.topic()))
         .collect(Collectors.toSet());
+  }
+
+  /** Returns when the first reading started. No record beyond the ends was committed by then. */
+  long readAtNanos() {
+    return readAtNanos;
   }
 
   public Map<TopicPartition, Long> ends() {

@@ -1,6 +1,6 @@
 package cutline.backup.kafka;
 
-import cutline.backup.concurrent.Source;
+import cutline.backup.concurrent.MiddleReading;
 import cutline.backup.model.BackupException;
 import java.util.HashSet;
 import java.util.List;
@@ -8,8 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** The offsets that consumer groups have committed. */
-public final class GroupOffsets implements Source {
+/**
+ * The offsets that consumer groups have committed. They needn't hold still: an offset is committed
+ * after its work, and no work is done between two readings that agree.
+ */
+public final class GroupOffsets implements MiddleReading {
 
   private final Kafka kafka;
   private final Map<String, List<TopicPartition>> subscriptions;
@@ -20,31 +23,16 @@ public final class GroupOffsets implements Source {
     this.subscriptions = subscriptions;
   }
 
-  /**
-   * Reuses the previous attempt's second reading. Reading groups takes two round trips, during
-   * which the databases would have to hold still, too.
-   */
   @Override
-  public void read() throws BackupException, InterruptedException {
-    if (offsets.isEmpty()) {
-      offsets = kafka.stableOffsets(subscriptions);
-    }
-  }
-
-  @Override
-  public Set<String> readAgain() throws BackupException, InterruptedException {
-    Map<String, Map<TopicPartition, Long>> earlier = offsets;
+  public Set<String> read() throws BackupException, InterruptedException {
     offsets = kafka.stableOffsets(subscriptions);
-    Set<String> moved = new HashSet<>();
+    Set<String> pending = new HashSet<>();
     subscriptions.forEach((group, partitions) -> {
-      Map<TopicPartition, Long> now = offsets.getOrDefault(group, Map.of());
-      if (!now.keySet().containsAll(partitions)) {
-        moved.add("group %s had an open transaction".formatted(group));
-      } else if (!now.equals(earlier.get(group))) {
-        moved.add("group %s committed offsets".formatted(group));
+      if (!offsets.getOrDefault(group, Map.of()).keySet().containsAll(partitions)) {
+        pending.add("group %s had an open transaction".formatted(group));
       }
     });
-    return moved;
+    return pending;
   }
 
   public Map<String, Map<TopicPartition, Long>> offsets() {

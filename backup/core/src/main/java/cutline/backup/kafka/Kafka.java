@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -43,14 +44,15 @@ import org.jspecify.annotations.Nullable;
 /** The clients of one Kafka cluster. Nothing connects until it is used, so Kafka is optional. */
 public final class Kafka implements AutoCloseable {
 
-  /** Long enough for another broker to take over. */
-  public static final Duration TIMEOUT = Duration.ofSeconds(30);
+  /** Kafka's own default, which is long enough for another broker to take over. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** The offset of a group that has never committed one for a partition. */
   static final long NO_OFFSET = -1;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-  private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
+  private static final Pattern MISSING_CLASS =
+      Pattern.compile("could not be found|No LoginModule found");
 
   private final Map<String, String> settings;
   private @Nullable Admin admin;
@@ -67,6 +69,7 @@ public final class Kafka implements AutoCloseable {
     all.put("request.timeout.ms", (int) TIMEOUT.toMillis() / 2);
     all.put("enable.metrics.push", false);
     all.put("metric.reporters", "");
+    all.put("compression.type", "gzip"); // The only codec that every client can read.
     // Lets any setting contain ${env:NAME} or ${directory:PATH:FILE}.
     all.put("config.providers", "env,directory");
     all.put("config.providers.env.class", EnvVarConfigProvider.class.getName());
@@ -84,18 +87,21 @@ public final class Kafka implements AutoCloseable {
       }
       return admin;
     } catch (KafkaException e) {
-      throw BackupException.refused(
-          "the \"kafka\" settings are invalid: " + rootCause(e).getMessage());
+      String reason = String.valueOf(rootCause(e).getMessage());
+      String remedy =
+          MISSING_CLASS.matcher(reason).find()
+              ? " (name the jars of a plug-in in CUTLINE_CLASSPATH)"
+              : "";
+      throw BackupException.refused("the \"kafka\" settings are invalid: " + reason + remedy);
     }
   }
 
-  /** Call this first, because it gives up sooner than other requests. */
   DescribeClusterResult cluster() throws BackupException {
-    return admin()
-        .describeCluster(
-            new DescribeClusterOptions()
-                .includeAuthorizedOperations(true)
-                .timeoutMs(CONNECT_TIMEOUT_MILLIS));
+    return admin().describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true));
+  }
+
+  public String clusterId() throws BackupException, InterruptedException {
+    return get(cluster().clusterId(), "Describe on the cluster");
   }
 
   /**
@@ -135,7 +141,7 @@ public final class Kafka implements AutoCloseable {
     return e.getCause() == null ? e : rootCause(e.getCause());
   }
 
-  Set<String> topicNames() throws BackupException, InterruptedException {
+  public Set<String> topicNames() throws BackupException, InterruptedException {
     return new TreeSet<>(get(admin().listTopics().names(), "Describe on the topics"));
   }
 
@@ -159,16 +165,23 @@ public final class Kafka implements AutoCloseable {
             .get(resource));
   }
 
+  public List<TopicPartition> partitions(Collection<String> topics)
+      throws BackupException, InterruptedException {
+    return describe(topics).values().stream()
+        .flatMap(topic -> partitions(topic.name(), topic.partitions().size()).stream())
+        .toList();
+  }
+
   public static List<TopicPartition> partitions(String topic, int count) {
     return IntStream.range(0, count).mapToObj(i -> new TopicPartition(topic, i)).toList();
   }
 
-  Map<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions)
+  public Map<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions)
       throws BackupException, InterruptedException {
     return offsets(partitions, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
   }
 
-  Map<TopicPartition, Long> lastStableOffsets(Collection<TopicPartition> partitions)
+  public Map<TopicPartition, Long> lastStableOffsets(Collection<TopicPartition> partitions)
       throws BackupException, InterruptedException {
     return offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
   }
@@ -229,7 +242,8 @@ public final class Kafka implements AutoCloseable {
         System.nanoTime() - start < TIMEOUT.toNanos();
         Thread.sleep(POLL_INTERVAL)) {
       try {
-        if (poll.result() instanceof T result) {
+        T result = poll.result();
+        if (result != null) {
           return result;
         }
       } catch (BackupException e) { // Not every broker knows a new topic at once.

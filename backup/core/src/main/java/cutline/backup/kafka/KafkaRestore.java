@@ -11,15 +11,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -31,9 +33,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /**
  * Restores topics, records and the groups' positions.
  *
- * <p>Every run fences earlier runs, deletes what they have appended, and starts over. So a
- * partition never holds more than a prefix of the backup's records. That is how a run recognizes
- * the work of earlier ones: it compares the content, and refuses anything else.
+ * <p>Every run fences earlier runs. It recognizes their work by its content, and refuses anything
+ * else. It keeps the partitions that they have completed. In the others, it deletes what they have
+ * appended, and starts over.
  *
  * <p>Kafka can't delete from a compacted topic. There, a run appends after the earlier ones, which
  * leaves each key with the same value.
@@ -56,15 +58,23 @@ public final class KafkaRestore implements AutoCloseable {
   private final KafkaProducer<byte[], byte[]> producer;
   private final Map<TopicPartition, RecordsToDelete> leftovers = new HashMap<>();
 
-  /** Where this run's records start in the existing topics. */
-  private Map<TopicPartition, Long> bases = Map.of();
+  private final Set<TopicPartition> complete = new HashSet<>();
+  private final Predicate<ConsumerRecord<byte[], byte[]>> isFromConnector;
+
+  /** Where the restored records start in the existing topics. */
+  private final Map<TopicPartition, Long> restoredStarts = new HashMap<>();
+
+  private final Map<TopicPartition, Long> restoredEnds = new HashMap<>();
 
   private final Map<String, TopicDescription> existing;
 
-  public KafkaRestore(RestoreJob job, Kafka kafka)
+  /** {@code isFromConnector} recognizes what the connectors of an earlier run have published. */
+  public KafkaRestore(
+      RestoreJob job, Kafka kafka, Predicate<ConsumerRecord<byte[], byte[]>> isFromConnector)
       throws BackupException, IOException, InterruptedException {
     this.job = job;
     this.kafka = kafka;
+    this.isFromConnector = isFromConnector;
     saved = job.manifest().topics();
     topics = new TargetTopics(kafka);
     groups = new TargetGroups(job, kafka);
@@ -75,24 +85,15 @@ public final class KafkaRestore implements AutoCloseable {
     int bufferSize = Math.toIntExact(Math.max(MIN_BUFFER_SIZE, measureRecords()));
     // Unrelated applications have other topics, so their restores don't fence each other.
     transactionalId = "cutline-restore-" + saved.keySet().iterator().next();
-    Map<String, ?> settings =
-        Map.of(
-            "transactional.id",
-            transactionalId,
-            "enable.idempotence",
-            true,
-            "acks",
-            "all",
-            "max.in.flight.requests.per.connection",
-            1,
-            "max.block.ms",
-            Kafka.TIMEOUT.toMillis(),
-            "batch.size",
-            batchSize(),
-            "max.request.size",
-            bufferSize,
-            "buffer.memory",
-            2L * bufferSize);
+    Map<String, Object> settings = new HashMap<>();
+    settings.put("transactional.id", transactionalId);
+    settings.put("enable.idempotence", true);
+    settings.put("acks", "all");
+    settings.put("max.in.flight.requests.per.connection", 1);
+    settings.put("max.block.ms", Kafka.TIMEOUT.toMillis());
+    settings.put("batch.size", batchSize());
+    settings.put("max.request.size", bufferSize);
+    settings.put("buffer.memory", 2L * bufferSize);
     producer =
         new KafkaProducer<>(
             kafka.settings(settings), new ByteArraySerializer(), new ByteArraySerializer());
@@ -116,10 +117,8 @@ public final class KafkaRestore implements AutoCloseable {
       for (TopicPartition partition : partitions(saved.keySet())) {
         TopicSettings.Backlog backlog =
             backlogs.computeIfAbsent(partition.topic(), _ -> new TopicSettings.Backlog());
-        for (SavedRecord record = file.next(partition);
-            record != null;
-            record = file.next(partition)) {
-          backlog.add(record);
+        while (file.hasNext(partition)) {
+          backlog.add(requireNonNull(file.next()));
         }
       }
     }
@@ -135,7 +134,8 @@ public final class KafkaRestore implements AutoCloseable {
   public void check() throws BackupException, IOException, InterruptedException {
     for (var each : saved.entrySet()) {
       TopicSettings.Backlog backlog = requireNonNull(backlogs.get(each.getKey()));
-      if (existing.get(each.getKey()) instanceof TopicDescription topic) {
+      TopicDescription topic = existing.get(each.getKey());
+      if (topic != null) {
         checkRights(topic);
         topics.planExisting(topic, each.getValue(), backlog);
       } else {
@@ -180,34 +180,48 @@ public final class KafkaRestore implements AutoCloseable {
   private void findLeftovers() throws BackupException, IOException, InterruptedException {
     List<TopicPartition> partitions = partitions(existing.keySet());
     Map<TopicPartition, Long> starts = kafka.startOffsets(partitions);
-    bases = settledEnds(partitions);
-    try (RecordFile file = records();
-        PartitionReader reader = new PartitionReader(kafka)) {
+    Map<TopicPartition, Long> ends = settledEnds(partitions);
+    Set<String> foreign = new TreeSet<>();
+    try (var comparison = new RecordComparison(job, kafka, isFromConnector)) {
       for (TopicPartition partition : partitions) {
         TopicDescription topic = requireNonNull(existing.get(partition.topic()));
         boolean hasSurvived =
             topic.topicId().toString().equals(requireNonNull(saved.get(topic.name())).id());
         long start = requireNonNull(starts.get(partition));
-        long end = requireNonNull(bases.get(partition));
-        reader.open(partition, start, end);
-        for (var found = reader.next(); found != null; found = reader.next()) {
-          SavedRecord record = file.original(found, isCompacted(partition));
-          if (record == null && isCompacted(partition)) { // The next run's records may start here.
-            file.rewind();
-            record = file.original(found, true);
+        long end = requireNonNull(ends.get(partition));
+        switch (comparison.compare(partition, start, end, hasSurvived).content()) {
+          case FOREIGN -> foreign.add(topic.name());
+          case COMPLETE -> {
+            complete.add(partition);
+            restoredStarts.put(partition, start);
           }
-          if (record == null || (hasSurvived && found.offset() == record.offset())) {
-            throw BackupException.refused(
-                "topic %s is not empty, and may be the only trace of later work: save it and delete it, as in step 4 of docs/backup/runbook.md"
-                    .formatted(topic.name()));
+          case PARTIAL -> {
+            restoredStarts.put(partition, end);
+            if (start < end && !isCompacted(partition)) {
+              requireRight(topic, AclOperation.DELETE, "Delete");
+              leftovers.put(partition, RecordsToDelete.beforeOffset(end));
+            }
           }
-        }
-        if (start < end && !isCompacted(partition)) {
-          requireRight(topic, AclOperation.DELETE, "Delete");
-          leftovers.put(partition, RecordsToDelete.beforeOffset(end));
         }
       }
     }
+    BackupException.throwAll(foreign.stream().map(KafkaRestore::notEmpty).toList());
+  }
+
+  private static BackupException notEmpty(String topic) {
+    return BackupException.refused(
+        "topic %s is not empty, and may be the only trace of later work: save it and delete it (see \"If servers have survived\" in docs/backup/runbook.md)"
+            .formatted(topic));
+  }
+
+  /** Returns whether {@link #check} has found that earlier runs have restored all records. */
+  public boolean isComplete() {
+    return complete.containsAll(partitions(saved.keySet()));
+  }
+
+  /** Returns the offsets past the records that {@link #restore} has verified. */
+  public Map<TopicPartition, Long> restoredEnds() {
+    return restoredEnds;
   }
 
   /** Creates the missing topics, and lifts limits. */
@@ -240,56 +254,47 @@ public final class KafkaRestore implements AutoCloseable {
 
   private void append() throws IOException {
     try (RecordFile file = records()) {
-      for (SavedRecord record = file.next(); record != null; ) {
+      SavedRecord record = file.next();
+      while (record != null) {
         producer.beginTransaction();
         long start = System.nanoTime();
-        for (;
-            record != null && System.nanoTime() - start < COMMIT_INTERVAL.toNanos();
-            record = file.next()) {
-          var _ = producer.send(record.copy()); // The commit reports any failure.
+        while (record != null && System.nanoTime() - start < COMMIT_INTERVAL.toNanos()) {
+          if (!complete.contains(record.topicPartition())) {
+            var _ = producer.send(record.copy()); // The commit reports any failure.
+          }
+          record = file.next();
         }
         producer.commitTransaction();
       }
     }
   }
 
-  /**
-   * Reads all records back, and returns the groups' new positions. Those can't be calculated,
-   * because both the old and the new offsets have gaps.
-   */
+  /** Reads all records back, and returns the groups' new positions. */
   private Map<String, Map<TopicPartition, Long>> verifyRecords()
       throws BackupException, IOException, InterruptedException {
     List<TopicPartition> partitions = partitions(saved.keySet());
     Map<TopicPartition, Long> ends = settledEnds(partitions);
     Map<String, Map<TopicPartition, Long>> positions = new TreeMap<>();
-    try (RecordFile file = records();
-        PartitionReader reader = new PartitionReader(kafka)) {
+    try (var comparison = new RecordComparison(job, kafka, isFromConnector)) {
       for (TopicPartition partition : partitions) {
-        // A partition that the backup doesn't have is empty, so any positions lead to its end.
-        List<Manifest.Partition> known = requireNonNull(saved.get(partition.topic())).partitions();
-        Map<String, Long> offsets =
-            known.get(Math.min(partition.partition(), known.size() - 1)).groups();
-        BiConsumer<Long, Long> moved =
-            (before, now) ->
-                offsets.forEach((group, position) -> {
-                  if (before >= position) {
-                    positions
-                        .computeIfAbsent(group, _ -> new HashMap<>())
-                        .putIfAbsent(partition, now);
-                  }
-                });
-        long end = requireNonNull(ends.get(partition));
-        reader.open(partition, bases.getOrDefault(partition, 0L), end);
-        for (var found = reader.next(); found != null; found = reader.next()) {
-          if (!(file.original(found, isCompacted(partition)) instanceof SavedRecord record)) {
-            throw changed(partition);
-          }
-          moved.accept(record.offset(), found.offset());
-        }
-        if (file.next(partition) != null && !isCompacted(partition)) {
+        long start = restoredStarts.getOrDefault(partition, 0L);
+        var result =
+            comparison.compare(partition, start, requireNonNull(ends.get(partition)), false);
+        boolean isRestored =
+            switch (result.content()) {
+              case COMPLETE -> true;
+              case PARTIAL -> isCompacted(partition); // The cleaner may have removed a tombstone.
+              case FOREIGN -> false;
+            };
+        if (!isRestored) {
           throw changed(partition);
         }
-        moved.accept(Long.MAX_VALUE, end);
+        restoredEnds.put(partition, result.restoredEnd());
+        for (var group : result.positions().entrySet()) {
+          positions
+              .computeIfAbsent(group.getKey(), _ -> new HashMap<>())
+              .put(partition, group.getValue());
+        }
       }
     }
     return positions;
@@ -311,8 +316,8 @@ public final class KafkaRestore implements AutoCloseable {
   private List<TopicPartition> partitions(Set<String> names) {
     List<TopicPartition> partitions = new ArrayList<>();
     for (String name : new TreeSet<>(names)) {
-      int present =
-          existing.get(name) instanceof TopicDescription topic ? topic.partitions().size() : 0;
+      TopicDescription topic = existing.get(name);
+      int present = topic == null ? 0 : topic.partitions().size();
       partitions.addAll(
           Kafka.partitions(
               name, Math.max(present, requireNonNull(saved.get(name)).partitions().size())));

@@ -10,39 +10,25 @@ import cutline.backup.text.Words;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclOperation;
 
 /** An application's topics, the groups that read them, and why they can't be backed up. */
 public final class KafkaSurvey {
 
   private static final int MAX_NAMED = 20;
-  private static final Pattern CONNECT =
-      Pattern.compile("(.*[-._])?connect[-._](.*[-._])?(offsets?|configs?|status(es)?)");
-  private static final Pattern STREAMS = Pattern.compile(".*-(changelog|repartition)");
-
-  /** Spring and others name a retry or dead-letter topic after its main topic. */
-  private static final Pattern RETRY =
-      Pattern.compile("(?i)(.+?)[-._](retry|dlt|dlq)([-._].*|\\d*)");
 
   private final Configuration configuration;
   private final Kafka kafka;
-  private final Map<String, TopicDescription> topics = new TreeMap<>();
-  private final Map<String, Map<String, String>> settings = new HashMap<>();
+  private final Map<String, ListedTopic> topics = new TreeMap<>();
 
   /** For each group, the listed topics that it reads. */
   private final Map<String, Set<String>> groups = new TreeMap<>();
@@ -65,20 +51,40 @@ public final class KafkaSurvey {
       return List.of(
           "the configuration has \"kafka\", but no \"topics\": list the application's topics");
     }
+    surveyTopics();
+    surveyGroups();
+    starts = kafka.startOffsets(partitions());
+    return refusals;
+  }
+
+  private void surveyTopics() throws BackupException, InterruptedException {
+    unlisted.addAll(kafka.topicNames());
+    unlisted.removeIf(configuration.outsideTopics()::contains);
+    List<String> listed =
+        matching(configuration.topics(), unlisted, "that Kafka's user may describe");
+    for (TopicDescription description : kafka.describe(listed).values()) {
+      ListedTopic topic =
+          new ListedTopic(description, kafka.config(description.name()), configuration);
+      topics.put(topic.name(), topic);
+      refusals.addAll(topic.refusals());
+    }
+    unlisted.removeAll(topics.keySet());
+    for (String topic : unlisted) {
+      TopicNames.mainTopic(topic)
+          .filter(topics::containsKey)
+          .ifPresent(main ->
+              refuseUnlisted("topic %s seems to hold failed records of %s".formatted(topic, main)));
+    }
+    matching(configuration.wholeTopics(), topics.keySet(), "in \"topics\"");
+    matching(configuration.queueTopics(), topics.keySet(), "in \"topics\"");
+  }
+
+  private void surveyGroups() throws BackupException, InterruptedException {
     List<ConsumerGroup> known =
         ConsumerGroup.discover(
             kafka,
             group -> !configuration.outsideGroups().contains(group),
             configuration.areHiddenGroupsOutside());
-    unlisted.addAll(kafka.topicNames());
-    unlisted.removeIf(configuration.outsideTopics()::contains);
-    topics.putAll(
-        kafka.describe(
-            matching(configuration.topics(), unlisted, "that Kafka's user may describe")));
-    unlisted.removeAll(topics.keySet());
-    for (TopicDescription topic : topics.values()) {
-      checkTopic(topic);
-    }
     for (ConsumerGroup group : known) {
       if (!Collections.disjoint(group.topics(), topics.keySet())) {
         checkGroup(group);
@@ -95,16 +101,6 @@ public final class KafkaSurvey {
                     .formatted(name));
           }
         });
-    for (String topic : unlisted) {
-      Matcher retry = RETRY.matcher(topic);
-      if (retry.matches() && topics.containsKey(retry.group(1))) {
-        refuseUnlisted(
-            "topic %s seems to hold failed records of %s".formatted(topic, retry.group(1)));
-      }
-    }
-    matching(configuration.wholeTopics(), topics.keySet(), "in \"topics\"");
-    starts = kafka.startOffsets(partitions());
-    return refusals;
   }
 
   private List<String> matching(Configuration.Names names, Set<String> candidates, String where) {
@@ -116,42 +112,19 @@ public final class KafkaSurvey {
     return candidates.stream().filter(names::contains).toList();
   }
 
-  private void checkTopic(TopicDescription topic) throws BackupException, InterruptedException {
-    String name = topic.name();
-    Config config = kafka.config(name);
-    settings.put(name, TopicSettings.of(config));
-    if (!Kafka.allows(topic.authorizedOperations(), AclOperation.READ)) {
-      refusals.add("Kafka's user needs the right Read on topic " + name);
-    }
-    if (STREAMS.matcher(name).matches()) {
-      refusals.add(
-          "topic %s belongs to Kafka Streams, whose state can't be backed up: leave out that application"
-              .formatted(name));
-    } else if (CONNECT.matcher(name).matches()
-        && !configuration.wholeTopics().contains(name)
-        && TopicSettings.isCompacted(TopicSettings.of(config))) {
-      refusals.add(
-          "topic %s seems to belong to Kafka Connect, which would skip events with its old offsets: leave it out, or, if it is yours, add it to \"wholeTopics\""
-              .formatted(name));
-    }
-    if (config.get("unclean.leader.election.enable") instanceof ConfigEntry unclean
-        && "true".equals(unclean.value())) {
-      refusals.add(
-          "topic %s can lose acknowledged records: set unclean.leader.election.enable=false"
-              .formatted(name));
-    }
-  }
-
   private void checkGroup(ConsumerGroup group) {
-    boolean isStreams =
-        unlisted.stream()
-            .anyMatch(
-                topic -> topic.startsWith(group.name() + "-") && STREAMS.matcher(topic).matches());
-    if (isStreams || group.isShareGroup()) {
-      refusals.add(
-          "group %s is a %s, whose state can't be backed up: to leave it out, list it in \"outside\": {\"groups\": [...]}"
-              .formatted(group.name(), isStreams ? "Kafka Streams application" : "share group"));
+    String leaveOut = "whose state can't be backed up: list it in \"outside\": {\"groups\": [...]}";
+    if (group.isShareGroup()) {
+      refusals.add("group %s is a share group, %s".formatted(group.name(), leaveOut));
       return;
+    }
+    for (String topic : unlisted) {
+      if (topic.startsWith(group.name() + "-") && TopicNames.belongsToStreams(topic)) {
+        refusals.add(
+            "group %s seems to be a Kafka Streams application, %s. If it isn't, list topic %s in \"topics\" or \"outside\""
+                .formatted(group.name(), leaveOut, topic));
+        return;
+      }
     }
     for (String topic : group.topics()) {
       if (!topics.containsKey(topic) && !configuration.outsideTopics().contains(topic)) {
@@ -171,9 +144,17 @@ public final class KafkaSurvey {
         .forEach(topic -> groups.computeIfAbsent(group, _ -> new TreeSet<>()).add(topic));
   }
 
-  private boolean isWhole(String topic) {
-    return configuration.wholeTopics().contains(topic)
-        || TopicSettings.isCompacted(settings.getOrDefault(topic, Map.of()));
+  Configuration configuration() {
+    return configuration;
+  }
+
+  Collection<ListedTopic> topics() {
+    return topics.values();
+  }
+
+  /** Returns the offset of the partition's oldest record at the time of the survey. */
+  long start(TopicPartition partition) {
+    return requireNonNull(starts.get(partition));
   }
 
   public List<TopicPartition> partitions() {
@@ -182,8 +163,7 @@ public final class KafkaSurvey {
 
   private List<TopicPartition> partitions(Set<String> names) {
     return names.stream()
-        .flatMap(name ->
-            Kafka.partitions(name, requireNonNull(topics.get(name)).partitions().size()).stream())
+        .flatMap(name -> requireNonNull(topics.get(name)).partitions().stream())
         .toList();
   }
 
@@ -194,61 +174,6 @@ public final class KafkaSurvey {
     return subscriptions;
   }
 
-  /** Works out which records a cut with these positions has in flight. */
-  public SortedMap<String, Manifest.Topic> topicsAt(
-      Map<TopicPartition, Long> ends, Map<String, Map<TopicPartition, Long>> offsets)
-      throws BackupException {
-    SortedMap<String, Manifest.Topic> saved = new TreeMap<>();
-    for (TopicDescription topic : topics.values()) {
-      List<Manifest.Partition> partitions = new ArrayList<>();
-      for (TopicPartition partition : partitions(Set.of(topic.name()))) {
-        partitions.add(partitionAt(partition, requireNonNull(ends.get(partition)), offsets));
-      }
-      int replicas = topic.partitions().getFirst().replicas().size();
-      saved.put(
-          topic.name(),
-          new Manifest.Topic(
-              topic.topicId().toString(),
-              replicas,
-              isWhole(topic.name()),
-              requireNonNull(settings.get(topic.name())),
-              partitions));
-    }
-    return saved;
-  }
-
-  private Manifest.Partition partitionAt(
-      TopicPartition partition, long end, Map<String, Map<TopicPartition, Long>> offsets)
-      throws BackupException {
-    long start = requireNonNull(starts.get(partition));
-    long from = end;
-    Map<String, Long> positions = new TreeMap<>();
-    for (var group : offsets.entrySet()) {
-      if (group.getValue().get(partition) instanceof Long offset) {
-        boolean isValid = start <= offset && offset <= end;
-        positions.put(
-            group.getKey(), isValid ? offset : reset(group.getKey(), partition, start, end));
-        from = Math.min(from, isValid ? offset : start);
-      }
-    }
-    // If no group reads a topic, such as a dead-letter topic, none of its records is finished.
-    return new Manifest.Partition(
-        positions.isEmpty() || isWhole(partition.topic()) ? start : from, end, positions);
-  }
-
-  /** Returns where a group without a valid offset would start after a crash. */
-  private long reset(String group, TopicPartition partition, long start, long end)
-      throws BackupException {
-    Configuration.Group declared = configuration.groups().get(group);
-    if (declared == null && start < end) {
-      throw BackupException.refused(
-          ("group %1$s has no valid offset for partition %2$s: say where it starts, as in \"groups\": {\"%1$s\": {\"auto.offset.reset\": \"earliest\"}},"
-                  + " or list it in \"outside\": {\"groups\": [...]} if it is abandoned")
-              .formatted(group, partition));
-    }
-    return declared == null || declared.startsAtEarliest() ? start : end;
-  }
-
   /** Throws if a topic, a partition or a group has appeared that the cut didn't read. */
   public void requireUnchanged() throws BackupException, InterruptedException {
     KafkaSurvey later = new KafkaSurvey(configuration, kafka);
@@ -257,7 +182,7 @@ public final class KafkaSurvey {
         .filter(name -> !shape(name).equals(later.shape(name)))
         .forEach(name ->
             changes.add(
-                "topic %s was created, deleted or given more partitions during the backup"
+                "topic %s was created, deleted, or given more partitions or another cleanup.policy during the backup"
                     .formatted(name)));
     later.groups.forEach((group, names) -> {
       if (!groups.getOrDefault(group, Set.of()).containsAll(names)) {
@@ -270,34 +195,43 @@ public final class KafkaSurvey {
   }
 
   private List<?> shape(String name) {
-    TopicDescription topic = topics.get(name);
-    return topic == null ? List.of() : List.of(topic.topicId(), topic.partitions().size());
+    ListedTopic topic = topics.get(name);
+    return topic == null ? List.of() : topic.shape();
   }
 
-  public List<String> findings() {
+  /** {@code saved} has the topics at a trial cut, and is empty if there was none. */
+  public List<String> findings(Map<String, Manifest.Topic> saved) {
     List<String> findings = new ArrayList<>();
-    topics.forEach((name, topic) -> {
-      List<String> readers =
-          groups.entrySet().stream()
-              .filter(group -> group.getValue().contains(name))
-              .map(Map.Entry::getKey)
-              .toList();
-      findings.add(
-          "topic %s: %s, read by %s%s"
+    for (ListedTopic topic : topics.values()) {
+      String finding =
+          "topic %s: %s, read by %s"
               .formatted(
-                  name,
+                  topic.name(),
                   Words.count(topic.partitions().size(), "partition"),
-                  readers.isEmpty() ? "no group" : String.join(", ", readers),
-                  readers.isEmpty() || isWhole(name) ? "; all its records are saved" : ""));
-    });
+                  readers(topic.name()));
+      Manifest.Topic atCut = saved.get(topic.name());
+      findings.add(atCut == null ? finding : finding + "; would save " + atCut.extent());
+    }
     if (!unlisted.isEmpty()) {
       findings.add(
-          "not covered: %s (%s%s)"
-              .formatted(
-                  Words.count(unlisted.size(), "other topic"),
-                  unlisted.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
-                  unlisted.size() > MAX_NAMED ? ", ..." : ""));
+          "not covered: %s (%s)"
+              .formatted(Words.count(unlisted.size(), "other topic"), someOf(unlisted)));
     }
     return findings;
+  }
+
+  private String readers(String topic) {
+    List<String> names =
+        groups.entrySet().stream()
+            .filter(group -> group.getValue().contains(topic))
+            .map(Map.Entry::getKey)
+            .toList();
+    return names.isEmpty() ? "no group" : String.join(", ", names);
+  }
+
+  static String someOf(Collection<String> names) {
+    return names.stream()
+        .limit(MAX_NAMED)
+        .collect(Collectors.joining(", ", "", names.size() > MAX_NAMED ? ", ..." : ""));
   }
 }

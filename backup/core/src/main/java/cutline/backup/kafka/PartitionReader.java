@@ -4,6 +4,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -27,20 +28,13 @@ public final class PartitionReader implements AutoCloseable {
   private long end;
 
   public PartitionReader(Kafka kafka) {
-    Map<String, ?> settings =
-        Map.of(
-            "isolation.level",
-            "read_committed",
-            "auto.offset.reset",
-            "none",
-            "enable.auto.commit",
-            false,
-            "allow.auto.create.topics",
-            false,
-            "fetch.max.wait.ms",
-            5,
-            "max.poll.records",
-            20); // The limits in bytes apply before decompression.
+    Map<String, Object> settings = new HashMap<>();
+    settings.put("isolation.level", "read_committed");
+    settings.put("auto.offset.reset", "none");
+    settings.put("enable.auto.commit", false);
+    settings.put("allow.auto.create.topics", false);
+    settings.put("fetch.max.wait.ms", 0); // A fetch beyond the end would delay the next partition.
+    settings.put("max.poll.records", 20); // The limits in bytes apply before decompression.
     consumer =
         new KafkaConsumer<>(
             kafka.settings(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());

@@ -1,20 +1,17 @@
 package cutline.backup.kafka;
 
+import static java.util.Objects.requireNonNull;
+
+import cutline.backup.files.Spool;
 import cutline.backup.model.BackupException;
-import cutline.backup.model.BackupException.Kind;
-import cutline.backup.model.Manifest;
-import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Comparator;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -26,54 +23,27 @@ import tools.jackson.databind.json.JsonMapper;
 public final class RecordFile implements Closeable {
 
   private static final int BUFFER_SIZE = 1 << 16;
+  private static final Comparator<TopicPartition> ORDER =
+      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+  private static final ObjectWriter JSON = JsonMapper.shared().writerFor(SavedRecord.class);
 
   private final Path file;
   private InputStream in;
   private MappingIterator<SavedRecord> records;
   private @Nullable SavedRecord next;
 
-  /** Copies the records from Kafka, and returns their number. */
-  public static long write(Path file, Kafka kafka, Map<String, Manifest.Topic> topics)
-      throws BackupException, IOException, InterruptedException {
+  /** Appends the reader's remaining records to a file, and returns their number. */
+  static long append(PartitionReader reader, Spool spool, String name)
+      throws BackupException, IOException {
     long count = 0;
-    ObjectWriter json = JsonMapper.shared().writerFor(SavedRecord.class);
-    try (PartitionReader reader = new PartitionReader(kafka);
-        OutputStream plain = Files.newOutputStream(file);
-        OutputStream out =
-            new BufferedOutputStream(new GZIPOutputStream(plain, BUFFER_SIZE), BUFFER_SIZE)) {
-      for (var topic : new TreeMap<>(topics).entrySet()) {
-        List<Manifest.Partition> partitions = topic.getValue().partitions();
-        for (int i = 0; i < partitions.size(); i++) {
-          reader.open(
-              new TopicPartition(topic.getKey(), i),
-              partitions.get(i).from(),
-              partitions.get(i).end());
-          for (var record = reader.next(); record != null; record = reader.next()) {
-            out.write(json.writeValueAsBytes(SavedRecord.of(record)));
-            out.write('\n');
-            count++;
-          }
-        }
-        if (TopicSettings.isCompacted(topic.getValue().settings())) {
-          requireUnchanged(kafka, topic.getKey(), partitions);
-        }
+    try (OutputStream out = spool.append(name)) {
+      for (var record = reader.next(); record != null; record = reader.next()) {
+        out.write(JSON.writeValueAsBytes(SavedRecord.of(record)));
+        out.write('\n');
+        count++;
       }
     }
     return count;
-  }
-
-  /** A record after the cut lets compaction remove the value that its key had at the cut. */
-  private static void requireUnchanged(
-      Kafka kafka, String topic, List<Manifest.Partition> partitions)
-      throws BackupException, InterruptedException {
-    for (var end : kafka.highWatermarks(Kafka.partitions(topic, partitions.size())).entrySet()) {
-      if (end.getValue() != partitions.get(end.getKey().partition()).end()) {
-        throw new BackupException(
-            Kind.CHANGED,
-            "the compacted topic %s changed before it was copied: pause its producers, or leave it out"
-                .formatted(topic));
-      }
-    }
   }
 
   public RecordFile(Path file) throws IOException {
@@ -94,18 +64,12 @@ public final class RecordFile implements Closeable {
     return record;
   }
 
-  /** Skips earlier partitions, and returns this one's next record; {@code null} at its end. */
-  public @Nullable SavedRecord next(TopicPartition partition) {
-    for (; next != null; next()) {
-      int order =
-          next.topic().equals(partition.topic())
-              ? next.partition() - partition.partition()
-              : next.topic().compareTo(partition.topic());
-      if (order >= 0) {
-        return order == 0 ? next() : null;
-      }
+  /** Skips earlier partitions, and returns whether this one has another record. */
+  boolean hasNext(TopicPartition partition) {
+    while (next != null && ORDER.compare(next.topicPartition(), partition) < 0) {
+      next();
     }
-    return null;
+    return next != null && next.topicPartition().equals(partition);
   }
 
   /**
@@ -113,8 +77,8 @@ public final class RecordFile implements Closeable {
    * compacted topic, it skips the records that are missing.
    */
   @Nullable SavedRecord original(ConsumerRecord<byte[], byte[]> found, boolean isCompacted) {
-    while (next(new TopicPartition(found.topic(), found.partition()))
-        instanceof SavedRecord record) {
+    while (hasNext(new TopicPartition(found.topic(), found.partition()))) {
+      SavedRecord record = requireNonNull(next());
       if (record.isCopiedBy(found)) {
         return record;
       } else if (!isCompacted) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ public record SavedRecord(
     List<Header> headers) {
 
   /** An upper bound for the bytes that Kafka adds to a record that is alone in its batch. */
-  private static final int OVERHEAD = 100;
+  private static final int OVERHEAD = 128;
 
   private static final int HEADER_OVERHEAD = 10;
 
@@ -58,6 +59,10 @@ public record SavedRecord(
     return copy;
   }
 
+  TopicPartition topicPartition() {
+    return new TopicPartition(topic, partition);
+  }
+
   boolean isCopiedBy(ConsumerRecord<byte[], byte[]> other) {
     return Arrays.equals(key, other.key())
         && Arrays.equals(value, other.value())
@@ -68,13 +73,11 @@ public record SavedRecord(
   }
 
   long maxSize() {
-    return OVERHEAD
-        + length(key)
-        + length(value)
-        + headers.stream()
-            .mapToLong(
-                each -> HEADER_OVERHEAD + length(each.key().getBytes(UTF_8)) + length(each.value()))
-            .sum();
+    long size = OVERHEAD + length(key) + length(value);
+    for (Header header : headers) {
+      size += HEADER_OVERHEAD + length(header.key().getBytes(UTF_8)) + length(header.value());
+    }
+    return size + size / 1_000; // Compression makes random bytes slightly longer.
   }
 
   private static long length(byte @Nullable [] bytes) {

@@ -29,8 +29,8 @@ record TargetGroups(RestoreJob job, Kafka kafka) {
                 .formatted(group.name()));
       }
       for (String topic : group.topics()) {
-        if (job.manifest().topics().get(topic) instanceof Manifest.Topic known
-            && !known.groups().contains(group.name())) {
+        Manifest.Topic known = job.manifest().topics().get(topic);
+        if (known != null && !known.groups().contains(group.name())) {
           throw BackupException.refused(
               "group %s reads topic %s, but isn't in the backup, so it would see records twice: delete the group, or list it in \"outside\": {\"groups\": [...]}"
                   .formatted(group.name(), topic));

@@ -1,5 +1,7 @@
 package cutline.backup.kafka;
 
+import static java.util.Objects.requireNonNull;
+
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Manifest;
 import cutline.backup.text.Words;
@@ -8,9 +10,11 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -19,6 +23,10 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
  * Creates the topics that a restore needs, and makes sure that they accept and keep its records.
@@ -72,16 +80,14 @@ final class TargetTopics {
     Map<String, String> settings = TopicSettings.of(kafka.config(name));
     if (saved.whole() && topic.partitions().size() != saved.partitions().size()) {
       throw BackupException.refused(
-          "topic %s holds state, so its keys must stay in their partitions: create it with %d"
+          "topic %s was saved whole, so its keys must stay in their partitions: create it with %d"
               .formatted(name, saved.partitions().size()));
     }
-    for (String key : TopicSettings.essential(saved)) {
-      if (!Objects.equals(settings.get(key), saved.settings().get(key))
-          && !"-1".equals(settings.get(key))) {
-        throw BackupException.refused(
-            "topic %s could lose records: set %s=%s"
-                .formatted(name, key, saved.settings().get(key)));
-      }
+    List<String> lossy = TopicSettings.lossy(settings, saved);
+    if (!lossy.isEmpty()) {
+      throw BackupException.refused(
+          "topic %s could lose records: set %s"
+              .formatted(name, assignments(lossy, saved.settings())));
     }
     Map<String, String> lifted = TopicSettings.lifted(settings, backlog);
     if (!lifted.isEmpty()) {
@@ -96,39 +102,102 @@ final class TargetTopics {
   private void noteLifted(String topic, Set<String> keys, Map<String, String> before) {
     if (!keys.isEmpty()) {
       notes.add(
-          "Limits of topic %s are lifted for its restored records. When its consumers have caught up, set %s again."
-              .formatted(
-                  topic,
-                  keys.stream()
-                      .map(key -> key + "=" + before.get(key))
-                      .collect(Collectors.joining(","))));
+          "Limits of topic %s are lifted for its restored records. Keep operators that manage it paused. When its consumers have caught up, set %s again."
+              .formatted(topic, assignments(keys, before)));
     }
+  }
+
+  private static String assignments(Collection<String> keys, Map<String, String> settings) {
+    return keys.stream().map(key -> key + "=" + settings.get(key)).collect(Collectors.joining(","));
   }
 
   /** Makes the planned changes. In a trial, Kafka only says whether it would accept them. */
   void apply(boolean isTrial) throws BackupException, InterruptedException {
-    var created =
-        kafka.admin().createTopics(missing, new CreateTopicsOptions().validateOnly(isTrial));
-    for (var topic : new TreeMap<>(created.values()).entrySet()) {
-      kafka.get(
-          topic.getValue(),
-          "Create on topic %s (or, if it exists, Describe)".formatted(topic.getKey()));
+    var results =
+        kafka
+            .admin()
+            .createTopics(missing, new CreateTopicsOptions().validateOnly(isTrial))
+            .values();
+    for (NewTopic topic : missing) {
+      Optional<String> reason =
+          rejection(requireNonNull(results.get(topic.name())), createRight(topic));
+      if (reason.isPresent()) {
+        throw cannotCreate(topic, reason.get());
+      }
     }
     for (var topic : changes.entrySet()) {
-      Collection<AlterConfigOp> operations = new ArrayList<>();
-      topic
-          .getValue()
-          .forEach((key, value) ->
-              operations.add(
-                  new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-      var request =
-          Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic.getKey()), operations);
-      kafka.get(
-          kafka
-              .admin()
-              .incrementalAlterConfigs(request, new AlterConfigsOptions().validateOnly(isTrial))
-              .all(),
-          "AlterConfigs on topic %s, to set %s".formatted(topic.getKey(), topic.getValue()));
+      alter(topic.getKey(), topic.getValue(), isTrial);
+    }
+  }
+
+  private BackupException cannotCreate(NewTopic topic, String reason)
+      throws BackupException, InterruptedException {
+    // Kafka's reason may not name the setting, so try each one alone.
+    Set<String> rejected = new TreeSet<>();
+    if (accepts(topic, Map.of())) {
+      for (var setting : topic.configs().entrySet()) {
+        if (!accepts(topic, Map.ofEntries(setting))) {
+          rejected.add(setting.getKey());
+        }
+      }
+    }
+    return BackupException.refused(
+        "Kafka won't create topic %s with %s (%s): create it yourself, with %s and settings that this cluster accepts, and restore again"
+            .formatted(
+                topic.name(),
+                rejected.isEmpty() ? "its saved settings" : assignments(rejected, topic.configs()),
+                reason,
+                Words.count(topic.numPartitions(), "partition")));
+  }
+
+  private boolean accepts(NewTopic topic, Map<String, String> settings)
+      throws BackupException, InterruptedException {
+    NewTopic trial =
+        new NewTopic(topic.name(), topic.numPartitions(), topic.replicationFactor())
+            .configs(settings);
+    var result =
+        kafka.admin().createTopics(List.of(trial), new CreateTopicsOptions().validateOnly(true));
+    return rejection(result.all(), createRight(topic)).isEmpty();
+  }
+
+  private static String createRight(NewTopic topic) {
+    return "Create on topic %s (or, if it exists, Describe)".formatted(topic.name());
+  }
+
+  private void alter(String topic, Map<String, String> settings, boolean isTrial)
+      throws BackupException, InterruptedException {
+    Collection<AlterConfigOp> operations = new ArrayList<>();
+    settings.forEach((key, value) ->
+        operations.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+    var request = Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), operations);
+    var options = new AlterConfigsOptions().validateOnly(isTrial);
+    String wanted = assignments(settings.keySet(), settings);
+    Optional<String> reason =
+        rejection(
+            kafka.admin().incrementalAlterConfigs(request, options).all(),
+            "AlterConfigs on topic %s, to set %s".formatted(topic, wanted));
+    if (reason.isPresent()) {
+      throw BackupException.refused(
+          "Kafka won't set %s on topic %s (%s): raise these limits yourself, so that it accepts the backup's records and keeps them for another day"
+              .formatted(wanted, topic, reason.get()));
+    }
+  }
+
+  /** Returns Kafka's reason if it rejects the settings in a request, and throws other failures. */
+  private Optional<String> rejection(Future<Void> result, String right)
+      throws BackupException, InterruptedException {
+    try {
+      kafka.get(result, right);
+      return Optional.empty();
+    } catch (BackupException e) {
+      return switch (e.getCause()) {
+        case AuthorizationException _ -> throw e;
+        case InvalidConfigurationException _,
+            PolicyViolationException _,
+            InvalidRequestException _ ->
+            Optional.of(String.valueOf(requireNonNull(e.getCause()).getMessage()));
+        case null, default -> throw e;
+      };
     }
   }
 

@@ -2,6 +2,7 @@ package cutline.backup.kafka;
 
 import cutline.backup.model.Manifest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 
@@ -21,6 +23,7 @@ final class TopicSettings {
   private static final String MAX_SIZE = "max.message.bytes";
   private static final String RETENTION = "retention.ms";
   private static final String RETENTION_SIZE = "retention.bytes";
+  private static final String TOMBSTONE_RETENTION = "delete.retention.ms";
   private static final String MAX_AGE = "message.timestamp.before.max.ms";
   private static final String MAX_LEAD = "message.timestamp.after.max.ms";
 
@@ -31,6 +34,7 @@ final class TopicSettings {
           MAX_SIZE,
           RETENTION,
           RETENTION_SIZE,
+          TOMBSTONE_RETENTION,
           MAX_AGE,
           MAX_LEAD,
           "message.timestamp.type");
@@ -39,6 +43,9 @@ final class TopicSettings {
 
   /** Consumers get at least this long to catch up. */
   private static final Duration GRACE = Duration.ofDays(1);
+
+  /** Some people write a huge number instead of -1. */
+  private static final Duration FOREVER = Duration.ofDays(10 * 365);
 
   /** A summary of a topic's saved records. */
   record Backlog(LongSummaryStatistics sizes, LongSummaryStatistics timestamps) {
@@ -65,25 +72,45 @@ final class TopicSettings {
         .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
   }
 
-  /**
-   * Returns the settings in which an existing topic must match the saved one, unless it has no
-   * limit.
-   */
-  static List<String> essential(Manifest.Topic saved) {
-    return saved.whole() && expires(saved.settings())
-        ? List.of(CLEANUP, RETENTION, RETENTION_SIZE)
-        : List.of(CLEANUP);
+  /** Returns the settings with which an existing topic would keep less than the saved one did. */
+  static List<String> lossy(Map<String, String> existing, Manifest.Topic saved) {
+    List<String> keys = new ArrayList<>();
+    if (isCompacted(existing) != isCompacted(saved.settings())
+        || expires(existing) != expires(saved.settings())) {
+      keys.add(CLEANUP);
+    }
+    if (saved.whole() && expires(saved.settings())) {
+      Stream.of(RETENTION, RETENTION_SIZE)
+          .filter(key -> limit(existing, key) < limit(saved.settings(), key))
+          .forEach(keys::add);
+    }
+    return keys;
+  }
+
+  /** Returns {@code Long.MAX_VALUE} if there is no limit. */
+  private static long limit(Map<String, String> settings, String key) {
+    long limit = Long.parseLong(settings.getOrDefault(key, "-1"));
+    return limit < 0 ? Long.MAX_VALUE : limit;
+  }
+
+  static boolean isKeptForever(Map<String, String> settings) {
+    return !expires(settings) || limit(settings, RETENTION) >= FOREVER.toMillis();
+  }
+
+  static Duration tombstoneRetention(Map<String, String> settings) {
+    return Duration.ofMillis(Long.parseLong(settings.getOrDefault(TOMBSTONE_RETENTION, "0")));
   }
 
   private static boolean expires(Map<String, String> settings) {
     return settings.getOrDefault(CLEANUP, "delete").contains("delete");
   }
 
-  /** Kafka's limit on a record's size also applies to a batch. */
+  /**
+   * Kafka's limit on a record's size also applies to a batch, whose compressed size the producer
+   * only estimates.
+   */
   static int batchSize(Map<String, String> settings) {
-    return settings.get(MAX_SIZE) instanceof String limit
-        ? Math.min(MAX_BATCH_SIZE, Integer.parseInt(limit))
-        : MAX_BATCH_SIZE;
+    return (int) Math.min(MAX_BATCH_SIZE, limit(settings, MAX_SIZE) / 2);
   }
 
   static boolean isCompacted(Map<String, String> settings) {
@@ -93,11 +120,7 @@ final class TopicSettings {
   /** Returns new values for the settings that would make Kafka reject or delete the backlog. */
   static Map<String, String> lifted(Map<String, String> settings, Backlog backlog) {
     Map<String, String> lifted = new TreeMap<>();
-    BiPredicate<String, Long> isBelow =
-        (key, needed) -> {
-          long limit = Long.parseLong(settings.getOrDefault(key, "-1"));
-          return limit >= 0 && limit < needed;
-        };
+    BiPredicate<String, Long> isBelow = (key, needed) -> limit(settings, key) < needed;
     if (isBelow.test(MAX_SIZE, backlog.sizes().getMax())) { // It may have been compressed.
       lifted.put(MAX_SIZE, Long.toString(backlog.sizes().getMax()));
     }

@@ -11,10 +11,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
@@ -43,12 +45,14 @@ public final class Configuration {
   private final Map<String, DumpOptions> dumpOptions = new TreeMap<>();
   private final Map<String, String> kafka = new TreeMap<>();
   private final Map<String, Group> groups = new TreeMap<>();
-  private final Map<String, Manifest.Outbox> outboxes = new TreeMap<>();
+  private final @Nullable ConnectOptions connect;
   private final Names topics;
   private final Names wholeTopics;
+  private final Names queueTopics;
   private final Names outsideTopics;
   private final Names outsideGroups;
   private final Names outsideSlots;
+  private final Names outsideConnectors;
   private final boolean areHiddenGroupsOutside;
   private final Duration timeout;
 
@@ -99,6 +103,8 @@ public final class Configuration {
         "kafka",
         "topics",
         "wholeTopics",
+        "queueTopics",
+        "connect",
         "groups",
         "outside",
         "timeoutSeconds");
@@ -118,7 +124,6 @@ public final class Configuration {
                       each.getValue(),
                       "database " + name,
                       "url",
-                      "debezium",
                       "outside",
                       "jobs",
                       "skip",
@@ -128,9 +133,6 @@ public final class Configuration {
                   .path("url")
                   .asString("")));
       dumpOptions.put(name, DumpOptions.parse(each.getValue()));
-      if (each.getValue().get("debezium") instanceof JsonNode debezium) {
-        outboxes.put(name, outbox(debezium, "\"debezium\" in database " + name));
-      }
     }
     require(
         !root.path("outside").has("schemas") && !root.path("outside").has("tables"),
@@ -145,7 +147,10 @@ public final class Configuration {
     }
     topics = names(root, "topics");
     wholeTopics = names(root, "wholeTopics");
-    if (root.has("kafka") || root.has("topics") || !outboxes.isEmpty()) {
+    queueTopics = names(root, "queueTopics");
+    connect =
+        root.has("connect") ? ConnectOptions.parse(root.path("connect"), databases.keySet()) : null;
+    if (root.has("kafka") || root.has("topics") || connect != null) {
       require(
           kafka.containsKey("bootstrap.servers"), "\"kafka\" must contain \"bootstrap.servers\"");
     }
@@ -154,8 +159,16 @@ public final class Configuration {
     }
 
     JsonNode outside =
-        object(root.path("outside"), "\"outside\"", "topics", "groups", "slots", "hiddenGroups");
+        object(
+            root.path("outside"),
+            "\"outside\"",
+            "topics",
+            "groups",
+            "slots",
+            "connectors",
+            "hiddenGroups");
     outsideSlots = names(outside, "slots");
+    outsideConnectors = names(outside, "connectors");
     areHiddenGroupsOutside = outside.path("hiddenGroups").asBoolean(false);
     outsideTopics = names(outside, "topics");
     outsideGroups = names(outside, "groups");
@@ -165,19 +178,6 @@ public final class Configuration {
         seconds.isMissingNode() || (seconds.isInt() && seconds.asInt() > 0),
         "\"timeoutSeconds\" must be a positive whole number");
     timeout = Duration.ofSeconds(seconds.asInt(DEFAULT_TIMEOUT_SECONDS));
-  }
-
-  /** The defaults are Debezium's. */
-  private static Manifest.Outbox outbox(JsonNode debezium, String what) throws BackupException {
-    object(debezium, what, "table", "slot", "publication");
-    String table = debezium.path("table").asString("");
-    String slot = debezium.path("slot").asString("debezium");
-    require(table.contains("."), what + " needs a \"table\" like public.outbox");
-    require(
-        slot.matches("[a-z0-9_]{1,63}"),
-        what + " needs a \"slot\" of lowercase letters, digits and _");
-    return new Manifest.Outbox(
-        table, slot, debezium.path("publication").asString("dbz_publication"));
   }
 
   /** {@return the databases, by their names} */
@@ -204,9 +204,9 @@ public final class Configuration {
     return Collections.unmodifiableMap(groups);
   }
 
-  /** {@return the Debezium outboxes, by the names of their databases} */
-  public Map<String, Manifest.Outbox> outboxes() {
-    return Collections.unmodifiableMap(outboxes);
+  /** {@return how to reach Kafka Connect; empty without Debezium} */
+  public Optional<ConnectOptions> connect() {
+    return Optional.ofNullable(connect);
   }
 
   /** {@return the application's topics} */
@@ -217,6 +217,16 @@ public final class Configuration {
   /** {@return the topics whose finished records are saved, too} */
   public Names wholeTopics() {
     return wholeTopics;
+  }
+
+  /** {@return the topics whose finished records aren't saved, even if they seem to be history} */
+  public Names queueTopics() {
+    return queueTopics;
+  }
+
+  /** {@return the connectors that are left out on purpose, with their slots} */
+  public Names outsideConnectors() {
+    return outsideConnectors;
   }
 
   /** {@return the topics that are left out on purpose} */
@@ -239,7 +249,7 @@ public final class Configuration {
     return areHiddenGroupsOutside;
   }
 
-  /** {@return how long to look for a cut} */
+  /** {@return how long to look for a cut, and to wait for a restored connector's next event} */
   public Duration timeout() {
     return timeout;
   }
@@ -250,6 +260,7 @@ public final class Configuration {
     outsideTopics.patterns().forEach(name -> outside.add("topic " + name));
     outsideGroups.patterns().forEach(name -> outside.add("group " + name));
     outsideSlots.patterns().forEach(name -> outside.add("slot " + name));
+    outsideConnectors.patterns().forEach(name -> outside.add("connector " + name));
     if (areHiddenGroupsOutside) {
       outside.add("groups that Kafka's user may not describe");
     }

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -31,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param durationMicros how long the backup took
  * @param databases by their names in the configuration
  * @param topics by name; empty without Kafka
+ * @param connectors Debezium's connectors, ordered by name
  * @param inFlight the number of saved records
  * @param outside what the configuration declares to be outside the backup
  * @param files the SHA-256 of each other file in the backup
@@ -42,6 +44,7 @@ public record Manifest(
     long durationMicros,
     Map<String, Database> databases,
     Map<String, Topic> topics,
+    List<SavedConnector> connectors,
     long inFlight,
     List<String> outside,
     Map<String, String> files) {
@@ -63,14 +66,17 @@ public record Manifest(
     var _ = ID.parse(id, Instant::from);
     databases = sorted(databases);
     topics = sorted(topics);
+    connectors = List.copyOf(Objects.requireNonNullElse(connectors, List.of()));
     outside = List.copyOf(outside);
     files = sorted(files);
     Set<String> expected = new HashSet<>(topics.isEmpty() ? Set.of() : Set.of(RECORDS_FILE));
+    for (SavedConnector connector : connectors) {
+      require(databases.containsKey(connector.database()) && !topics.isEmpty());
+      expected.add(connector.file());
+    }
     databases.forEach((name, database) -> {
       require(cutline.backup.model.Database.NAME.matcher(name).matches());
-      if (database.debezium() != null) {
-        expected.add(outboxFile(name));
-      }
+
       if (database.dump() != null) {
         expected.add(dumpFile(name));
       }
@@ -85,15 +91,10 @@ public record Manifest(
    * @param version PostgreSQL's major version
    * @param dump {@code null} with {@link Pin#LSN}
    * @param recovery {@code null} with {@link Pin#DUMP}
-   * @param debezium {@code null} if it has no Debezium outbox
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Database(
-      String origin,
-      int version,
-      @Nullable Dump dump,
-      @Nullable LogPosition recovery,
-      @Nullable Outbox debezium) {
+      String origin, int version, @Nullable Dump dump, @Nullable LogPosition recovery) {
     /** Requires either a dump or a log position. */
     public Database {
       require(origin != null && (dump == null) != (recovery == null));
@@ -159,25 +160,12 @@ public record Manifest(
   }
 
   /**
-   * An outbox that Debezium publishes. Its events in flight are in {@code NAME.outbox.ndjson.gz}.
-   *
-   * @param table as in {@code public.outbox}, without quotes
-   * @param slot the connector's {@code slot.name}
-   * @param publication the connector's {@code publication.name}
-   */
-  public record Outbox(String table, String slot, String publication) {
-    /** Requires all three names. */
-    public Outbox {
-      require(table != null && slot != null && publication != null);
-    }
-  }
-
-  /**
    * A saved topic.
    *
    * @param id Kafka's id of the topic
    * @param replicas its replication factor
-   * @param whole whether finished records were saved, too, because they are state
+   * @param whole whether finished records were saved, too, because they are state or history
+   * @param records the number of saved records
    * @param settings its own settings, and the broker's limits on its records
    * @param partitions in order, starting with partition 0
    */
@@ -185,6 +173,7 @@ public record Manifest(
       String id,
       int replicas,
       boolean whole,
+      long records,
       Map<String, String> settings,
       List<Partition> partitions) {
     /** Copies the collections. */
@@ -197,16 +186,41 @@ public record Manifest(
     public Set<String> groups() {
       return partitions.getFirst().groups().keySet();
     }
+
+    /**
+     * {@return this topic with another number of records}
+     *
+     * @param count the number of saved records
+     */
+    public Topic withRecords(long count) {
+      return new Topic(id, replicas, whole, count, settings, partitions);
+    }
+
+    /**
+     * {@return how much is saved and how much isn't, for people} Offsets have gaps, so the latter
+     * is an estimate.
+     */
+    public String extent() {
+      long finished = partitions.stream().mapToLong(each -> each.from() - each.start()).sum();
+      if (whole || groups().isEmpty()) {
+        return "the whole topic, " + Words.count(records, "record");
+      }
+      String saved = Words.count(records, "unfinished record");
+      return finished == 0
+          ? saved
+          : "%s, but not about %s".formatted(saved, Words.count(finished, "finished one"));
+    }
   }
 
   /**
    * A partition at the cut.
    *
+   * @param start the oldest offset that Kafka had
    * @param from the first saved offset
    * @param end the offset of the first record after the cut
    * @param groups for each group, the offset of the next record that it has to read
    */
-  public record Partition(long from, long end, Map<String, Long> groups) {
+  public record Partition(long start, long from, long end, Map<String, Long> groups) {
     /** Copies the map. */
     public Partition {
       groups = sorted(groups);
@@ -218,7 +232,7 @@ public record Manifest(
       Duration duration,
       Map<String, Database> databases,
       Map<String, Topic> topics,
-      long inFlight,
+      List<SavedConnector> connectors,
       List<String> outside,
       Map<String, String> files) {
     return new Manifest(
@@ -228,7 +242,8 @@ public record Manifest(
         duration.toNanos() / 1_000,
         databases,
         topics,
-        inFlight,
+        connectors,
+        topics.values().stream().mapToLong(Topic::records).sum(),
         outside,
         files);
   }
@@ -261,26 +276,12 @@ public record Manifest(
     if (topics.isEmpty()) {
       lines.add("topics     none");
     } else {
-      List<String> whole =
-          topics.entrySet().stream()
-              .filter(each -> each.getValue().whole())
-              .map(Map.Entry::getKey)
-              .toList();
-      lines.add(
-          "topics     %s (%s saved: those that some group hadn't finished%s)"
-              .formatted(
-                  names(topics.keySet()),
-                  Words.count(inFlight, "record"),
-                  whole.isEmpty() ? "" : ", and all of " + names(whole)));
+      topics.forEach(
+          (name, topic) -> lines.add("topic      %s: %s".formatted(name, topic.extent())));
       lines.add("groups     " + names(groups()));
     }
-    databases.forEach((name, database) -> {
-      if (database.debezium() instanceof Outbox outbox) {
-        lines.add(
-            "outbox     %s in %s (the events that Debezium hadn't confirmed)"
-                .formatted(outbox.table(), name));
-      }
-    });
+    connectors.forEach(
+        each -> lines.add("connector  %s: %s".formatted(each.name(), each.extent())));
     if (!outside.isEmpty()) {
       lines.add("left out   " + names(outside));
     }
@@ -292,15 +293,14 @@ public record Manifest(
     return JsonMapper.shared().writeValueAsString(this);
   }
 
-  public static String outboxFile(String database) {
-    return database + ".outbox.ndjson.gz";
-  }
+
 
   /**
    * {@return the name of the directory with a database's dump}
    *
    * @param database its name in the configuration
    */
+
   public static String dumpFile(String database) {
     return database + ".dump";
   }

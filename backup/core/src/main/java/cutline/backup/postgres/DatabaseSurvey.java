@@ -3,19 +3,16 @@ package cutline.backup.postgres;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
-import cutline.backup.model.Manifest;
 import cutline.backup.model.Outside;
 import cutline.backup.model.Pin;
 import cutline.backup.text.Words;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** What a database contains, and why it can't be backed up. */
 public record DatabaseSurvey(
     Database database,
     String server,
     String origin,
-    Manifest.@Nullable Outbox outbox,
     int version,
     int tables,
     int brakedTables,
@@ -52,14 +49,13 @@ public record DatabaseSurvey(
           pin == Pin.DUMP
               ? DumpRefusals.of(session, outside)
               : ArchiveRefusals.of(session, outside);
-      Manifest.Outbox outbox = configuration.outboxes().get(database.name());
+
       refusals.replaceAll(why -> database + " " + why);
       Row tables = session.row(TABLES);
       return new DatabaseSurvey(
           database,
           session.text(Session.SERVER),
           database.address() + " " + session.text(IDENTITY),
-          outbox,
           version,
           tables.integer("total"),
           tables.integer("braked"),
@@ -68,12 +64,11 @@ public record DatabaseSurvey(
   }
 
   public String finding() {
-    return "%s: PostgreSQL %d, %s, %s%s"
+    return "%s: PostgreSQL %d, %s, %s"
         .formatted(
             database,
             version,
             Words.count(tables, "table"),
-            brakedTables == 0 ? "no brake" : "brake on " + brakedTables,
-            outbox == null ? "" : ", Debezium outbox " + outbox.table());
+            brakedTables == 0 ? "no brake" : "brake on " + brakedTables);
   }
 }

@@ -3,7 +3,8 @@ package cutline.backup.restore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import cutline.backup.debezium.OutboxRestore;
+import cutline.backup.debezium.ConnectorTables;
+import cutline.backup.debezium.DebeziumRestore;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
@@ -89,16 +90,15 @@ final class DatabaseRestore implements AutoCloseable {
   /**
    * Fences earlier runs, and throws all reasons why the database can't be restored.
    *
-   * @param taken the databases and slots that this restore is going to create, with their servers
+   * @param taken the databases that this restore is going to create, with their servers
    */
-  void check(Map<List<String>, Database> taken)
+  void check(Map<List<String>, Database> taken, DebeziumRestore connectors)
       throws BackupException, IOException, InterruptedException {
     checkServer(taken);
     server.execute(FENCE);
     List<BackupException> obstacles = findings.obstacles();
     RestoreRun.collect(obstacles, this::checkDatabase);
-    RestoreRun.collect(
-        obstacles, () -> outboxes().check(server, dump == null || dump.isLoaded(), taken));
+    RestoreRun.collect(obstacles, () -> connectors.check(server, dump == null || dump.isLoaded()));
     BackupException.throwAll(obstacles);
   }
 
@@ -126,7 +126,11 @@ final class DatabaseRestore implements AutoCloseable {
 
   private void checkDatabase() throws BackupException, IOException, InterruptedException {
     if (saved.dump() == null) {
-      RecoveryCheck.run(server, requireNonNull(saved.recovery()), outboxes().tableOids(), findings);
+      RecoveryCheck.run(
+          server,
+          requireNonNull(saved.recovery()),
+          ConnectorTables.of(job.manifest(), database),
+          findings);
     } else {
       dump = new DumpRestore(job, server, database, saved.dump(), findings);
       dump.check();
@@ -152,12 +156,8 @@ final class DatabaseRestore implements AutoCloseable {
     }
   }
 
-  OutboxRestore outboxes() {
-    return new OutboxRestore(job, database);
-  }
-
-  Session server() {
-    return server;
+  void replayEvents(DebeziumRestore connectors) throws BackupException, IOException {
+    connectors.replay(server, database);
   }
 
   /** Returns the ways in which the database differs from the saved one. */

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import cutline.backup.debezium.OutboxRestore;
+import cutline.backup.debezium.ConnectorTables;
 import cutline.backup.dump.DumpDirectory;
 import cutline.backup.files.BackupFiles;
 import cutline.backup.files.RestoreJob;
@@ -286,7 +286,7 @@ final class DumpRestore implements AutoCloseable {
     return new RestoreMark(
         restore,
         Scope.read(session, outside).relations(),
-        new OutboxRestore(job, target).tableOids());
+        ConnectorTables.of(job.manifest(), target));
   }
 
   private RoleRestore roles(Session session) throws BackupException, InterruptedException {

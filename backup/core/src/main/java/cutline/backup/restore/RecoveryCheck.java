@@ -1,10 +1,10 @@
 package cutline.backup.restore;
 
+import cutline.backup.debezium.ConnectorTables;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
-import java.util.List;
 
 /**
  * Checks that the user has recovered a server to a backup's log position, and not used it since.
@@ -34,7 +34,10 @@ final class RecoveryCheck {
   private RecoveryCheck() {}
 
   static void run(
-      Session session, Manifest.LogPosition position, List<String> outboxes, Findings findings)
+      Session session,
+      Manifest.LogPosition position,
+      ConnectorTables connectorTables,
+      Findings findings)
       throws BackupException {
     String advice =
         ": recover its server with " + position.postgresql().strip().replace("\n", ", ");
@@ -44,7 +47,7 @@ final class RecoveryCheck {
     } else if (!session.is(
         WAS_RECOVERED.formatted(position.system(), position.timeline(), position.lsn()))) {
       findings.refuse("is not at the backup's position" + advice);
-    } else if (session.is(RestoreMark.writes(Sql.RELATIONS, outboxes) + " > 0")
+    } else if (session.is(RestoreMark.writes(Sql.RELATIONS, connectorTables) + " > 0")
         || !session.is(HAS_COUNTED)) {
       findings.refuse("may have been changed since its recovery" + advice);
     }

@@ -1,5 +1,6 @@
 package cutline.backup.restore;
 
+import cutline.backup.debezium.ConnectorTables;
 import cutline.backup.model.BackupException;
 import cutline.backup.postgres.Row;
 import cutline.backup.postgres.Session;
@@ -15,9 +16,9 @@ import java.util.List;
  *
  * @param restore names the backup, and what was chosen from it
  * @param relations the relations that are restored, as in {@link Scope#relations}
- * @param outboxes SQL expressions for the oids of the tables that a replay writes to
+ * @param connectorTables the tables whose writes don't mean that the database was used
  */
-record RestoreMark(String restore, String relations, List<String> outboxes) {
+record RestoreMark(String restore, String relations, ConnectorTables connectorTables) {
 
   enum State {
     MISSING,
@@ -33,7 +34,7 @@ record RestoreMark(String restore, String relations, List<String> outboxes) {
           + pg_stat_get_tuples_updated(oid) + pg_stat_get_xact_tuples_updated(oid)
           + pg_stat_get_tuples_deleted(oid) + pg_stat_get_xact_tuples_deleted(oid)), 0)
         FROM %s WHERE relkind = 'r'
-          AND array_position(ARRAY[%s]::oid[], coalesce(pg_partition_root(oid)::oid, oid)) IS NULL)
+          AND NOT ARRAY[%s]::oid[] && ARRAY[oid, pg_partition_root(oid)::oid])
       """;
 
   /** Changes with every write, truncation or new column. Without statistics, it never repeats. */
@@ -73,8 +74,8 @@ record RestoreMark(String restore, String relations, List<String> outboxes) {
       """;
 
   /** Leaves out the outboxes, because replaying their events counts as writing. */
-  static String writes(String relations, List<String> outboxes) {
-    return WRITES.formatted(relations, String.join(", ", outboxes));
+  static String writes(String relations, ConnectorTables connectorTables) {
+    return WRITES.formatted(relations, String.join(", ", connectorTables.all()));
   }
 
   /** Returns SQL that writes the mark, and that is safe after a dump has changed the settings. */
@@ -93,7 +94,10 @@ record RestoreMark(String restore, String relations, List<String> outboxes) {
 
   private String text() {
     String fingerprint =
-        FINGERPRINT.formatted(writes(relations, outboxes), String.join(", ", outboxes), relations);
+        FINGERPRINT.formatted(
+            writes(relations, connectorTables),
+            String.join(", ", connectorTables.outboxes()),
+            relations);
     return "(%s || %s)".formatted(Sql.literal(restore + " Fingerprint: "), fingerprint);
   }
 }

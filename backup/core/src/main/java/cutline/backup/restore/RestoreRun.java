@@ -1,6 +1,7 @@
 package cutline.backup.restore;
 
 import cutline.backup.concurrent.Parallel;
+import cutline.backup.debezium.DebeziumRestore;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.KafkaRestore;
@@ -31,15 +32,17 @@ public final class RestoreRun {
 
   /** Returns the ways in which the result differs from the backup. */
   public List<String> run(Kafka kafka) throws BackupException, IOException, InterruptedException {
+    DebeziumRestore connectors = new DebeziumRestore(job, kafka);
     try {
-      check(kafka);
+      check(kafka, connectors);
       prepare();
       Parallel.each(databases, DatabaseRestore::restore);
       if (topics != null) {
         topics.restore();
-      }
-      for (DatabaseRestore database : databases) {
-        database.outboxes().restore(database.server());
+        for (DatabaseRestore database : databases) {
+          database.replayEvents(connectors);
+        }
+        connectors.publish(topics.restoredEnds());
       }
       return databases.stream().flatMap(database -> database.notes().stream()).toList();
     } finally {
@@ -50,34 +53,40 @@ public final class RestoreRun {
     }
   }
 
-  private void check(Kafka kafka) throws BackupException, IOException, InterruptedException {
+  private void check(Kafka kafka, DebeziumRestore connectors)
+      throws BackupException, IOException, InterruptedException {
     Set<String> names = job.manifest().databases().keySet();
     if (!job.target().databases().keySet().equals(names)) {
       throw BackupException.refused(
           "\"databases\" must have the same names as the backup: " + String.join(", ", names));
     }
     List<BackupException> obstacles = new ArrayList<>();
+    collect(obstacles, connectors::plan);
     Map<List<String>, Database> taken = new HashMap<>();
     for (Database database : job.target().databases().values()) {
       collect(
           obstacles,
           () -> {
             databases.add(new DatabaseRestore(job, database));
-            databases.getLast().check(taken);
+            databases.getLast().check(taken, connectors);
           });
     }
     if (!job.manifest().topics().isEmpty()) {
-      collect(obstacles, () -> checkTopics(kafka));
+      collect(obstacles, () -> checkTopics(kafka, connectors));
     }
     BackupException.throwAll(obstacles);
   }
 
-  private void checkTopics(Kafka kafka) throws BackupException, IOException, InterruptedException {
+  private void checkTopics(Kafka kafka, DebeziumRestore connectors)
+      throws BackupException, IOException, InterruptedException {
     if (job.target().kafka().isEmpty()) {
       throw BackupException.refused("the backup has topics, so the configuration needs \"kafka\"");
     }
-    topics = new KafkaRestore(job, kafka);
+    topics = new KafkaRestore(job, kafka, connectors::publishes);
     topics.check();
+    if (!topics.isComplete()) {
+      connectors.requireNoConnectors();
+    }
   }
 
   private void prepare() throws BackupException, IOException, InterruptedException {

@@ -1,0 +1,228 @@
+package cutline.backup.debezium;
+
+import static java.util.Objects.requireNonNull;
+
+import cutline.backup.files.RestoreJob;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupException.Kind;
+import cutline.backup.model.Database;
+import cutline.backup.postgres.Session;
+import cutline.backup.postgres.Sql;
+import cutline.backup.text.Words;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores one connector: creates its slot, replays its events, creates it, and sees the events
+ * arrive. If the connector already exists, a repeated run takes only the last step.
+ */
+final class ConnectorRestore {
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+
+  private final RestoreJob job;
+  private final Connect connect;
+  private final ConnectorPlan plan;
+  private final Database database;
+  private final String slot;
+  private final EventIds events;
+  private @Nullable ConnectorRole role;
+
+  /** The connector in Kafka Connect; {@code null} if there is none yet. */
+  private @Nullable Connector deployed;
+
+  ConnectorRestore(
+      RestoreJob job, Connect connect, ConnectorPlan plan, Database database, EventIds events) {
+    this.job = job;
+    this.connect = connect;
+    this.plan = plan;
+    this.database = database;
+    slot = plan.connector().slot();
+    this.events = events;
+  }
+
+  ConnectorPlan plan() {
+    return plan;
+  }
+
+  Optional<Connector> deployed() {
+    return Optional.ofNullable(deployed);
+  }
+
+  /** If the database {@code isRestored}, an earlier run may have created the slot and connector. */
+  void check(Session server, boolean isRestored) throws BackupException, InterruptedException {
+    Optional<Slots.Slot> existing = new Slots(server).find(slot);
+    boolean isOwnSlot =
+        isRestored && existing.filter(each -> each.dbname().equals(database.dbname())).isPresent();
+    for (Connector other : connect.connectors()) {
+      if (plan.isReplacedBy(other)) {
+        adopt(other, isOwnSlot);
+      }
+    }
+    if (existing.isPresent() && !isOwnSlot) {
+      throw database.refused(
+          "can't get the slot %1$s, which exists in %2$s: run SELECT pg_drop_replication_slot('%1$s'), or give connector %3$s another slot.name in \"settings\""
+              .formatted(slot, existing.get().dbname(), plan.saved().name()));
+    }
+    if (deployed == null && existing.filter(Slots.Slot::isActive).isPresent()) {
+      throw database.refused(
+          "can't get the slot %s, which is in use: delete the connector that reads it, and wait until it has stopped"
+              .formatted(slot));
+    }
+    role = new ConnectorRole(plan.connector(), server);
+  }
+
+  private void adopt(Connector other, boolean isOwnSlot) throws BackupException {
+    if (!isOwnSlot || deployed != null) {
+      throw BackupException.refused(
+          "%s already exists, and would skip the replayed events: delete it %s"
+              .formatted(other, connect.howToDelete(other)));
+    }
+    Optional<String> reason = plan.reasonToSkip(other);
+    if (reason.isPresent()) {
+      throw skips(other, reason.get());
+    }
+    deployed = other;
+  }
+
+  /** A later run fences this one by ending {@code server} and the sessions of {@code writer}. */
+  void replay(Session server, Database writer) throws BackupException, IOException {
+    try (Session session = Session.open(writer)) {
+      server.execute("SELECT"); // Throws if this run was fenced before the new session existed.
+      requireNonNull(role).enableLogin(server, job.progress());
+
+      requirePublication(session);
+      new Slots(session).recreate(slot, plan.saved().plugin());
+      String searchPath = job.target().dumpOptions(database.name()).searchPath();
+      if (searchPath != null) {
+        session.execute(
+            "SELECT set_config('search_path', %s, false)".formatted(Sql.literal(searchPath)));
+      }
+      OutboxReplay.run(session, job.backup(), plan.saved());
+    }
+    job.progress()
+        .accept(
+            "Replayed %s into the slot %s of %s."
+                .formatted(Words.count(plan.saved().events(), "event"), slot, database));
+  }
+
+  /** A publication that is created after an event can't publish it. */
+  private void requirePublication(Session session) throws BackupException {
+    String name = plan.connector().publication();
+    if (plan.saved().plugin().equals(PgOutput.PLUGIN)
+        && !session.is("true FROM pg_publication WHERE pubname = " + Sql.literal(name))) {
+      throw database.refused(
+          "lacks the publication %s: create it for the tables %s, and restore again"
+              .formatted(name, plan.saved().outboxes()));
+    }
+  }
+
+  void create() throws BackupException, InterruptedException {
+    Connector connector = plan.connector();
+    Optional<String> rejection = connect.create(connector);
+    if (rejection.isPresent()) {
+      throw BackupException.refused(
+          "Kafka Connect rejects connector %s (%s): make sure that its role can log in at %s, or correct its \"settings\" in \"connect\", and restore again"
+              .formatted(plan.saved().name(), rejection.get(), connector.address()));
+    }
+    deployed = connector;
+    job.progress().accept("Created %s.".formatted(connector));
+  }
+
+  /** Returns when the connector reads its slot, and all replayed events are in Kafka. */
+  void awaitEvents(EventSearch search) throws BackupException, InterruptedException {
+    Connector connector = requireNonNull(deployed);
+    try (Session session = Session.open(database)) {
+      requireNoOldOffsets(connector, session);
+      long lastProgress = System.nanoTime();
+      while (true) {
+        long missingBefore = events.missing();
+        search.look(events, eventTopics(connector));
+        boolean isReading = isReading(connector, session);
+        if (isReading && events.missing() == 0) {
+          break;
+        }
+        if (events.missing() < missingBefore) {
+          lastProgress = System.nanoTime();
+        } else if (System.nanoTime() - lastProgress > job.target().timeout().toNanos()) {
+          throw isReading ? eventsMissing(connector) : notReading(connector);
+        }
+        Thread.sleep(POLL_INTERVAL);
+      }
+    }
+    job.progress()
+        .accept(
+            "Connector %s is running, and has published its %s."
+                .formatted(connector.name(), Words.count(plan.saved().events(), "replayed event")));
+  }
+
+  private Set<String> eventTopics(Connector connector)
+      throws BackupException, InterruptedException {
+    Set<String> topics =
+        new HashSet<>(connect.topics(connector).orElse(job.manifest().topics().keySet()));
+    topics.removeAll(connector.housekeepingTopics(plan.saved().heartbeatTables()));
+    return topics;
+  }
+
+  /** Even without replayed events, such a connector would skip the application's next ones. */
+  private void requireNoOldOffsets(Connector connector, Session session)
+      throws BackupException, InterruptedException {
+    OptionalLong position = connect.position(connector);
+    if (position.isPresent()
+        && session.is("pg_current_wal_insert_lsn() - '0/0'::pg_lsn < " + position.getAsLong())) {
+      throw skips(connector, "Kafka Connect has offsets from another server for its name");
+    }
+  }
+
+  private boolean isReading(Connector connector, Session session)
+      throws BackupException, InterruptedException {
+    Connect.Status status = connect.status(connector);
+    if (status.failure().isPresent()) {
+      throw new BackupException(
+          Kind.SERVER,
+          "%s has failed (%s): correct that, %s"
+              .formatted(connector, status.failure().get(), startOver(connector)));
+    }
+    return status.isRunning()
+        && new Slots(session).find(slot).filter(Slots.Slot::isActive).isPresent();
+  }
+
+  private BackupException skips(Connector connector, String reason) {
+    return BackupException.refused(
+        "%s skips the replayed events, because %s: %s"
+            .formatted(connector, reason, startOver(connector)));
+  }
+
+  private BackupException notReading(Connector connector) {
+    return new BackupException(
+        Kind.SERVER,
+        "%s isn't reading the slot %s of %s: see its status and the worker's log, and restore again to keep waiting"
+            .formatted(connector, slot, database));
+  }
+
+  private BackupException eventsMissing(Connector connector) {
+    String message =
+        "%s has skipped %d of %s, or is stuck: restore again to keep waiting. If that number stays, see the worker's log, %s"
+            .formatted(
+                connector,
+                events.missing(),
+                Words.count(plan.saved().events(), "replayed event"),
+                startOver(connector));
+    if (!connector.otherTransforms().isEmpty()) {
+      message +=
+          ". Cutline can't find an event if a transform (%s) drops it or its header \"id\""
+              .formatted(String.join(", ", connector.otherTransforms()));
+    }
+    return new BackupException(Kind.SERVER, message);
+  }
+
+  private String startOver(Connector connector) {
+    return "delete the connector %s, and restore again to replay the events"
+        .formatted(connect.howToDelete(connector));
+  }
+}

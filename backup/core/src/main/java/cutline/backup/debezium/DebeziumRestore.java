@@ -1,0 +1,189 @@
+package cutline.backup.debezium;
+
+import static java.util.Objects.requireNonNull;
+
+import cutline.backup.files.RestoreJob;
+import cutline.backup.kafka.Kafka;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.ConnectOptions;
+import cutline.backup.model.Database;
+import cutline.backup.model.SavedConnector;
+import cutline.backup.postgres.Session;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/** Restores all connectors of a backup. Without any, each step does nothing. */
+public final class DebeziumRestore {
+
+  private final RestoreJob job;
+  private final Kafka kafka;
+  private final List<ConnectorRestore> connectors = new ArrayList<>();
+
+  private final Map<SavedConnector, EventIds> events = new LinkedHashMap<>();
+
+  /** For each server, the slots that this restore uses there. */
+  private final Map<String, Set<String>> slots = new HashMap<>();
+
+  public DebeziumRestore(RestoreJob job, Kafka kafka) {
+    this.job = job;
+    this.kafka = kafka;
+  }
+
+  /** Works out the connectors' new settings. Call this first. */
+  public void plan() throws BackupException, IOException, InterruptedException {
+    if (job.manifest().connectors().isEmpty()) {
+      return;
+    }
+    for (SavedConnector saved : job.manifest().connectors()) {
+      events.put(saved, new EventIds(job.backup(), saved));
+    }
+    ConnectOptions options = options();
+    requireKnownNames(options);
+    Connect connect = new Connect(options);
+    connect.requireCluster(kafka);
+    List<BackupException> failures = new ArrayList<>();
+    for (SavedConnector saved : job.manifest().connectors()) {
+      Database database = requireNonNull(job.target().databases().get(saved.database()));
+      String version = connect.version(Connector.of(saved));
+      try {
+        ConnectorSurvey.requireInside(saved, job.target());
+        ConnectorPlan plan = ConnectorPlan.of(saved, database, options, version);
+        connectors.add(
+            new ConnectorRestore(job, connect, plan, database, requireNonNull(events.get(saved))));
+      } catch (BackupException e) {
+        failures.add(e);
+      }
+    }
+    BackupException.throwAll(failures);
+  }
+
+  private ConnectOptions options() throws BackupException {
+    return job.target()
+        .connect()
+        .orElseThrow(() ->
+            BackupException.refused(
+                "the backup has Debezium connectors, so the configuration needs \"connect\" (see docs/backup/debezium.md)"));
+  }
+
+  private void requireKnownNames(ConnectOptions options) throws BackupException {
+    List<Connector> saved = job.manifest().connectors().stream().map(Connector::of).toList();
+    for (ConnectOptions.Settings settings : options.settings()) {
+      if (saved.stream()
+          .noneMatch(each -> each.isNamed(settings.connectors().asMatchPredicate()))) {
+        throw BackupException.refused(
+            "\"%s\" in \"settings\" matches no connector of the backup, which has %s"
+                .formatted(
+                    settings.connectors(),
+                    saved.stream().map(Connector::name).collect(Collectors.joining(", "))));
+      }
+    }
+  }
+
+  /** Returns whether a record is one that the restored connectors publish. */
+  public boolean publishes(ConsumerRecord<?, ?> record) {
+    return events.values().stream().anyMatch(each -> each.isFromConnector(record));
+  }
+
+  /**
+   * Throws unless the connectors of the session's database can be restored.
+   *
+   * @param isRestored whether the database has its content, so that an earlier run may have gone on
+   */
+  public void check(Session server, boolean isRestored)
+      throws BackupException, InterruptedException {
+    List<ConnectorRestore> own = connectorsOf(server.database());
+    List<BackupException> failures = new ArrayList<>();
+    for (ConnectorRestore connector : own) {
+      try {
+        connector.check(server, isRestored);
+        reserveSlot(server, connector.plan());
+      } catch (BackupException e) {
+        failures.add(e);
+      }
+    }
+    BackupException.throwAll(failures);
+  }
+
+  private void reserveSlot(Session server, ConnectorPlan plan) throws BackupException {
+    Set<String> reserved = slots.computeIfAbsent(server.text(Session.SERVER), _ -> new HashSet<>());
+    if (!reserved.add(plan.connector().slot())) {
+      throw BackupException.refused(
+          "connector %s needs the same slot as another one on its server: give it another slot.name in \"settings\""
+              .formatted(plan.saved().name()));
+    }
+    Slots target = new Slots(server);
+    Set<String> missing = new HashSet<>(reserved);
+    target.all().forEach(slot -> missing.remove(slot.name()));
+    target.requireDecoding(plan.saved().plugin());
+    target.requireSpare(missing.size());
+    OutboxReplay.requireRight(server);
+  }
+
+  /** Call this if records are going to be appended, which no replayed event may overtake. */
+  public void requireNoConnectors() throws BackupException {
+    List<BackupException> failures = new ArrayList<>();
+    for (ConnectorRestore each : connectors) {
+      Optional<Connector> deployed = each.deployed();
+      if (deployed.isPresent()) {
+        failures.add(
+            BackupException.refused(
+                "%s exists, but the topics have to be restored first: delete it %s"
+                    .formatted(
+                        deployed.get(), new Connect(options()).howToDelete(deployed.get()))));
+      }
+    }
+    BackupException.throwAll(failures);
+  }
+
+  /**
+   * Call this after all dumps are restored, because a new slot waits for its server's transactions.
+   */
+  public void replay(Session server, Database writer) throws BackupException, IOException {
+    for (ConnectorRestore connector : connectorsOf(writer)) {
+      if (connector.deployed().isEmpty()) {
+        connector.replay(server, writer);
+      }
+    }
+  }
+
+  /** Starts the connectors, and returns when all replayed events are in Kafka. */
+  public void publish(Map<TopicPartition, Long> restoredEnds)
+      throws BackupException, InterruptedException {
+    if (connectors.isEmpty()) {
+      return;
+    }
+    List<ConnectorRestore> missing =
+        connectors.stream().filter(each -> each.deployed().isEmpty()).toList();
+    if (options().hasOperator() && !missing.isEmpty()) {
+      missing.forEach(each -> each.plan().instructions().forEach(job.progress()));
+      throw BackupException.refused(
+          "the restore isn't finished: have your operator create the %s above, and run this command again"
+              .formatted(missing.size() == 1 ? "connector" : "connectors"));
+    }
+    for (ConnectorRestore connector : missing) {
+      connector.create();
+    }
+    job.progress().accept("Waiting for the replayed events to reach Kafka ...");
+    try (EventSearch search = new EventSearch(kafka, restoredEnds)) {
+      for (ConnectorRestore connector : connectors) {
+        connector.awaitEvents(search);
+      }
+    }
+  }
+
+  private List<ConnectorRestore> connectorsOf(Database database) {
+    return connectors.stream()
+        .filter(each -> each.plan().saved().database().equals(database.name()))
+        .toList();
+  }
+}

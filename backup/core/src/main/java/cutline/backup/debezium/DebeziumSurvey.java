@@ -1,0 +1,188 @@
+package cutline.backup.debezium;
+
+import static java.util.Objects.requireNonNull;
+
+import cutline.backup.concurrent.Parallel;
+import cutline.backup.kafka.Kafka;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.ConnectOptions;
+import cutline.backup.model.Database;
+import cutline.backup.model.SavedConnector;
+import cutline.backup.postgres.Session;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Pairs the databases' logical replication slots with Kafka Connect's connectors. Each slot is a
+ * channel, so it must be either saved or declared to be outside.
+ */
+public final class DebeziumSurvey {
+
+  private final Configuration configuration;
+  private final Kafka kafka;
+
+  /** For each database, the names of its slots. */
+  private final Map<Database, Set<String>> slots =
+      new ConcurrentSkipListMap<>(Comparator.comparing(Database::name));
+
+  private final Set<SlotName> explained = new HashSet<>();
+  private final Map<SlotName, Connector> readers = new HashMap<>();
+  private final Map<String, Integer> copiesPerServer = new HashMap<>();
+  private final List<SavedConnector> connectors = new ArrayList<>();
+  private final List<BackupException> failures = new ArrayList<>();
+
+  private record SlotName(Database database, String name) {}
+
+  public DebeziumSurvey(Configuration configuration, Kafka kafka) {
+    this.configuration = configuration;
+    this.kafka = kafka;
+  }
+
+  /** Returns the reasons why a backup would fail. */
+  public List<BackupException> run() throws IOException, InterruptedException {
+    try {
+      Parallel.each(configuration.databases().values(), this::readSlots);
+      Optional<ConnectOptions> options = configuration.connect();
+      if (options.isPresent()) {
+        surveyConnectors(options.get());
+      }
+      slots.forEach((database, names) -> names.forEach(name -> requireExplained(database, name)));
+    } catch (BackupException e) {
+      failures.add(e);
+    }
+    return failures;
+  }
+
+  /** Returns the connectors that can be saved. Their events aren't counted yet. */
+  public List<SavedConnector> connectors() {
+    return connectors;
+  }
+
+  private void readSlots(Database database) throws BackupException {
+    try (Session session = Session.open(database)) {
+      Set<String> names = new TreeSet<>();
+      for (Slots.Slot slot : new Slots(session).all()) {
+        if (slot.dbname().equals(database.dbname())) {
+          names.add(slot.name());
+        }
+      }
+      slots.put(database, names);
+    }
+  }
+
+  private void surveyConnectors(ConnectOptions options)
+      throws BackupException, InterruptedException {
+    Connect connect = new Connect(options);
+    connect.requireCluster(kafka);
+    for (Connector connector : connect.connectors()) {
+      List<Database> candidates = candidates(connector, options);
+      if (!candidates.isEmpty() && !configuration.outsideSlots().contains(connector.slot())) {
+        try {
+          survey(connector, candidates, connect);
+        } catch (BackupException e) {
+          failures.add(e);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the databases that a connector may be reading. Kafka Connect often knows a server by
+   * another address than Cutline does, so a different address rules nothing out.
+   */
+  private List<Database> candidates(Connector connector, ConnectOptions options) {
+    for (var declared : options.databases().entrySet()) {
+      if (connector.isNamed(declared.getKey()::equals)) {
+        return List.of(requireNonNull(configuration.databases().get(declared.getValue())));
+      }
+    }
+    Predicate<Database> hasSlot =
+        database -> requireNonNull(slots.get(database)).contains(connector.slot());
+    Predicate<Database> hasName = database -> database.dbname().equals(connector.dbname());
+    List<Database> named =
+        slots.keySet().stream()
+            .filter(Secrets.hasReference(connector.dbname()) ? hasSlot : hasName)
+            .toList();
+    return prefer(
+        prefer(named, database -> database.hosts().contains(connector.address())), hasSlot);
+  }
+
+  private static List<Database> prefer(List<Database> databases, Predicate<Database> isBetter) {
+    List<Database> better = databases.stream().filter(isBetter).toList();
+    return better.isEmpty() ? databases : better;
+  }
+
+  private void survey(Connector connector, List<Database> candidates, Connect connect)
+      throws BackupException, InterruptedException {
+    SlotName slot = new SlotName(candidates.getFirst(), connector.slot());
+    if (connector.isNamed(configuration.outsideConnectors()::contains)) {
+      if (candidates.size() == 1) {
+        explained.add(slot);
+      }
+      return;
+    }
+    candidates.forEach(database -> explained.add(new SlotName(database, connector.slot())));
+    if (candidates.size() > 1) {
+      throw ambiguous(connector, candidates);
+    }
+    Connector rival = readers.put(slot, connector);
+    if (rival != null) {
+      throw BackupException.refused(
+          "%s and %s both seem to read the slot %s of %s: list the one that doesn't in \"outside\": {\"connectors\": [...]}"
+              .formatted(rival, connector, slot.name(), slot.database()));
+    }
+    try (Session session = Session.open(slot.database())) {
+      SavedConnector saved =
+          new ConnectorSurvey(connector, session).run(connect.version(connector));
+      ConnectorSurvey.requireInside(saved, configuration);
+      connectors.add(saved);
+      Set<String> topics = new TreeSet<>(connect.topics(connector).orElse(Set.of()));
+      topics.removeAll(connector.housekeepingTopics(saved.heartbeatTables()));
+      topics.forEach(topic -> requireListed(topic, connector));
+      new Slots(session)
+          .requireSpare(copiesPerServer.merge(session.text(Session.SERVER), 1, Integer::sum));
+    }
+  }
+
+  private static BackupException ambiguous(Connector connector, List<Database> candidates) {
+    String names = candidates.stream().map(Database::name).collect(Collectors.joining(" or "));
+    return BackupException.refused(
+        "%s could be reading database %s: say which in \"connect\": {\"databases\": {\"%s\": \"...\"}}%s"
+            .formatted(connector, names, connector.originalName(), ConnectorSurvey.OR_LEAVE_OUT));
+  }
+
+  private void requireListed(String topic, Connector connector) {
+    if (!configuration.topics().contains(topic) && !configuration.outsideTopics().contains(topic)) {
+      failures.add(
+          BackupException.refused(
+              "%s publishes to topic %s: add it to \"topics\", or to \"outside\": {\"topics\": [...]} to leave it out"
+                  .formatted(connector, topic)));
+    }
+  }
+
+  private void requireExplained(Database database, String slot) {
+    if (!explained.contains(new SlotName(database, slot))
+        && !configuration.outsideSlots().contains(slot)) {
+      failures.add(
+          database.refused(
+              """
+              has the logical replication slot %s, whose unread changes would be lost: \
+              name the Kafka Connect that reads it in "connect": {"url": ...}, \
+              or list the slot in "outside": {"slots": [...]}\
+              """
+                  .formatted(slot)));
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package cutline.backup.kafka;
+
+import static java.util.Objects.requireNonNull;
+
+import cutline.backup.files.RestoreJob;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Manifest;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/** Compares the target's partitions with the saved records, in the order of the record file. */
+final class RecordComparison implements Closeable {
+
+  /** What a partition holds. */
+  enum Content {
+    /** Some of the saved records, in order, or none of them. */
+    PARTIAL,
+    /** All saved records, and after them only what the restored connectors have published. */
+    COMPLETE,
+    /** A record that no run of this restore has caused. */
+    FOREIGN
+  }
+
+  /**
+   * The result for one partition.
+   *
+   * @param restoredEnd the offset past the restored records
+   * @param positions the groups' new offsets. They can't be calculated, because both the old and
+   *     the new offsets have gaps
+   */
+  record Result(Content content, long restoredEnd, Map<String, Long> positions) {}
+
+  private final Map<String, Manifest.Topic> topics;
+  private final Predicate<ConsumerRecord<byte[], byte[]>> isFromConnector;
+  private final RecordFile file;
+  private final PartitionReader reader;
+
+  RecordComparison(
+      RestoreJob job, Kafka kafka, Predicate<ConsumerRecord<byte[], byte[]>> isFromConnector)
+      throws IOException {
+    this.isFromConnector = isFromConnector;
+    topics = job.manifest().topics();
+    file = new RecordFile(job.backup().file(Manifest.RECORDS_FILE));
+    reader = new PartitionReader(kafka);
+  }
+
+  /** If the topic {@code hasSurvived}, a record at its old offset is the original, not a copy. */
+  Result compare(TopicPartition partition, long from, long end, boolean hasSurvived)
+      throws BackupException, IOException {
+    Manifest.Topic topic = requireNonNull(topics.get(partition.topic()));
+    boolean isCompacted = TopicSettings.isCompacted(topic.settings());
+    Map<String, Long> offsets = savedOffsets(topic, partition);
+    Map<String, Long> positions = new HashMap<>();
+    long restoredEnd = end;
+
+    reader.open(partition, from, end);
+    for (var found = reader.next(); found != null; found = reader.next()) {
+      if (!file.hasNext(partition) && isFromConnector.test(found)) {
+        restoredEnd = Math.min(restoredEnd, found.offset());
+        continue;
+      }
+      SavedRecord original = file.original(found, isCompacted);
+      if (original == null && isCompacted) { // The next run's records may start here.
+        file.rewind();
+        positions.clear();
+        original = file.original(found, true);
+      }
+      if (original == null || (hasSurvived && found.offset() == original.offset())) {
+        return new Result(Content.FOREIGN, end, Map.of());
+      }
+      for (var group : offsets.entrySet()) {
+        if (original.offset() >= group.getValue()) {
+          positions.putIfAbsent(group.getKey(), found.offset());
+        }
+      }
+    }
+    for (String group : offsets.keySet()) {
+      positions.putIfAbsent(group, restoredEnd);
+    }
+    return new Result(
+        file.hasNext(partition) ? Content.PARTIAL : Content.COMPLETE, restoredEnd, positions);
+  }
+
+  /** A partition that the backup doesn't have gets no records, so any offsets will do. */
+  private static Map<String, Long> savedOffsets(Manifest.Topic topic, TopicPartition partition) {
+    int last = topic.partitions().size() - 1;
+    return topic.partitions().get(Math.min(partition.partition(), last)).groups();
+  }
+
+  @Override
+  public void close() throws IOException {
+    reader.close();
+    file.close();
+  }
+}

@@ -1,0 +1,119 @@
+package cutline.backup.kafka;
+
+import cutline.backup.concurrent.MiddleReading;
+import cutline.backup.files.Spool;
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Manifest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Copies the records of a cut: compacted topics during the search, and all others after it. */
+public final class RecordCopy implements MiddleReading, AutoCloseable {
+
+  private final Kafka kafka;
+  private final EndOffsets ends;
+  private final Spool spool;
+  private final Map<TopicPartition, CompactedCopy> compacted = new LinkedHashMap<>();
+  private @Nullable PartitionReader reader;
+
+  public RecordCopy(Kafka kafka, KafkaSurvey survey, EndOffsets ends, Spool spool) {
+    this.kafka = kafka;
+    this.ends = ends;
+    this.spool = spool;
+    for (ListedTopic topic : survey.topics()) {
+      if (TopicSettings.isCompacted(topic.settings())) {
+        Duration retention = TopicSettings.tombstoneRetention(topic.settings());
+        for (TopicPartition each : topic.partitions()) {
+          compacted.put(each, new CompactedCopy(each, survey.start(each), retention, spool));
+        }
+      }
+    }
+  }
+
+  /** Copies what the compacted topics have now, so that little is left for each attempt. */
+  public void copyAhead() throws BackupException, IOException, InterruptedException {
+    if (!compacted.isEmpty()) {
+      ends.read();
+      read();
+    }
+  }
+
+  @Override
+  public Set<String> read() throws BackupException, IOException {
+    Set<String> reasons = new HashSet<>();
+    for (var each : compacted.entrySet()) {
+      if (!each.getValue().catchUp(reader(), ends)) {
+        reasons.add(
+            "topic %s was compacted faster than it was read (raise its delete.retention.ms)"
+                .formatted(each.getKey().topic()));
+      }
+    }
+    return reasons;
+  }
+
+  /** Returns the topics with the exact numbers of records for those that are already copied. */
+  public SortedMap<String, Manifest.Topic> counted(SortedMap<String, Manifest.Topic> topics) {
+    Map<String, Long> counts = new HashMap<>();
+    compacted.forEach(
+        (partition, copy) -> counts.merge(partition.topic(), copy.records(), Long::sum));
+    SortedMap<String, Manifest.Topic> counted = new TreeMap<>(topics);
+    counted.replaceAll(
+        (name, topic) -> topic.withRecords(counts.getOrDefault(name, topic.records())));
+    return counted;
+  }
+
+  /** Writes the {@link RecordFile}, and returns the topics with their exact numbers of records. */
+  public SortedMap<String, Manifest.Topic> save(SortedMap<String, Manifest.Topic> topics)
+      throws BackupException, IOException {
+    spool.delete(Manifest.RECORDS_FILE);
+    spool.append(Manifest.RECORDS_FILE).close(); // The file must exist even without records.
+    SortedMap<String, Manifest.Topic> saved = new TreeMap<>();
+    for (var topic : topics.entrySet()) {
+      List<Manifest.Partition> ranges = topic.getValue().partitions();
+      long records = 0;
+      for (TopicPartition partition : Kafka.partitions(topic.getKey(), ranges.size())) {
+        records += save(partition, ranges.get(partition.partition()));
+      }
+      saved.put(topic.getKey(), topic.getValue().withRecords(records));
+    }
+    return saved;
+  }
+
+  private long save(TopicPartition partition, Manifest.Partition range)
+      throws BackupException, IOException {
+    CompactedCopy copy = compacted.get(partition);
+    if (copy != null) {
+      copy.moveTo(Manifest.RECORDS_FILE);
+      return copy.records();
+    }
+    if (range.from() == range.end()) {
+      return 0;
+    }
+    reader().open(partition, range.from(), range.end());
+    return RecordFile.append(reader(), spool, Manifest.RECORDS_FILE);
+  }
+
+  private PartitionReader reader() {
+    if (reader == null) {
+      reader = new PartitionReader(kafka);
+    }
+    return reader;
+  }
+
+  @Override
+  public void close() {
+    if (reader != null) {
+      reader.close();
+    }
+  }
+}
