@@ -23,8 +23,7 @@ class BackupDirectoryTest {
   @TempDir private Path directory;
 
   private Backup write(int second, String origin) throws Exception {
-    var database =
-        new Manifest.Database(origin, 15, null, new Manifest.LogPosition("7", 1, "0/1"));
+    var database = new Manifest.Database(origin, 15, null, new Manifest.LogPosition("7", 1, "0/1"));
     SigningKey.ofThisUser().prepare(_ -> {});
     try (UnfinishedBackup unfinished = new UnfinishedBackup(directory)) {
       return new Backup(
@@ -33,7 +32,8 @@ class BackupDirectoryTest {
                   Instant.ofEpochSecond(second),
                   Duration.ZERO,
                   Map.of("orders", database),
-                  Map.of(), List.of(),
+                  Map.of(),
+                  List.of(),
                   List.of(),
                   Map.of()),
               SigningKey.ofThisUser()));

@@ -39,7 +39,8 @@ class SpecificationTest {
 
   @Tag("long")
   @ParameterizedTest
-  @ValueSource(strings = {"clean/fifo.cfg", "clean/non-fifo-crash.cfg", "compaction/clean/two-keys.cfg"})
+  @ValueSource(
+      strings = {"clean/fifo.cfg", "clean/non-fifo-crash.cfg", "compaction/clean/two-keys.cfg"})
   void protocolObeysItsLaws(Path configuration) throws Exception {
     assertObeysItsLaws(configuration, SHORT);
   }

@@ -31,14 +31,29 @@ public final class Configuration {
 
   private static final int DEFAULT_TIMEOUT_SECONDS = 60;
 
-  /** Topics, groups or slots, each given by its name or by a regular expression. */
+  /**
+   * Topics, groups, slots or connectors.
+   *
+   * @param patterns their names, or regular expressions for them
+   */
   public record Names(List<Pattern> patterns) {
+    /**
+     * {@return whether any pattern matches the whole name}
+     *
+     * @param name the name to look for
+     */
     public boolean contains(String name) {
       return patterns.stream().anyMatch(pattern -> pattern.matcher(name).matches());
     }
   }
 
-  /** What Kafka doesn't know about a group that hasn't committed an offset yet. */
+  /**
+   * What Kafka doesn't know about a group that hasn't committed an offset yet.
+   *
+   * @param startsAtEarliest whether it starts at a partition's oldest record, rather than at its
+   *     end
+   * @param topics the topics that it reads
+   */
   public record Group(boolean startsAtEarliest, Names topics) {}
 
   private final SortedMap<String, Database> databases = new TreeMap<>();

@@ -183,6 +183,7 @@ public record Manifest(
       require(id != null && !partitions.isEmpty());
     }
 
+    /** {@return the consumer groups that read it} */
     public Set<String> groups() {
       return partitions.getFirst().groups().keySet();
     }
@@ -227,6 +228,17 @@ public record Manifest(
     }
   }
 
+  /**
+   * {@return the manifest of a complete backup}
+   *
+   * @param at the time of the cut
+   * @param duration how long the backup took
+   * @param databases by their names in the configuration
+   * @param topics by name
+   * @param connectors ordered by name
+   * @param outside what is left out on purpose
+   * @param files the SHA-256 of each other file
+   */
   public static Manifest of(
       Instant at,
       Duration duration,
@@ -293,14 +305,11 @@ public record Manifest(
     return JsonMapper.shared().writeValueAsString(this);
   }
 
-
-
   /**
    * {@return the name of the directory with a database's dump}
    *
    * @param database its name in the configuration
    */
-
   public static String dumpFile(String database) {
     return database + ".dump";
   }
