@@ -78,6 +78,7 @@ public record Check(List<String> findings, List<BackupException> failures) {
       for (SavedConnector each : cut.connectors()) {
         findings.add("connector %s; would save %s".formatted(each.summary(), each.extent()));
       }
+      findings.addAll(survey.debezium().warnings());
       findings.add(found);
       return findings;
     }

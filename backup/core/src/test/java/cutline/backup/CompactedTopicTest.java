@@ -25,8 +25,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,6 +123,24 @@ class CompactedTopicTest {
       keys = keys(files.file(Manifest.RECORDS_FILE));
     }
     assertThat(keys).containsOnly("kept");
+  }
+
+  @Test
+  void aRepeatedRestoreReplacesKeysThatHaveExpired() throws Exception {
+    Fixture.deleteTopics(app.name);
+    app.createTopic(app.name, 1, Map.of("cleanup.policy", "compact,delete"));
+    try (var producer = Fixture.producer(Map.of())) {
+      producer.send(record(1)).get();
+      producer.send(record(2)).get();
+    }
+    Backup backup = app.take();
+    assertThat(restoredValues(backup)).hasSize(2);
+    Fixture.admin()
+        .deleteRecords(Map.of(new TopicPartition(app.name, 0), RecordsToDelete.beforeOffset(1)))
+        .all()
+        .get();
+    app.restore(backup);
+    assertThat(Fixture.unread("reader", app.name)).endsWith("value 1", "value 2");
   }
 
   private static List<String> keys(Path file) throws IOException {

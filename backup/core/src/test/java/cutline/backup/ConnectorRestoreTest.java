@@ -48,6 +48,9 @@ class ConnectorRestoreTest {
     List<String> saved;
     try (OutboxServers old = new OutboxServers(directory, release)) {
       startShop(old);
+      Fixture.until(() -> old.connect.call("GET", "payments/offsets", "").contains("lsn"));
+      assertThat(Check.of(old.configuration(BACKUP, DATABASES, "", ""), Pin.DUMP).failures())
+          .isEmpty();
       sendEverywhere(old, "published");
       Fixture.until(() -> old.published().containsAll(sent));
       old.connect.stopAll();
@@ -82,7 +85,7 @@ class ConnectorRestoreTest {
   }
 
   /** Shipping has two slots, one of them with two outboxes. Orders has a heartbeat table. */
-  private static void startShop(OutboxServers servers) throws Exception {
+  private void startShop(OutboxServers servers) throws Exception {
     servers.createRolesAndTopic();
     servers.createDatabase("orders", "outbox");
     servers.createDatabase("payments", "outbox");
@@ -91,6 +94,10 @@ class ConnectorRestoreTest {
         "orders",
         "CREATE PUBLICATION dbz_publication FOR TABLE outbox; CREATE TABLE pulse (at timestamp); GRANT INSERT ON pulse TO debezium");
     servers.sql("shipping", "CREATE PUBLICATION dbz_publication FOR TABLE outbox, parcels");
+    sent.add("payments.outbox: in the initial snapshot");
+    servers.sql(
+        "payments",
+        "INSERT INTO outbox VALUES (0, 'events', 'key', '%s')".formatted(sent.getLast()));
     var heartbeat =
         Map.of(
             "plugin.name",
@@ -201,6 +208,11 @@ class ConnectorRestoreTest {
       assertThat(servers.published()).isEqualTo(sent);
       assertThat(said.toString()).doesNotContain(OutboxServers.CONNECTOR_PASSWORD);
 
+      // Another replay must not follow what a deleted connector has published.
+      servers.deleteConnectors();
+      assertThatThrownBy(() -> restore(backup, servers, operator))
+          .hasMessageContaining("is not empty");
+      servers.connect.put(requireNonNull(printed.get("name")), printed);
       servers.deleteTopic();
       assertThatThrownBy(() -> restore(backup, servers, operator))
           .hasMessageContaining("the topics have to be restored first");

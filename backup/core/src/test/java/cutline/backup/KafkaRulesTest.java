@@ -215,7 +215,7 @@ class KafkaRulesTest {
     send(topic, "x", "y", "z");
     commit(name, topic, 0, 2);
     app.extra = ", 'queueTopics': ['%s']".formatted(topic);
-    String extent = "1 unfinished record, but not about 2 finished ones";
+    String extent = "1 unfinished record (about 2 finished ones left out)";
     assertThat(Check.of(app.source(), Pin.DUMP).findings())
         .anyMatch(line -> line.contains(topic) && line.endsWith(extent));
     assertThat(app.take().manifest().coverage())

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -95,7 +96,7 @@ class OutboxTest {
   private String json(String url, String user, String inConnect) throws Exception {
     return Fixture.json(
         Map.of("shop", url),
-        ", %s, 'topics': ['%s'], 'connect': {'url': '%s', 'operator': true%s}%s"
+        ", %s, 'topics': ['%s(_.*)?'], 'connect': {'url': '%s', 'operator': true%s}%s"
             .formatted(Fixture.kafkaJson(user), app.name, connect.url(), inConnect, app.extra));
   }
 
@@ -161,7 +162,7 @@ class OutboxTest {
         """);
     assertThat(Check.of(Configuration.parse(source()), Pin.DUMP).findings())
         .asString()
-        .contains("would save 6 unconfirmed events");
+        .contains("would save 6 events from its slot");
     Backup backup = take();
     connect.deleteAll();
 
@@ -248,10 +249,50 @@ class OutboxTest {
     deploy(Map.of("transforms", ""));
     assertRefused("plain change data capture");
 
+    app.extra = ", 'outside': {'slots': ['debezium']}"; // That may mean another server's slot.
+    assertRefused("plain change data capture");
     app.extra = ", 'outside': {'connectors': ['shop']}";
     assertThat(take().manifest().coverage()).contains("left out   connector shop");
     connect.deleteAll();
     assertRefused("has the logical replication slot debezium");
+  }
+
+  @Test
+  void refusesAConnectorInItsInitialSnapshot() throws Exception {
+    createSlot("pgoutput");
+    String offsets =
+        "{'offsets': [{'partition': {'server': 'shop'}, 'offset': {'lsn': 1, 'snapshot': 'INITIAL'}}]}";
+    connect.call("PATCH", "shop/offsets", offsets.replace('\'', '"'));
+    try {
+      assertRefused("hasn't finished its initial snapshot");
+    } finally {
+      connect.call("DELETE", "shop/offsets", "");
+    }
+  }
+
+  @Test
+  void keepsEventsWithOldTimestampsAndLetsTheRegistryStart() throws Exception {
+    String schemas = app.name + "_schemas";
+    app.createTopic(schemas, 1, Map.of("cleanup.policy", "compact"));
+    shop(
+        "ALTER TABLE %s ADD created timestamp DEFAULT now() - interval '30 days'".formatted(TABLE));
+    settings.put("transforms.outbox.table.field.event.timestamp", "created");
+    settings.put("value.converter.schema.registry.url", "http://127.0.0.1:1");
+    createSlot("pgoutput");
+    shop(insert("old"));
+    Backup backup = take();
+    connect.deleteAll();
+    Fixture.deleteTopics(app.name);
+    try (PostgresCluster target = new PostgresCluster("wal_level = logical");
+        var registry = Fixture.producer(Map.of())) {
+      String url = target.url("shop", SUPERUSER);
+      assertThat(restore(backup, url, "", app.said::add)).contains("start the schema registry");
+      assertThat(app.said).anyMatch(line -> line.contains("retention.ms=604800000 again"));
+      registry
+          .send(new ProducerRecord<>(schemas, "{\"keytype\":\"NOOP\",\"magic\":0}", null))
+          .get();
+      assertThat(restore(backup, url, "", _ -> {})).contains("have your operator create");
+    }
   }
 
   @Test

@@ -123,12 +123,25 @@ final class Connect {
                 .collect(Collectors.toCollection(TreeSet::new)));
   }
 
-  /** Returns the log position that a connector remembers. Kafka Connect tells since version 3.5. */
+  /** Returns the log position that a connector remembers, if any. */
   OptionalLong position(Connector connector) throws BackupException, InterruptedException {
+    return offsets(connector).mapToLong(offset -> offset.path("lsn").asLong(0)).max();
+  }
+
+  /** Returns whether a connector has published a part of its initial snapshot, but not its end. */
+  boolean isInSnapshot(Connector connector) throws BackupException, InterruptedException {
+    return offsets(connector)
+        .filter(offset -> offset.path("snapshot").asString("").matches("true|INITIAL"))
+        .filter(offset -> !offset.path("last_snapshot_record").asBoolean(false))
+        .anyMatch(offset -> !offset.path("snapshot_completed").asBoolean(false));
+  }
+
+  /** Kafka Connect shows offsets since version 3.5. */
+  private Stream<JsonNode> offsets(Connector connector)
+      throws BackupException, InterruptedException {
     return find(path(connector) + "/offsets").stream()
         .flatMap(body -> body.path("offsets").valueStream())
-        .mapToLong(each -> each.path("offset").path("lsn").asLong(0))
-        .max();
+        .map(each -> each.path("offset"));
   }
 
   Status status(Connector connector) throws BackupException, InterruptedException {

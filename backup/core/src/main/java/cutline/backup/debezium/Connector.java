@@ -23,8 +23,8 @@ record Connector(String name, Map<String, String> settings) {
   /** A comma that is neither escaped nor part of a repetition such as {@code {1,2}}. */
   private static final Pattern SEPARATOR = Pattern.compile("(?<!\\\\),(?!\\d*})");
 
-  /** The columns that an outbox router reads. */
-  record Router(String idColumn, String payloadColumn) {}
+  /** The columns that an outbox router reads. {@code timeColumn} is empty if it uses none. */
+  record Router(String idColumn, String payloadColumn, String timeColumn) {}
 
   static Connector of(SavedConnector saved) {
     return new Connector(saved.name(), saved.settings());
@@ -73,6 +73,10 @@ record Connector(String name, Map<String, String> settings) {
   boolean isExactlyOnce() {
     return get("exactly.once.support", "").equalsIgnoreCase("required")
         || settings.containsKey("transaction.boundary");
+  }
+
+  boolean usesSchemaRegistry() {
+    return settings.keySet().stream().anyMatch(key -> key.endsWith("schema.registry.url"));
   }
 
   boolean hasRouter() {
@@ -129,7 +133,8 @@ record Connector(String name, Map<String, String> settings) {
         .map(alias ->
             new Router(
                 transform(alias, "table.field.event.id", "id"),
-                transform(alias, "table.field.event.payload", "payload")));
+                transform(alias, "table.field.event.payload", "payload"),
+                transform(alias, "table.field.event.timestamp", "")));
   }
 
   private boolean isRouter(String alias) {

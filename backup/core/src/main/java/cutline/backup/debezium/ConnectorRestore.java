@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,9 @@ final class ConnectorRestore {
 
   /** The connector in Kafka Connect; {@code null} if there is none yet. */
   private @Nullable Connector deployed;
+
+  /** The topics that {@link #deployed} had written to when it was checked. */
+  private Set<String> topics = Set.of();
 
   ConnectorRestore(
       RestoreJob job, Connect connect, ConnectorPlan plan, Database database, EventIds events) {
@@ -74,7 +78,23 @@ final class ConnectorRestore {
           "can't get the slot %s, which is in use: delete the connector that reads it, and wait until it has stopped"
               .formatted(slot));
     }
+    if (deployed != null) {
+      topics = eventTopics(deployed);
+    }
     role = new ConnectorRole(plan.connector(), server);
+  }
+
+  /** Returns whether the check has passed, and this run is going to replay the record's event. */
+  boolean willReplay(ConsumerRecord<?, ?> record) {
+    return role != null && deployed == null && events.contains(record);
+  }
+
+  boolean hasPublished(ConsumerRecord<?, ?> record) {
+    return topics.contains(record.topic()) && events.contains(record);
+  }
+
+  void enableLogin(Session server) throws BackupException {
+    requireNonNull(role).enableLogin(server, job.progress());
   }
 
   private void adopt(Connector other, boolean isOwnSlot) throws BackupException {
@@ -94,7 +114,6 @@ final class ConnectorRestore {
   void replay(Session server, Database writer) throws BackupException, IOException {
     try (Session session = Session.open(writer)) {
       server.execute("SELECT"); // Throws if this run was fenced before the new session existed.
-      requireNonNull(role).enableLogin(server, job.progress());
 
       requirePublication(session);
       new Slots(session).recreate(slot, plan.saved().plugin());
@@ -131,7 +150,9 @@ final class ConnectorRestore {
               .formatted(plan.saved().name(), rejection.get(), connector.address()));
     }
     deployed = connector;
-    job.progress().accept("Created %s.".formatted(connector));
+    job.progress()
+        .accept(
+            "Created %s, with snapshot.mode=%s.".formatted(connector, connector.snapshotMode()));
   }
 
   /** Returns when the connector reads its slot, and all replayed events are in Kafka. */
@@ -222,7 +243,7 @@ final class ConnectorRestore {
   }
 
   private String startOver(Connector connector) {
-    return "delete the connector %s, and restore again to replay the events"
+    return "delete the connector %s, and restore again to replay the events. If it has published anything, first delete its topics and the other restored connectors, too"
         .formatted(connect.howToDelete(connector));
   }
 }

@@ -46,7 +46,7 @@ record ConnectorSurvey(Connector connector, Session session) {
     }
     List<Table> heartbeatTables =
         tables(LOGGED_TABLES).stream()
-            .filter(table -> connector.heartbeatMentions(table.name()) && !outboxes.contains(table))
+            .filter(table -> connector.heartbeatMentions(table.name()))
             .toList();
 
     Map<String, String> settings = new TreeMap<>(connector.settings());

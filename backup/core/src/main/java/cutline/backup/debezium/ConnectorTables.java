@@ -25,6 +25,7 @@ public record ConnectorTables(List<String> outboxes, List<String> heartbeats) {
         connector.heartbeatTables().forEach(table -> heartbeats.add(OutboxTable.oid(table)));
       }
     }
+    outboxes.removeAll(heartbeats);
     return new ConnectorTables(outboxes, heartbeats);
   }
 

@@ -1,9 +1,11 @@
 package cutline.backup.debezium;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import cutline.backup.files.RestoreJob;
 import cutline.backup.kafka.Kafka;
+import cutline.backup.kafka.LaterRecords;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.ConnectOptions;
 import cutline.backup.model.Database;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +26,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /** Restores all connectors of a backup. Without any, each step does nothing. */
-public final class DebeziumRestore {
+public final class DebeziumRestore implements LaterRecords {
 
   private final RestoreJob job;
   private final Kafka kafka;
@@ -89,9 +92,54 @@ public final class DebeziumRestore {
     }
   }
 
-  /** Returns whether a record is one that the restored connectors publish. */
-  public boolean publishes(ConsumerRecord<?, ?> record) {
-    return events.values().stream().anyMatch(each -> each.isFromConnector(record));
+  /**
+   * The events of a deleted connector must not stay. It may have skipped earlier ones, which a new
+   * replay would then put after them.
+   */
+  @Override
+  public boolean mayStay(ConsumerRecord<byte[], byte[]> record) {
+    if (connectors.stream().anyMatch(each -> each.willReplay(record))) {
+      return connectors.stream().anyMatch(each -> each.hasPublished(record));
+    }
+    return events.values().stream()
+        .anyMatch(each ->
+            each.contains(record) || each.mayBeHousekeeping(record) || isFromRegistry(record));
+  }
+
+  /** Connectors may need the schema registry, which writes to its topic as soon as it starts. */
+  private static boolean isFromRegistry(ConsumerRecord<byte[], byte[]> record) {
+    return isRegistryTopic(record.topic())
+        && record.key() != null
+        && new String(record.key(), UTF_8).contains("\"keytype\"");
+  }
+
+  private static boolean isRegistryTopic(String topic) {
+    return topic.contains("schemas");
+  }
+
+  /** Call this if records were appended, because the registry had to be stopped for that. */
+  public void requireNoRegistry() throws BackupException {
+    boolean isRestored =
+        job.manifest().topics().keySet().stream().anyMatch(DebeziumRestore::isRegistryTopic);
+    if (isRestored
+        && connectors.stream().anyMatch(each -> each.plan().connector().usesSchemaRegistry())) {
+      throw BackupException.refused(
+          "the restore isn't finished: start the schema registry, which the connectors need, and run this command again");
+    }
+  }
+
+  @Override
+  public LongSummaryStatistics timestamps() {
+    LongSummaryStatistics all = new LongSummaryStatistics();
+    events.values().forEach(each -> all.combine(each.timestamps()));
+    return all;
+  }
+
+  /** Call this as soon as the dumps' roles exist: a later run can't tell that they were new. */
+  public void enableLogins(Session server) throws BackupException {
+    for (ConnectorRestore connector : connectorsOf(server.database())) {
+      connector.enableLogin(server);
+    }
   }
 
   /**
@@ -178,6 +226,11 @@ public final class DebeziumRestore {
       for (ConnectorRestore connector : connectors) {
         connector.awaitEvents(search);
       }
+    }
+    if (!options().hasOperator()) {
+      job.progress()
+          .accept(
+              "Put the connectors' new names and snapshot.mode into the files that you deploy them from.");
     }
   }
 

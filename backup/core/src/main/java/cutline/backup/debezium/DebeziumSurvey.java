@@ -70,6 +70,20 @@ public final class DebeziumSurvey {
     return connectors;
   }
 
+  /** Returns what users should know about the connectors, although it doesn't prevent a backup. */
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    for (SavedConnector saved : connectors) {
+      List<String> transforms = Connector.of(saved).otherTransforms();
+      if (!transforms.isEmpty()) {
+        warnings.add(
+            "not checked: that the transforms of connector %s (%s) keep each event and its header \"id\", which a restore looks for"
+                .formatted(saved.name(), String.join(", ", transforms)));
+      }
+    }
+    return warnings;
+  }
+
   private void readSlots(Database database) throws BackupException {
     try (Session session = Session.open(database)) {
       Set<String> names = new TreeSet<>();
@@ -88,7 +102,7 @@ public final class DebeziumSurvey {
     connect.requireCluster(kafka);
     for (Connector connector : connect.connectors()) {
       List<Database> candidates = candidates(connector, options);
-      if (!candidates.isEmpty() && !configuration.outsideSlots().contains(connector.slot())) {
+      if (!candidates.isEmpty()) {
         try {
           survey(connector, candidates, connect);
         } catch (BackupException e) {
@@ -148,6 +162,13 @@ public final class DebeziumSurvey {
           new ConnectorSurvey(connector, session).run(connect.version(connector));
       ConnectorSurvey.requireInside(saved, configuration);
       connectors.add(saved);
+      if (connect.isInSnapshot(
+          connector)) { // The rows that it has yet to publish aren't in its slot.
+        throw BackupException.refused(
+            connector
+                + " hasn't finished its initial snapshot: let it finish"
+                + ConnectorSurvey.OR_LEAVE_OUT);
+      }
       Set<String> topics = new TreeSet<>(connect.topics(connector).orElse(Set.of()));
       topics.removeAll(connector.housekeepingTopics(saved.heartbeatTables()));
       topics.forEach(topic -> requireListed(topic, connector));
@@ -172,6 +193,7 @@ public final class DebeziumSurvey {
     }
   }
 
+  /** Slots often share a name, so {@code "outside"} excuses only those that no connector reads. */
   private void requireExplained(Database database, String slot) {
     if (!explained.contains(new SlotName(database, slot))
         && !configuration.outsideSlots().contains(slot)) {

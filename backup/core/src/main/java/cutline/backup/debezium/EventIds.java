@@ -1,14 +1,21 @@
 package cutline.backup.debezium;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import cutline.backup.files.BackupFiles;
 import cutline.backup.model.BackupException;
+import cutline.backup.model.Manifest;
 import cutline.backup.model.SavedConnector;
 import java.io.IOException;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,22 +38,51 @@ final class EventIds {
   private final Map<String, Integer> awaited = new HashMap<>();
 
   private final Set<String> housekeepingTopics;
+  private final boolean hasHeartbeatEvents;
+  private final LongSummaryStatistics timestamps = new LongSummaryStatistics();
   private long missing;
 
   EventIds(BackupFiles backup, SavedConnector saved) throws BackupException, IOException {
     housekeepingTopics = Connector.of(saved).housekeepingTopics(saved.heartbeatTables());
-    Map<SavedConnector.Table, String> columns = new HashMap<>();
+    hasHeartbeatEvents = !Collections.disjoint(saved.outboxes(), saved.heartbeatTables());
+    Map<SavedConnector.Table, Connector.Router> routers = new HashMap<>();
     for (SavedConnector.Table table : saved.outboxes()) {
-      Connector.of(saved).router(table).ifPresent(router -> columns.put(table, router.idColumn()));
+      routers.put(
+          table,
+          Connector.of(saved)
+              .router(table)
+              .orElseThrow(() -> backup.damaged(Manifest.FILE, "has an outbox without a router")));
     }
-    Event.forEach(
-        backup,
-        saved,
-        event -> {
-          String id = String.valueOf(event.row().get(columns.get(event.table())));
-          awaited.merge(asInHeader(id), 1, Integer::sum);
-          missing++;
-        });
+    Event.forEach(backup, saved, event -> add(event, requireNonNull(routers.get(event.table()))));
+  }
+
+  private void add(Event event, Connector.Router router) {
+    awaited.merge(asInHeader(String.valueOf(event.row().get(router.idColumn()))), 1, Integer::sum);
+    missing++;
+    String time = event.row().get(router.timeColumn());
+    if (time != null) {
+      timestamps.accept(earliestMillis(time));
+    }
+  }
+
+  /** Returns a lower bound for a time that is written as a number, or in any time zone. */
+  private static long earliestMillis(String time) {
+    if (time.matches("\\d{1,18}")) {
+      return Long.parseLong(time);
+    }
+    try {
+      return LocalDate.parse(time.replaceFirst(" .*", ""))
+          .atStartOfDay(ZoneOffset.MAX)
+          .toInstant()
+          .toEpochMilli();
+    } catch (DateTimeParseException e) {
+      return 0;
+    }
+  }
+
+  /** Returns the old times that the router gives to the events' records, in milliseconds. */
+  LongSummaryStatistics timestamps() {
+    return timestamps;
   }
 
   private static String asInHeader(String id) {
@@ -55,10 +91,14 @@ final class EventIds {
         : id;
   }
 
-  /** Returns whether a record is one of the events, or a heartbeat or the like. */
-  boolean isFromConnector(ConsumerRecord<?, ?> record) {
-    return ids(record).anyMatch(awaited::containsKey)
-        || housekeepingTopics.contains(record.topic());
+  boolean contains(ConsumerRecord<?, ?> record) {
+    return ids(record).anyMatch(awaited::containsKey);
+  }
+
+  /** Returns whether the connector may have published a record of its own accord. */
+  boolean mayBeHousekeeping(ConsumerRecord<?, ?> record) {
+    return housekeepingTopics.contains(record.topic())
+        || (hasHeartbeatEvents && ids(record).findAny().isPresent());
   }
 
   /** Counts the record as found, and returns whether its event was still missing. */

@@ -29,11 +29,18 @@ final class Secrets {
   /** As in {@code ${file:/secrets/db:password}}, which the worker replaces. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^:}]+:[^}]+}");
 
+  private static final Pattern JAAS_REFERENCE =
+      Pattern.compile("(?i)(password|secret|token)\\s*=\\s*([\"'])" + REFERENCE + "\\2");
+
   private static final Pattern OWN_REFERENCE = Pattern.compile("\\$\\{(env|directory):[^}]+}");
 
   private Secrets() {}
 
   static boolean isSecret(String key, String value) {
+    Matcher login = JAAS_REFERENCE.matcher(value);
+    if (login.find()) {
+      return VALUE.matcher(login.replaceAll("")).find();
+    }
     String withoutAlias = key.replaceFirst("^(transforms|predicates)\\.[^.]+", "");
     return !value.isEmpty()
         && !REFERENCE.matcher(value).matches()

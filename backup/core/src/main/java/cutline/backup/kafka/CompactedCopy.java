@@ -17,8 +17,9 @@ import org.apache.kafka.common.TopicPartition;
  * complete before any record beyond the cut exists.
  *
  * <p>The cleaner also removes tombstones, after {@code delete.retention.ms}. A copy that has been
- * behind for so long could have a value, but lack its tombstone. In that case the value is gone
- * from Kafka, too, which a second count reveals.
+ * behind for so long could have a value, but lack its tombstone. So could one that continues on
+ * another replica, which has its own cleaner. In both cases the value is gone from Kafka, too,
+ * which a second count reveals.
  */
 final class CompactedCopy {
 
@@ -60,7 +61,7 @@ final class CompactedCopy {
     position = end;
 
     Duration lag = Duration.ofNanos(System.nanoTime() - behindSinceNanos);
-    boolean mayLackTombstone = hasGap && lag.compareTo(maxLag) >= 0;
+    boolean mayLackTombstone = hasGap && (lag.compareTo(maxLag) >= 0 || reader.hasChangedLeader());
     return !mayLackTombstone || countAgain(reader) == records;
   }
 

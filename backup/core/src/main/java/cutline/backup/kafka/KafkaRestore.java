@@ -18,10 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -59,7 +57,7 @@ public final class KafkaRestore implements AutoCloseable {
   private final Map<TopicPartition, RecordsToDelete> leftovers = new HashMap<>();
 
   private final Set<TopicPartition> complete = new HashSet<>();
-  private final Predicate<ConsumerRecord<byte[], byte[]>> isFromConnector;
+  private final LaterRecords later;
 
   /** Where the restored records start in the existing topics. */
   private final Map<TopicPartition, Long> restoredStarts = new HashMap<>();
@@ -68,13 +66,11 @@ public final class KafkaRestore implements AutoCloseable {
 
   private final Map<String, TopicDescription> existing;
 
-  /** {@code isFromConnector} recognizes what the connectors of an earlier run have published. */
-  public KafkaRestore(
-      RestoreJob job, Kafka kafka, Predicate<ConsumerRecord<byte[], byte[]>> isFromConnector)
+  public KafkaRestore(RestoreJob job, Kafka kafka, LaterRecords later)
       throws BackupException, IOException, InterruptedException {
     this.job = job;
     this.kafka = kafka;
-    this.isFromConnector = isFromConnector;
+    this.later = later;
     saved = job.manifest().topics();
     topics = new TargetTopics(kafka);
     groups = new TargetGroups(job, kafka);
@@ -134,6 +130,7 @@ public final class KafkaRestore implements AutoCloseable {
   public void check() throws BackupException, IOException, InterruptedException {
     for (var each : saved.entrySet()) {
       TopicSettings.Backlog backlog = requireNonNull(backlogs.get(each.getKey()));
+      backlog.timestamps().combine(later.timestamps());
       TopicDescription topic = existing.get(each.getKey());
       if (topic != null) {
         checkRights(topic);
@@ -182,7 +179,7 @@ public final class KafkaRestore implements AutoCloseable {
     Map<TopicPartition, Long> starts = kafka.startOffsets(partitions);
     Map<TopicPartition, Long> ends = settledEnds(partitions);
     Set<String> foreign = new TreeSet<>();
-    try (var comparison = new RecordComparison(job, kafka, isFromConnector)) {
+    try (var comparison = new RecordComparison(job, kafka, later)) {
       for (TopicPartition partition : partitions) {
         TopicDescription topic = requireNonNull(existing.get(partition.topic()));
         boolean hasSurvived =
@@ -275,7 +272,7 @@ public final class KafkaRestore implements AutoCloseable {
     List<TopicPartition> partitions = partitions(saved.keySet());
     Map<TopicPartition, Long> ends = settledEnds(partitions);
     Map<String, Map<TopicPartition, Long>> positions = new TreeMap<>();
-    try (var comparison = new RecordComparison(job, kafka, isFromConnector)) {
+    try (var comparison = new RecordComparison(job, kafka, later)) {
       for (TopicPartition partition : partitions) {
         long start = restoredStarts.getOrDefault(partition, 0L);
         var result =
@@ -283,7 +280,7 @@ public final class KafkaRestore implements AutoCloseable {
         boolean isRestored =
             switch (result.content()) {
               case COMPLETE -> true;
-              case PARTIAL -> isCompacted(partition); // The cleaner may have removed a tombstone.
+              case PARTIAL -> isCompacted(partition); // The cleaner may already have run.
               case FOREIGN -> false;
             };
         if (!isRestored) {

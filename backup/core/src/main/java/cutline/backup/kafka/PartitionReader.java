@@ -5,9 +5,11 @@ import cutline.backup.model.BackupException.Kind;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -24,6 +26,7 @@ public final class PartitionReader implements AutoCloseable {
   private final KafkaConsumer<byte[], byte[]> consumer;
   private Iterator<ConsumerRecord<byte[], byte[]>> batch = Collections.emptyIterator();
   private TopicPartition partition = new TopicPartition("", 0);
+  private final Set<Integer> leaders = new HashSet<>();
   private long position;
   private long end;
 
@@ -32,6 +35,7 @@ public final class PartitionReader implements AutoCloseable {
     settings.put("isolation.level", "read_committed");
     settings.put("auto.offset.reset", "none");
     settings.put("enable.auto.commit", false);
+    settings.put("client.rack", ""); // Always read from the leader.
     settings.put("allow.auto.create.topics", false);
     settings.put("fetch.max.wait.ms", 0); // A fetch beyond the end would delay the next partition.
     settings.put("max.poll.records", 20); // The limits in bytes apply before decompression.
@@ -45,6 +49,7 @@ public final class PartitionReader implements AutoCloseable {
     this.partition = partition;
     this.end = end;
     position = from;
+    leaders.clear();
     batch = Collections.emptyIterator();
     consumer.assign(List.of(partition));
     consumer.seek(partition, from);
@@ -69,6 +74,7 @@ public final class PartitionReader implements AutoCloseable {
               "Kafka sends no records of partition %s: check its leader".formatted(partition));
         }
         batch = consumer.poll(POLL_INTERVAL).iterator();
+        noteLeader();
       }
     } catch (OffsetOutOfRangeException e) {
       throw new BackupException(
@@ -77,6 +83,19 @@ public final class PartitionReader implements AutoCloseable {
               .formatted(partition),
           e);
     }
+  }
+
+  private void noteLeader() {
+    for (var info : consumer.partitionsFor(partition.topic())) {
+      if (info.partition() == partition.partition() && info.leader() != null) {
+        leaders.add(info.leader().id());
+      }
+    }
+  }
+
+  /** Returns whether the records since {@link #open} may have come from more than one replica. */
+  boolean hasChangedLeader() {
+    return leaders.size() > 1;
   }
 
   @Override

@@ -9,8 +9,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Predicate;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /** Compares the target's partitions with the saved records, in the order of the record file. */
@@ -36,14 +34,12 @@ final class RecordComparison implements Closeable {
   record Result(Content content, long restoredEnd, Map<String, Long> positions) {}
 
   private final Map<String, Manifest.Topic> topics;
-  private final Predicate<ConsumerRecord<byte[], byte[]>> isFromConnector;
+  private final LaterRecords later;
   private final RecordFile file;
   private final PartitionReader reader;
 
-  RecordComparison(
-      RestoreJob job, Kafka kafka, Predicate<ConsumerRecord<byte[], byte[]>> isFromConnector)
-      throws IOException {
-    this.isFromConnector = isFromConnector;
+  RecordComparison(RestoreJob job, Kafka kafka, LaterRecords later) throws IOException {
+    this.later = later;
     topics = job.manifest().topics();
     file = new RecordFile(job.backup().file(Manifest.RECORDS_FILE));
     reader = new PartitionReader(kafka);
@@ -57,10 +53,11 @@ final class RecordComparison implements Closeable {
     Map<String, Long> offsets = savedOffsets(topic, partition);
     Map<String, Long> positions = new HashMap<>();
     long restoredEnd = end;
+    long skippedBefore = file.skipped();
 
     reader.open(partition, from, end);
     for (var found = reader.next(); found != null; found = reader.next()) {
-      if (!file.hasNext(partition) && isFromConnector.test(found)) {
+      if (!file.hasNext(partition) && later.mayStay(found)) {
         restoredEnd = Math.min(restoredEnd, found.offset());
         continue;
       }
@@ -68,6 +65,7 @@ final class RecordComparison implements Closeable {
       if (original == null && isCompacted) { // The next run's records may start here.
         file.rewind();
         positions.clear();
+        skippedBefore = file.skipped();
         original = file.original(found, true);
       }
       if (original == null || (hasSurvived && found.offset() == original.offset())) {
@@ -82,8 +80,12 @@ final class RecordComparison implements Closeable {
     for (String group : offsets.keySet()) {
       positions.putIfAbsent(group, restoredEnd);
     }
+    // Compaction leaves each key's value, but retention doesn't.
+    boolean mayHaveExpired = from > 0 && file.skipped() > skippedBefore;
     return new Result(
-        file.hasNext(partition) ? Content.PARTIAL : Content.COMPLETE, restoredEnd, positions);
+        file.hasNext(partition) || mayHaveExpired ? Content.PARTIAL : Content.COMPLETE,
+        restoredEnd,
+        positions);
   }
 
   /** A partition that the backup doesn't have gets no records, so any offsets will do. */

@@ -31,6 +31,7 @@ public final class RecordFile implements Closeable {
   private InputStream in;
   private MappingIterator<SavedRecord> records;
   private @Nullable SavedRecord next;
+  private long skipped;
 
   /** Appends the reader's remaining records to a file, and returns their number. */
   static long append(PartitionReader reader, Spool spool, String name)
@@ -84,8 +85,14 @@ public final class RecordFile implements Closeable {
       } else if (!isCompacted) {
         break;
       }
+      skipped++;
     }
     return null;
+  }
+
+  /** Returns how many records {@link #original} has skipped so far. */
+  long skipped() {
+    return skipped;
   }
 
   void rewind() throws IOException {

@@ -209,7 +209,7 @@ public record Manifest(
       String saved = Words.count(records, "unfinished record");
       return finished == 0
           ? saved
-          : "%s, but not about %s".formatted(saved, Words.count(finished, "finished one"));
+          : "%s (about %s left out)".formatted(saved, Words.count(finished, "finished one"));
     }
   }
 

@@ -86,6 +86,6 @@ public record SavedConnector(
 
   /** {@return how much is saved, for people} */
   public String extent() {
-    return Words.count(events, "unconfirmed event");
+    return Words.count(events, "event") + " from its slot";
   }
 }

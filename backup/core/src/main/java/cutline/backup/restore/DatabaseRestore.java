@@ -156,6 +156,10 @@ final class DatabaseRestore implements AutoCloseable {
     }
   }
 
+  void enableLogins(DebeziumRestore connectors) throws BackupException {
+    connectors.enableLogins(server);
+  }
+
   void replayEvents(DebeziumRestore connectors) throws BackupException, IOException {
     connectors.replay(server, database);
   }

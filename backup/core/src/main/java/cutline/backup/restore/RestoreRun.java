@@ -36,13 +36,12 @@ public final class RestoreRun {
     try {
       check(kafka, connectors);
       prepare();
+      for (DatabaseRestore database : databases) {
+        database.enableLogins(connectors);
+      }
       Parallel.each(databases, DatabaseRestore::restore);
       if (topics != null) {
-        topics.restore();
-        for (DatabaseRestore database : databases) {
-          database.replayEvents(connectors);
-        }
-        connectors.publish(topics.restoredEnds());
+        restoreChannels(topics, connectors);
       }
       return databases.stream().flatMap(database -> database.notes().stream()).toList();
     } finally {
@@ -51,6 +50,19 @@ public final class RestoreRun {
         topics.close();
       }
     }
+  }
+
+  private void restoreChannels(KafkaRestore records, DebeziumRestore connectors)
+      throws BackupException, IOException, InterruptedException {
+    boolean wasComplete = records.isComplete();
+    records.restore();
+    if (!wasComplete) {
+      connectors.requireNoRegistry();
+    }
+    for (DatabaseRestore database : databases) {
+      database.replayEvents(connectors);
+    }
+    connectors.publish(records.restoredEnds());
   }
 
   private void check(Kafka kafka, DebeziumRestore connectors)
@@ -82,7 +94,7 @@ public final class RestoreRun {
     if (job.target().kafka().isEmpty()) {
       throw BackupException.refused("the backup has topics, so the configuration needs \"kafka\"");
     }
-    topics = new KafkaRestore(job, kafka, connectors::publishes);
+    topics = new KafkaRestore(job, kafka, connectors);
     topics.check();
     if (!topics.isComplete()) {
       connectors.requireNoConnectors();

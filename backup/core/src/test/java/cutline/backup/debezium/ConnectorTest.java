@@ -86,6 +86,7 @@ class ConnectorTest {
           value.converter.schema.registry.url           | https://a:x@host   | true
           database.url                                  | jdbc:a?password=x  | true
           database.password                             | ${file:/db:secret} | false
+          producer.override.sasl.jaas.config            | M password="${a:b}" | false
           value.converter.schema.registry.url           | https://host:8081  | false
           value.converter.basic.auth.credentials.source | USER_INFO          | false
           transforms.outbox.table.field.event.key       | id                 | false
