@@ -129,7 +129,8 @@ final class BackupRun {
     Database database = survey.database();
     String name = database.name();
 
-    if (dumps.get(name) instanceof DatabaseDump dump) {
+    DatabaseDump dump = dumps.get(name);
+    if (dump != null) {
       String file = Manifest.dumpFile(name);
       String snapshot =
           dump.locks().use(cut.database(name).session().text("SELECT pg_export_snapshot()"));

@@ -75,8 +75,11 @@ record Child(Process process) implements AutoCloseable {
    */
   String readUntil(String start) throws IOException {
     String last = "";
-    while (!last.startsWith(start)
-        && process.inputReader(UTF_8).readLine() instanceof String line) {
+    while (!last.startsWith(start)) {
+      String line = process.inputReader(UTF_8).readLine();
+      if (line == null) {
+        break;
+      }
       last = line;
     }
     return last;

@@ -144,14 +144,15 @@ class ConnectorRestoreTest {
         .collect(Collectors.groupingBy(each -> each.substring(0, each.indexOf(':'))));
   }
 
-  private void restore(Backup backup, OutboxServers servers, String inConnect) throws Exception {
-    restore(backup, servers, inConnect, PATIENT);
+  private List<String> restore(Backup backup, OutboxServers servers, String inConnect)
+      throws Exception {
+    return restore(backup, servers, inConnect, PATIENT);
   }
 
-  private void restore(Backup backup, OutboxServers servers, String inConnect, String more)
+  private List<String> restore(Backup backup, OutboxServers servers, String inConnect, String more)
       throws Exception {
     List<String> databases = List.copyOf(backup.manifest().databases().keySet());
-    backup.restore(
+    return backup.restore(
         servers.configuration(SUPERUSER, databases, inConnect, more), Trust.SIGNED, said::add);
   }
 
@@ -200,6 +201,9 @@ class ConnectorRestoreTest {
       servers.awaitStreaming(1);
       assertThatThrownBy(() -> restore(backup, servers, operator, ", 'timeoutSeconds': 2"))
           .hasMessageContainingAll("has skipped 2 of 2 replayed events", "delete the connector");
+      String accepted = operator + ", 'acceptMissing': {'orders': 2}";
+      assertThat(restore(backup, servers, accepted, ", 'timeoutSeconds': 1"))
+          .anyMatch(note -> note.endsWith("has skipped 2 of 2 replayed events (id 1, 2)"));
       servers.deleteConnectors();
 
       printed = printedSettings(backup, servers);

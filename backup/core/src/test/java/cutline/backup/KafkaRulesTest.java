@@ -227,6 +227,13 @@ class KafkaRulesTest {
     assertThat(unread(name, topic)).containsExactly("z");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"dlq-%s", "error.%s.billing"})
+  void noticesUnlistedDeadLettersWithAPrefix(String pattern) throws Exception {
+    app.createTopic(pattern.formatted(name), 1, Map.of());
+    app.assertRefused("seems to hold failed records of " + name);
+  }
+
   @Test
   void onlyATopicsFullNameOverrulesAGuess() throws Exception {
     String topic = name + "_price-changelog";

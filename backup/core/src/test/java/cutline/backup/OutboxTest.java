@@ -226,6 +226,15 @@ class OutboxTest {
     server.execute("ALTER ROLE backup NOREPLICATION");
     assertRefused("ALTER ROLE backup REPLICATION");
     shop(
+        """
+        CREATE TABLE heir () INHERITS (%s);
+        CREATE TRIGGER spy BEFORE UPDATE ON heir FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
+        ALTER TABLE heir ENABLE REPLICA TRIGGER spy
+        """
+            .formatted(TABLE));
+    assertRefused("would fire the trigger spy");
+    shop("DROP TABLE heir");
+    shop(
         "CREATE RULE echo AS ON INSERT TO %1$s DO ALSO NOTIFY echo; ALTER TABLE %1$s ENABLE ALWAYS RULE echo"
             .formatted(TABLE));
     assertRefused("would fire the rule echo");

@@ -215,8 +215,8 @@ class ShopTest {
   }
 
   private PostgresCluster replaceServer(String service) throws IOException {
-    if (servers.put(service, new PostgresCluster(PostgresCluster.ARCHIVED))
-        instanceof PostgresCluster old) {
+    PostgresCluster old = servers.put(service, new PostgresCluster(PostgresCluster.ARCHIVED));
+    if (old != null) {
       old.close();
     }
     return server(service);

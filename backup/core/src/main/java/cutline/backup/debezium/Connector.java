@@ -2,6 +2,7 @@ package cutline.backup.debezium;
 
 import cutline.backup.model.SavedConnector;
 import cutline.backup.model.SavedConnector.Table;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -62,6 +63,10 @@ record Connector(String name, Map<String, String> settings) {
     return get("slot.name", "debezium");
   }
 
+  boolean hasFailoverSlot() {
+    return Boolean.parseBoolean(get("slot.failover", "false"));
+  }
+
   String publication() {
     return get("publication.name", "dbz_publication");
   }
@@ -83,8 +88,16 @@ record Connector(String name, Map<String, String> settings) {
     return list("transforms").stream().anyMatch(this::isRouter);
   }
 
-  List<String> otherTransforms() {
-    return list("transforms").stream().filter(alias -> !isRouter(alias)).toList();
+  /** Describes the settings that could drop an event, or the header with its id. */
+  List<String> lossySettings() {
+    List<String> lossy = new ArrayList<>();
+    list("transforms").stream()
+        .filter(alias -> !isRouter(alias))
+        .forEach(alias -> lossy.add("the transform " + alias));
+    if (get("errors.tolerance", "none").equalsIgnoreCase("all")) {
+      lossy.add("errors.tolerance=all");
+    }
+    return lossy;
   }
 
   /** Returns whether the application sends its events with {@code pg_logical_emit_message}. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
+import cutline.backup.model.ConnectOptions;
 import cutline.backup.model.Database;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
@@ -116,7 +117,7 @@ final class ConnectorRestore {
       server.execute("SELECT"); // Throws if this run was fenced before the new session existed.
 
       requirePublication(session);
-      new Slots(session).recreate(slot, plan.saved().plugin());
+      new Slots(session).recreate(slot, plan.saved().plugin(), plan.connector().hasFailoverSlot());
       String searchPath = job.target().dumpOptions(database.name()).searchPath();
       if (searchPath != null) {
         session.execute(
@@ -155,31 +156,52 @@ final class ConnectorRestore {
             "Created %s, with snapshot.mode=%s.".formatted(connector, connector.snapshotMode()));
   }
 
-  /** Returns when the connector reads its slot, and all replayed events are in Kafka. */
-  void awaitEvents(EventSearch search) throws BackupException, InterruptedException {
+  /**
+   * Returns when the connector reads its slot, and the replayed events are in Kafka.
+   *
+   * @return a note if events are missing, and the user has accepted that
+   */
+  Optional<String> awaitEvents(EventSearch search, ConnectOptions options)
+      throws BackupException, InterruptedException {
     Connector connector = requireNonNull(deployed);
     try (Session session = Session.open(database)) {
       requireNoOldOffsets(connector, session);
-      long lastProgress = System.nanoTime();
-      while (true) {
-        long missingBefore = events.missing();
-        search.look(events, eventTopics(connector));
-        boolean isReading = isReading(connector, session);
-        if (isReading && events.missing() == 0) {
-          break;
-        }
-        if (events.missing() < missingBefore) {
-          lastProgress = System.nanoTime();
-        } else if (System.nanoTime() - lastProgress > job.target().timeout().toNanos()) {
-          throw isReading ? eventsMissing(connector) : notReading(connector);
-        }
-        Thread.sleep(POLL_INTERVAL);
+      follow(connector, session, search);
+      if (!isReading(connector, session)) {
+        throw notReading(connector);
       }
     }
-    job.progress()
-        .accept(
-            "Connector %s is running, and has published its %s."
-                .formatted(connector.name(), Words.count(plan.saved().events(), "replayed event")));
+    long total = plan.saved().events();
+    if (events.missing() == 0) {
+      job.progress()
+          .accept(
+              "Connector %s is running, and has published its %s."
+                  .formatted(connector.name(), Words.count(total, "replayed event")));
+      return Optional.empty();
+    }
+    String skipped = "%s has skipped %s".formatted(connector, events.describeMissing(total));
+    if (events.missing()
+        > options.acceptMissing().getOrDefault(plan.connector().originalName(), 0L)) {
+      throw new BackupException(Kind.SERVER, skipped + ", or is stuck: " + remedy(connector));
+    }
+    return Optional.of(skipped);
+  }
+
+  /** Returns when the connector is done, or has made no progress within the timeout. */
+  private void follow(Connector connector, Session session, EventSearch search)
+      throws BackupException, InterruptedException {
+    long lastProgress = System.nanoTime();
+    while (System.nanoTime() - lastProgress < job.target().timeout().toNanos()) {
+      long missingBefore = events.missing();
+      search.look(events, eventTopics(connector));
+      if (isReading(connector, session) && events.missing() == 0) {
+        return;
+      }
+      if (events.missing() < missingBefore) {
+        lastProgress = System.nanoTime();
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
   }
 
   private Set<String> eventTopics(Connector connector)
@@ -226,20 +248,19 @@ final class ConnectorRestore {
             .formatted(connector, slot, database));
   }
 
-  private BackupException eventsMissing(Connector connector) {
-    String message =
-        "%s has skipped %d of %s, or is stuck: restore again to keep waiting. If that number stays, see the worker's log, %s"
-            .formatted(
-                connector,
-                events.missing(),
-                Words.count(plan.saved().events(), "replayed event"),
-                startOver(connector));
-    if (!connector.otherTransforms().isEmpty()) {
-      message +=
-          ". Cutline can't find an event if a transform (%s) drops it or its header \"id\""
-              .formatted(String.join(", ", connector.otherTransforms()));
+  private String remedy(Connector connector) {
+    String remedy =
+        "restore again to keep waiting. If that number stays, see the worker's log, "
+            + startOver(connector);
+    if (connector.lossySettings().isEmpty()) {
+      return remedy;
     }
-    return new BackupException(Kind.SERVER, message);
+    return remedy
+        + ". But if %s drops these events or their ids on purpose, add \"acceptMissing\": {\"%s\": %d} to \"connect\" instead"
+            .formatted(
+                String.join(" or ", connector.lossySettings()),
+                plan.connector().originalName(),
+                events.missing());
   }
 
   private String startOver(Connector connector) {

@@ -204,11 +204,15 @@ public final class DebeziumRestore implements LaterRecords {
     }
   }
 
-  /** Starts the connectors, and returns when all replayed events are in Kafka. */
-  public void publish(Map<TopicPartition, Long> restoredEnds)
+  /**
+   * Starts the connectors, and returns when the replayed events are in Kafka.
+   *
+   * @return a note for each connector whose missing events the user has accepted
+   */
+  public List<String> publish(Map<TopicPartition, Long> restoredEnds)
       throws BackupException, InterruptedException {
     if (connectors.isEmpty()) {
-      return;
+      return List.of();
     }
     List<ConnectorRestore> missing =
         connectors.stream().filter(each -> each.deployed().isEmpty()).toList();
@@ -222,9 +226,10 @@ public final class DebeziumRestore implements LaterRecords {
       connector.create();
     }
     job.progress().accept("Waiting for the replayed events to reach Kafka ...");
+    List<String> notes = new ArrayList<>();
     try (EventSearch search = new EventSearch(kafka, restoredEnds)) {
       for (ConnectorRestore connector : connectors) {
-        connector.awaitEvents(search);
+        connector.awaitEvents(search, options()).ifPresent(notes::add);
       }
     }
     if (!options().hasOperator()) {
@@ -232,6 +237,7 @@ public final class DebeziumRestore implements LaterRecords {
           .accept(
               "Put the connectors' new names and snapshot.mode into the files that you deploy them from.");
     }
+    return notes;
   }
 
   private List<ConnectorRestore> connectorsOf(Database database) {

@@ -74,11 +74,10 @@ public final class DebeziumSurvey {
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     for (SavedConnector saved : connectors) {
-      List<String> transforms = Connector.of(saved).otherTransforms();
-      if (!transforms.isEmpty()) {
+      for (String setting : Connector.of(saved).lossySettings()) {
         warnings.add(
-            "not checked: that the transforms of connector %s (%s) keep each event and its header \"id\", which a restore looks for"
-                .formatted(saved.name(), String.join(", ", transforms)));
+            "not checked: that %s of connector %s keeps each event and its header \"id\", which a restore looks for"
+                .formatted(setting, saved.name()));
       }
     }
     return warnings;

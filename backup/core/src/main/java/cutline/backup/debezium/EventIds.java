@@ -7,6 +7,7 @@ import cutline.backup.files.BackupFiles;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Manifest;
 import cutline.backup.model.SavedConnector;
+import cutline.backup.text.Words;
 import java.io.IOException;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -32,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class EventIds {
 
+  private static final int MAX_NAMED = 5;
   private static final Pattern BYTEA = Pattern.compile("\\\\x(\\p{XDigit}{2})+");
 
   /** For each id, how many events with it haven't been found. Two outboxes may use the same ids. */
@@ -113,6 +116,17 @@ final class EventIds {
 
   long missing() {
     return missing;
+  }
+
+  /** Returns words such as "2 of 40 replayed events (id 7, 9)". */
+  String describeMissing(long total) {
+    String ids =
+        awaited.entrySet().stream()
+            .filter(each -> each.getValue() > 0)
+            .map(Map.Entry::getKey)
+            .limit(MAX_NAMED)
+            .collect(Collectors.joining(", ", "", missing > MAX_NAMED ? ", ..." : ""));
+    return "%d of %s (id %s)".formatted(missing, Words.count(total, "replayed event"), ids);
   }
 
   private static Stream<String> ids(ConsumerRecord<?, ?> record) {

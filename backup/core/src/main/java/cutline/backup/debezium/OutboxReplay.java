@@ -11,9 +11,11 @@ import cutline.backup.model.SavedConnector.Table;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Writes an outbox's saved events to the log again, without changing the table's content. */
@@ -38,6 +40,9 @@ final class OutboxReplay {
       UPDATE %1$s t SET (%6$s) = (SELECT %6$s FROM %3$s WHERE %2$s)
         WHERE %2$s AND ROW(t.*)::text <> (SELECT ROW(k.*)::text FROM %3$s k WHERE %2$s)
       """;
+
+  /** The table has no replica identity, or a publication's row filter uses other columns. */
+  private static final Set<String> NO_REPLICA_IDENTITY = Set.of("55000", "42P10");
 
   private final Session session;
   private final OutboxTable outbox;
@@ -91,7 +96,19 @@ final class OutboxReplay {
   }
 
   private void setAside(Event event) throws BackupException {
-    session.execute(SET_ASIDE.formatted(outbox.quotedName(), hasKeyOf(event), kept));
+    try {
+      session.execute(SET_ASIDE.formatted(outbox.quotedName(), hasKeyOf(event), kept));
+    } catch (BackupException e) {
+      if (e.getCause() instanceof SQLException cause
+          && NO_REPLICA_IDENTITY.contains(String.valueOf(cause.getSQLState()))) {
+        throw session
+            .database()
+            .refused(
+                "publishes %s in a way that forbids deletes, which a replay needs: run ALTER TABLE %s REPLICA IDENTITY FULL, and restore again"
+                    .formatted(outbox.table(), outbox.quotedName()));
+      }
+      throw e;
+    }
   }
 
   private void replay(Event event) throws BackupException {

@@ -37,7 +37,8 @@ record OutboxTable(Table table, List<Column> columns) {
 
   private static final String FIRED_IN_REPLAY =
       """
-      WITH parts AS (SELECT %1$s UNION SELECT relid::oid FROM pg_partition_tree(%1$s))
+      WITH RECURSIVE parts (id) AS (
+        SELECT %s UNION SELECT inhrelid FROM pg_inherits JOIN parts ON inhparent = id)
       SELECT 'trigger ' || tgname FROM pg_trigger
         WHERE tgrelid IN (TABLE parts) AND tgenabled IN ('A', 'R')
       UNION SELECT 'rule ' || rulename FROM pg_rewrite

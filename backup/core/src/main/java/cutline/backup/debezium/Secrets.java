@@ -24,7 +24,7 @@ final class Secrets {
           """);
 
   private static final Pattern VALUE =
-      Pattern.compile("(?i)://[^/\\s]*:\\S*@|(password|secret|token)\\s*=|PRIVATE KEY");
+      Pattern.compile("(?i)://[^/\\s]*:\\S*@|(password|secret|token)(\\s*=|\"\\s*:)|PRIVATE KEY");
 
   /** As in {@code ${file:/secrets/db:password}}, which the worker replaces. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^:}]+:[^}]+}");

@@ -15,6 +15,8 @@ record Slots(Session session) {
   /** {@code dbname} and {@code plugin} are empty for a physical slot. */
   record Slot(String name, String dbname, String plugin, boolean isActive, boolean isLost) {}
 
+  private static final int FAILOVER_VERSION = 17;
+
   private static final String ALL =
       """
       SELECT slot_name, database, plugin, active, wal_status IS NOT DISTINCT FROM 'lost' AS lost
@@ -57,11 +59,13 @@ record Slots(Session session) {
   }
 
   /** Creates a slot at the end of the log, in place of this database's slot of the same name. */
-  void recreate(String name, String plugin) throws BackupException {
+  void recreate(String name, String plugin, boolean survivesFailover) throws BackupException {
+    String option =
+        survivesFailover && session.version() >= FAILOVER_VERSION ? ", failover => true" : "";
     session.execute(DROP.formatted(Sql.literal(name)));
     session.execute(
-        "SELECT pg_create_logical_replication_slot(%s, %s)"
-            .formatted(Sql.literal(name), Sql.literal(plugin)));
+        "SELECT pg_create_logical_replication_slot(%s, %s%s)"
+            .formatted(Sql.literal(name), Sql.literal(plugin), option));
   }
 
   /**

@@ -70,8 +70,9 @@ public final class KafkaSurvey {
     }
     unlisted.removeAll(topics.keySet());
     for (String topic : unlisted) {
-      TopicNames.mainTopic(topic)
-          .filter(topics::containsKey)
+      listed.stream()
+          .filter(main -> TopicNames.holdsFailuresOf(topic, main))
+          .findFirst()
           .ifPresent(main ->
               refuseUnlisted("topic %s seems to hold failed records of %s".formatted(topic, main)));
     }

@@ -1,7 +1,5 @@
 package cutline.backup.kafka;
 
-import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Guesses from a topic's name what it is for. The configuration can overrule each guess. */
@@ -13,9 +11,10 @@ final class TopicNames {
   private static final Pattern DEAD_LETTER =
       Pattern.compile("(.*[-._]|.*[a-z](?=D))?" + DEAD_LETTERS + "([-._].*|\\d*)|error\\..+\\..+");
 
-  /** Spring and others name a retry or dead-letter topic after its main topic. */
-  private static final Pattern FAILED =
-      Pattern.compile("(.+?)[-._]((?i:retry)|" + DEAD_LETTERS + ")([-._].*|\\d*)");
+  private static final String FAILED = "((?i:retry)|" + DEAD_LETTERS + ")";
+  private static final Pattern FAILED_SUFFIX =
+      Pattern.compile("[-._]?" + FAILED + "([-._].*|\\d*)");
+  private static final Pattern FAILED_PREFIX = Pattern.compile(FAILED + "[-._]");
 
   private static final Pattern CONNECT =
       Pattern.compile("(.*[-._])?connect[-._](.*[-._])?(offsets?|configs?|status(es)?)");
@@ -35,9 +34,12 @@ final class TopicNames {
     return STREAMS.matcher(topic).matches();
   }
 
-  /** Returns the topic whose failed records this one holds, if any. */
-  static Optional<String> mainTopic(String topic) {
-    Matcher parts = FAILED.matcher(topic);
-    return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
+  /** Spring and others name a retry or dead-letter topic after its main topic. */
+  static boolean holdsFailuresOf(String topic, String main) {
+    int added = topic.length() - main.length();
+    return (topic.startsWith(main)
+            && FAILED_SUFFIX.matcher(topic.substring(main.length())).matches())
+        || (topic.endsWith(main) && FAILED_PREFIX.matcher(topic.substring(0, added)).matches())
+        || topic.startsWith("error." + main + ".");
   }
 }

@@ -20,9 +20,14 @@ import tools.jackson.databind.JsonNode;
  *     them
  * @param databases for connectors whose database isn't obvious, its name in the configuration
  * @param settings what a restore changes in the connectors' saved settings; later entries win
+ * @param acceptMissing for some connectors, how many replayed events may fail to reach Kafka
  */
 public record ConnectOptions(
-    URI url, boolean hasOperator, Map<String, String> databases, List<Settings> settings) {
+    URI url,
+    boolean hasOperator,
+    Map<String, String> databases,
+    List<Settings> settings,
+    Map<String, Long> acceptMissing) {
 
   /**
    * Settings for some connectors.
@@ -33,7 +38,8 @@ public record ConnectOptions(
   public record Settings(Pattern connectors, Map<String, String> values) {}
 
   static ConnectOptions parse(JsonNode node, Set<String> listed) throws BackupException {
-    Configuration.object(node, "\"connect\"", "url", "operator", "databases", "settings");
+    Configuration.object(
+        node, "\"connect\"", "url", "operator", "databases", "settings", "acceptMissing");
     JsonNode operator = node.path("operator");
     Configuration.require(
         operator.isMissingNode() || operator.isBoolean(), "\"operator\" must be true or false");
@@ -52,7 +58,19 @@ public record ConnectOptions(
         url(node.path("url").asString("")),
         operator.asBoolean(false),
         databases,
-        List.copyOf(settings));
+        List.copyOf(settings),
+        counts(node.path("acceptMissing")));
+  }
+
+  private static Map<String, Long> counts(JsonNode node) throws BackupException {
+    Map<String, Long> counts = new TreeMap<>();
+    for (var each : strings(node, "\"acceptMissing\"").entrySet()) {
+      Configuration.require(
+          each.getValue().matches("\\d{1,18}"),
+          "\"acceptMissing\" must have a number of events for each connector");
+      counts.put(each.getKey(), Long.valueOf(each.getValue()));
+    }
+    return Collections.unmodifiableMap(counts);
   }
 
   private static URI url(String text) throws BackupException {

@@ -24,6 +24,7 @@ public final class RestoreRun {
 
   private final RestoreJob job;
   private final List<DatabaseRestore> databases = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
   private @Nullable KafkaRestore topics;
 
   public RestoreRun(RestoreJob job) {
@@ -43,7 +44,8 @@ public final class RestoreRun {
       if (topics != null) {
         restoreChannels(topics, connectors);
       }
-      return databases.stream().flatMap(database -> database.notes().stream()).toList();
+      databases.forEach(database -> notes.addAll(database.notes()));
+      return notes;
     } finally {
       databases.forEach(DatabaseRestore::close);
       if (topics != null) {
@@ -62,7 +64,7 @@ public final class RestoreRun {
     for (DatabaseRestore database : databases) {
       database.replayEvents(connectors);
     }
-    connectors.publish(records.restoredEnds());
+    notes.addAll(connectors.publish(records.restoredEnds()));
   }
 
   private void check(Kafka kafka, DebeziumRestore connectors)

@@ -84,6 +84,7 @@ class ConnectorTest {
           value.converter.basic.auth.user.info          | a:x                | true
           value.converter.bearer.auth.token             | x                  | true
           value.converter.schema.registry.url           | https://a:x@host   | true
+          transforms.cipher.kms_config                  | {"clientSecret":1} | true
           database.url                                  | jdbc:a?password=x  | true
           database.password                             | ${file:/db:secret} | false
           producer.override.sasl.jaas.config            | M password="${a:b}" | false
