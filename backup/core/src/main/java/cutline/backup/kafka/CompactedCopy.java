@@ -1,12 +1,13 @@
 package cutline.backup.kafka;
 
-import static java.util.Objects.requireNonNull;
-
 import cutline.backup.files.Spool;
 import cutline.backup.model.BackupException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -28,41 +29,64 @@ final class CompactedCopy {
   private final Duration maxLag;
   private final Spool spool;
   private final String file = UUID.randomUUID() + ".compacted";
+  private boolean isStarted;
   private long position;
   private long records;
-  private long behindSinceNanos = System.nanoTime();
+  private long gaps;
+  private long behindSinceNanos;
 
   CompactedCopy(TopicPartition partition, long start, Duration tombstoneRetention, Spool spool) {
     this.partition = partition;
     this.start = start;
     this.spool = spool;
     maxLag = tombstoneRetention.dividedBy(2); // Kafka counts from the start of a cleaning.
-    position = start;
   }
 
-  /** Copies up to the partition's end. Returns {@code false} if the copy has to start over. */
-  boolean catchUp(PartitionReader reader, EndOffsets ends) throws BackupException, IOException {
-    long end = requireNonNull(ends.ends().get(partition));
-    boolean isValid = position == end || (position < end && extend(reader, end));
-    if (!isValid) {
-      spool.delete(file);
-      position = start;
-      records = 0;
+  /**
+   * Returns {@code false} until {@link #start} has succeeded, and if the copy has to start over.
+   */
+  boolean isStarted() {
+    return isStarted;
+  }
+
+  /** Copies the partition from its start. No record beyond {@code end} existed at {@code nanos}. */
+  void start(PartitionReader reader, long end, long nanos) throws BackupException, IOException {
+    spool.delete(file);
+    behindSinceNanos = System.nanoTime();
+    reader.open(partition, start, end);
+    records = RecordFile.append(reader, spool, file);
+    gaps = 0;
+    advance(reader, end, reader.hasChangedLeader());
+    behindSinceNanos = nanos;
+  }
+
+  void add(List<ConsumerRecord<byte[], byte[]>> next) throws IOException {
+    try (OutputStream out = spool.append(file)) {
+      for (var record : next) {
+        RecordFile.write(record, out);
+      }
     }
-    behindSinceNanos = ends.readAtNanos();
-    return isValid;
+    records += next.size();
   }
 
-  private boolean extend(PartitionReader reader, long end) throws BackupException, IOException {
-    reader.open(partition, position, end);
-    long added = RecordFile.append(reader, spool, file);
-    boolean hasGap = added < end - position;
-    records += added;
-    position = end;
+  /**
+   * Call this when all records before {@code end} are added. None beyond it existed at {@code
+   * nanos}.
+   */
+  void caughtUp(PartitionReader reader, long end, long nanos) throws BackupException {
+    advance(reader, end, false); // No replica removes a new tombstone early.
+    behindSinceNanos = nanos;
+  }
 
+  private void advance(PartitionReader reader, long end, boolean hasChangedReplica)
+      throws BackupException {
+    long gapsBefore = gaps;
+    position = end;
+    gaps = position - start - records;
     Duration lag = Duration.ofNanos(System.nanoTime() - behindSinceNanos);
-    boolean mayLackTombstone = hasGap && (lag.compareTo(maxLag) >= 0 || reader.hasChangedLeader());
-    return !mayLackTombstone || countAgain(reader) == records;
+    boolean mayLackTombstone =
+        gaps > gapsBefore && (hasChangedReplica || lag.compareTo(maxLag) >= 0);
+    isStarted = !mayLackTombstone || countAgain(reader) == records;
   }
 
   private long countAgain(PartitionReader reader) throws BackupException {

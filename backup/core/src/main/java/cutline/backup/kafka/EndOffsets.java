@@ -1,5 +1,7 @@
 package cutline.backup.kafka;
 
+import static java.util.Objects.requireNonNull;
+
 import cutline.backup.concurrent.Source;
 import cutline.backup.model.BackupException;
 import java.util.List;
@@ -36,13 +38,21 @@ public final class EndOffsets implements Source {
     Map<TopicPartition, Long> later = kafka.highWatermarks(partitions);
     return partitions.stream()
         .filter(partition -> !Objects.equals(ends.get(partition), later.get(partition)))
-        .map(partition -> "topic %s had new or uncommitted records".formatted(partition.topic()))
+        .map(EndOffsets::moved)
         .collect(Collectors.toSet());
   }
 
   /** Returns when the first reading started. No record beyond the ends was committed by then. */
   long readAtNanos() {
     return readAtNanos;
+  }
+
+  static String moved(TopicPartition partition) {
+    return "topic %s had new or uncommitted records".formatted(partition.topic());
+  }
+
+  long of(TopicPartition partition) {
+    return requireNonNull(ends.get(partition));
   }
 
   public Map<TopicPartition, Long> ends() {

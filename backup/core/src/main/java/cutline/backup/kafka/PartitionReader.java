@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the committed records of one partition at a time, which bounds its memory. */
 public final class PartitionReader implements AutoCloseable {
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final KafkaConsumer<byte[], byte[]> consumer;
   private Iterator<ConsumerRecord<byte[], byte[]>> batch = Collections.emptyIterator();
@@ -31,6 +31,10 @@ public final class PartitionReader implements AutoCloseable {
   private long end;
 
   public PartitionReader(Kafka kafka) {
+    consumer = consumer(kafka);
+  }
+
+  static KafkaConsumer<byte[], byte[]> consumer(Kafka kafka) {
     Map<String, Object> settings = new HashMap<>();
     settings.put("isolation.level", "read_committed");
     settings.put("auto.offset.reset", "none");
@@ -39,9 +43,8 @@ public final class PartitionReader implements AutoCloseable {
     settings.put("allow.auto.create.topics", false);
     settings.put("fetch.max.wait.ms", 0); // A fetch beyond the end would delay the next partition.
     settings.put("max.poll.records", 20); // The limits in bytes apply before decompression.
-    consumer =
-        new KafkaConsumer<>(
-            kafka.settings(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    return new KafkaConsumer<>(
+        kafka.settings(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
   /** Starts to read the offsets from {@code from} up to, but not including, {@code end}. */
@@ -69,20 +72,28 @@ public final class PartitionReader implements AutoCloseable {
     try {
       for (long before = position; position == before; position = consumer.position(partition)) {
         if (System.nanoTime() - start > Kafka.TIMEOUT.toNanos()) {
-          throw new BackupException(
-              Kind.SERVER,
-              "Kafka sends no records of partition %s: check its leader".formatted(partition));
+          throw silent(partition);
         }
         batch = consumer.poll(POLL_INTERVAL).iterator();
         noteLeader();
       }
     } catch (OffsetOutOfRangeException e) {
-      throw new BackupException(
-          Kind.CHANGED,
-          "records of partition %s expired before they were read: raise the topic's retention"
-              .formatted(partition),
-          e);
+      throw expired(e);
     }
+  }
+
+  static BackupException silent(TopicPartition partition) {
+    return new BackupException(
+        Kind.SERVER,
+        "Kafka sends no records of partition %s: check its leader".formatted(partition));
+  }
+
+  static BackupException expired(OffsetOutOfRangeException e) {
+    return new BackupException(
+        Kind.CHANGED,
+        "records of partition %s expired before they were read: raise the topic's retention"
+            .formatted(e.partitions().iterator().next()),
+        e);
   }
 
   private void noteLeader() {

@@ -7,7 +7,6 @@ import cutline.backup.model.Manifest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +24,7 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
   private final Spool spool;
   private final Map<TopicPartition, CompactedCopy> compacted = new LinkedHashMap<>();
   private @Nullable PartitionReader reader;
+  private @Nullable Follower follower;
 
   public RecordCopy(Kafka kafka, KafkaSurvey survey, EndOffsets ends, Spool spool) {
     this.kafka = kafka;
@@ -40,9 +40,13 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
     }
   }
 
-  /** Copies what the compacted topics have now, so that little is left for each attempt. */
+  /**
+   * Copies what the compacted topics have now, so that little is left for each attempt. Call this
+   * first.
+   */
   public void copyAhead() throws BackupException, IOException, InterruptedException {
     if (!compacted.isEmpty()) {
+      follower = new Follower(kafka, reader(), compacted);
       ends.read();
       read();
     }
@@ -50,15 +54,7 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
 
   @Override
   public Set<String> read() throws BackupException, IOException {
-    Set<String> reasons = new HashSet<>();
-    for (var each : compacted.entrySet()) {
-      if (!each.getValue().catchUp(reader(), ends)) {
-        reasons.add(
-            "topic %s was compacted faster than it was read (raise its delete.retention.ms)"
-                .formatted(each.getKey().topic()));
-      }
-    }
-    return reasons;
+    return follower == null ? Set.of() : follower.catchUp(ends);
   }
 
   /** Returns the topics with the exact numbers of records for those that are already copied. */
@@ -112,6 +108,9 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
 
   @Override
   public void close() {
+    if (follower != null) {
+      follower.close();
+    }
     if (reader != null) {
       reader.close();
     }

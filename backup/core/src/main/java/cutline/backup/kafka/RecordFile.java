@@ -39,12 +39,16 @@ public final class RecordFile implements Closeable {
     long count = 0;
     try (OutputStream out = spool.append(name)) {
       for (var record = reader.next(); record != null; record = reader.next()) {
-        out.write(JSON.writeValueAsBytes(SavedRecord.of(record)));
-        out.write('\n');
+        write(record, out);
         count++;
       }
     }
     return count;
+  }
+
+  static void write(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
+    out.write(JSON.writeValueAsBytes(SavedRecord.of(record)));
+    out.write('\n');
   }
 
   public RecordFile(Path file) throws IOException {

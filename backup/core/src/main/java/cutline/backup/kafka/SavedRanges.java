@@ -1,7 +1,5 @@
 package cutline.backup.kafka;
 
-import static java.util.Objects.requireNonNull;
-
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
@@ -52,7 +50,7 @@ public final class SavedRanges {
 
   private Manifest.Partition partition(TopicPartition partition, boolean isWhole) {
     long start = survey.start(partition);
-    long end = requireNonNull(ends.ends().get(partition));
+    long end = ends.of(partition);
     long from = end;
     Map<String, Long> positions = new TreeMap<>();
     for (var group : groups.offsets().entrySet()) {
