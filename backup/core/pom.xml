@@ -16,8 +16,8 @@
 
   <properties>
     <module.internal>false</module.internal>
-    <!-- This module gives its SQL names, and uses patterns to name values that may be null. -->
-    <lint.options>-Xep:InlineFormatString:OFF -Xep:BadInstanceof:OFF</lint.options>
+    <!-- This module gives its SQL names. -->
+    <lint.options>-Xep:InlineFormatString:OFF</lint.options>
   </properties>
 
   <dependencies>

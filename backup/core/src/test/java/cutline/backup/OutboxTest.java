@@ -267,6 +267,22 @@ class OutboxTest {
   }
 
   @Test
+  void laterEventsInASurvivingTopicDoNotPassAsHeartbeats() throws Exception {
+    shop("ALTER TABLE %s RENAME TO outbox".formatted(TABLE));
+    settings.put("heartbeat.action.query", "INSERT INTO outbox DEFAULT VALUES");
+    createSlot("pgoutput");
+    Backup backup = take();
+    connect.deleteAll();
+    try (var producer = Fixture.producer(Map.of())) {
+      var later = new ProducerRecord<String, String>(app.name, "after the cut");
+      later.headers().add("id", new byte[] {'7'});
+      producer.send(later).get();
+    }
+    assertThat(restore(backup, Fixture.postgres().url(app.copy, SUPERUSER), "", _ -> {}))
+        .contains("is not empty");
+  }
+
+  @Test
   void refusesAConnectorInItsInitialSnapshot() throws Exception {
     createSlot("pgoutput");
     String offsets =

@@ -91,11 +91,12 @@ final class ConnectorRestore {
   }
 
   boolean hasPublished(ConsumerRecord<?, ?> record) {
-    return topics.contains(record.topic()) && events.contains(record);
+    return topics.contains(record.topic())
+        && (events.contains(record) || events.mayBeHeartbeat(record));
   }
 
-  void enableLogin(Session server) throws BackupException {
-    requireNonNull(role).enableLogin(server, job.progress());
+  void setPassword(Session server) throws BackupException {
+    requireNonNull(role).setPassword(server, job.progress());
   }
 
   private void adopt(Connector other, boolean isOwnSlot) throws BackupException {
@@ -116,6 +117,7 @@ final class ConnectorRestore {
     try (Session session = Session.open(writer)) {
       server.execute("SELECT"); // Throws if this run was fenced before the new session existed.
 
+      requireNonNull(role).createIfMissing(server, job.progress());
       requirePublication(session);
       new Slots(session).recreate(slot, plan.saved().plugin(), plan.connector().hasFailoverSlot());
       String searchPath = job.target().dumpOptions(database.name()).searchPath();
@@ -264,7 +266,7 @@ final class ConnectorRestore {
   }
 
   private String startOver(Connector connector) {
-    return "delete the connector %s, and restore again to replay the events. If it has published anything, first delete its topics and the other restored connectors, too"
+    return "delete the connector %s, and restore again to replay the events. If it has published anything, first delete the restored topics that it wrote to, and the other restored connectors, too"
         .formatted(connect.howToDelete(connector));
   }
 }

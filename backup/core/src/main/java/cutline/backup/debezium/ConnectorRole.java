@@ -25,15 +25,17 @@ final class ConnectorRole {
     isNew = isKnown(name) && !exists(server);
   }
 
-  void enableLogin(Session server, Consumer<String> progress) throws BackupException {
-    if (!isNew) {
-      return;
-    }
-    if (!exists(server)) { // A dump has only the roles that own something or have privileges.
+  /** A dump has only the roles that own something or have privileges. */
+  void createIfMissing(Session server, Consumer<String> progress) throws BackupException {
+    if (isNew && !exists(server)) {
       server.execute("CREATE ROLE %s LOGIN REPLICATION".formatted(Sql.identifier(name)));
       progress.accept("Created the connector's role %s for %s.".formatted(name, server.database()));
+      setPassword(server, progress);
     }
-    if (isKnown(password)) {
+  }
+
+  void setPassword(Session server, Consumer<String> progress) throws BackupException {
+    if (isNew && isKnown(password) && exists(server)) {
       try { // The driver sends only a hash, so the server can't log the password.
         server
             .connection()

@@ -98,12 +98,15 @@ public final class DebeziumRestore implements LaterRecords {
    */
   @Override
   public boolean mayStay(ConsumerRecord<byte[], byte[]> record) {
+    if (connectors.stream().anyMatch(each -> each.hasPublished(record))) {
+      return true;
+    }
     if (connectors.stream().anyMatch(each -> each.willReplay(record))) {
-      return connectors.stream().anyMatch(each -> each.hasPublished(record));
+      return false;
     }
     return events.values().stream()
-        .anyMatch(each ->
-            each.contains(record) || each.mayBeHousekeeping(record) || isFromRegistry(record));
+        .anyMatch(
+            each -> each.contains(record) || each.isHousekeeping(record) || isFromRegistry(record));
   }
 
   /** Connectors may need the schema registry, which writes to its topic as soon as it starts. */
@@ -136,9 +139,9 @@ public final class DebeziumRestore implements LaterRecords {
   }
 
   /** Call this as soon as the dumps' roles exist: a later run can't tell that they were new. */
-  public void enableLogins(Session server) throws BackupException {
+  public void setPasswords(Session server) throws BackupException {
     for (ConnectorRestore connector : connectorsOf(server.database())) {
-      connector.enableLogin(server);
+      connector.setPassword(server);
     }
   }
 

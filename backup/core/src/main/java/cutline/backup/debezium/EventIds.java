@@ -98,10 +98,13 @@ final class EventIds {
     return ids(record).anyMatch(awaited::containsKey);
   }
 
-  /** Returns whether the connector may have published a record of its own accord. */
-  boolean mayBeHousekeeping(ConsumerRecord<?, ?> record) {
-    return housekeepingTopics.contains(record.topic())
-        || (hasHeartbeatEvents && ids(record).findAny().isPresent());
+  boolean isHousekeeping(ConsumerRecord<?, ?> record) {
+    return housekeepingTopics.contains(record.topic());
+  }
+
+  /** A heartbeat that is inserted into an outbox looks like any new event. */
+  boolean mayBeHeartbeat(ConsumerRecord<?, ?> record) {
+    return hasHeartbeatEvents && ids(record).findAny().isPresent();
   }
 
   /** Counts the record as found, and returns whether its event was still missing. */

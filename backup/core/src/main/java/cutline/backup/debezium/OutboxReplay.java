@@ -54,6 +54,8 @@ final class OutboxReplay {
   private OutboxReplay(Session session, Table table, int number) throws BackupException {
     this.session = session;
     outbox = OutboxTable.read(session, table);
+    // Keeps its owner from adding a trigger or a partition after the check.
+    session.execute("LOCK %s IN SHARE ROW EXCLUSIVE MODE".formatted(outbox.quotedName()));
     outbox.requireReplayable(session);
     key = outbox.names(Column::isKey);
     kept = "pg_temp.kept_" + number;

@@ -29,17 +29,17 @@ final class Secrets {
   /** As in {@code ${file:/secrets/db:password}}, which the worker replaces. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^:}]+:[^}]+}");
 
+  /** A JAAS login in which every option but the user's name is a reference. */
   private static final Pattern JAAS_REFERENCE =
-      Pattern.compile("(?i)(password|secret|token)\\s*=\\s*([\"'])" + REFERENCE + "\\2");
+      Pattern.compile("[\\w.]+ \\w+(\\s+(username=\\S+|\\w+=[\"']" + REFERENCE + "[\"']))+\\s*;");
 
   private static final Pattern OWN_REFERENCE = Pattern.compile("\\$\\{(env|directory):[^}]+}");
 
   private Secrets() {}
 
   static boolean isSecret(String key, String value) {
-    Matcher login = JAAS_REFERENCE.matcher(value);
-    if (login.find()) {
-      return VALUE.matcher(login.replaceAll("")).find();
+    if (JAAS_REFERENCE.matcher(value).matches()) {
+      return false;
     }
     String withoutAlias = key.replaceFirst("^(transforms|predicates)\\.[^.]+", "");
     return !value.isEmpty()

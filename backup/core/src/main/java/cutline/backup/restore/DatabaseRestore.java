@@ -156,8 +156,8 @@ final class DatabaseRestore implements AutoCloseable {
     }
   }
 
-  void enableLogins(DebeziumRestore connectors) throws BackupException {
-    connectors.enableLogins(server);
+  void setPasswords(DebeziumRestore connectors) throws BackupException {
+    connectors.setPasswords(server);
   }
 
   void replayEvents(DebeziumRestore connectors) throws BackupException, IOException {

@@ -36,10 +36,7 @@ public final class RestoreRun {
     DebeziumRestore connectors = new DebeziumRestore(job, kafka);
     try {
       check(kafka, connectors);
-      prepare();
-      for (DatabaseRestore database : databases) {
-        database.enableLogins(connectors);
-      }
+      prepare(connectors);
       Parallel.each(databases, DatabaseRestore::restore);
       if (topics != null) {
         restoreChannels(topics, connectors);
@@ -103,7 +100,8 @@ public final class RestoreRun {
     }
   }
 
-  private void prepare() throws BackupException, IOException, InterruptedException {
+  private void prepare(DebeziumRestore connectors)
+      throws BackupException, IOException, InterruptedException {
     if (topics != null) {
       topics
           .prepare(); // This comes first: Kafka reports the rights on a topic only once it exists.
@@ -112,6 +110,9 @@ public final class RestoreRun {
     Map<String, Set<String>> newRoles = new HashMap<>();
     for (DatabaseRestore database : databases) {
       collect(obstacles, () -> database.prepare(newRoles));
+    }
+    for (DatabaseRestore database : databases) {
+      collect(obstacles, () -> database.setPasswords(connectors));
     }
     BackupException.throwAll(obstacles);
   }

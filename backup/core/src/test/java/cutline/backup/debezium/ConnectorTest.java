@@ -87,7 +87,8 @@ class ConnectorTest {
           transforms.cipher.kms_config                  | {"clientSecret":1} | true
           database.url                                  | jdbc:a?password=x  | true
           database.password                             | ${file:/db:secret} | false
-          producer.override.sasl.jaas.config            | M password="${a:b}" | false
+          sasl.jaas.config       | M required username=a password="${a:b}"; | false
+          sasl.jaas.config       | M required password="${a:b}" apiKey="x"; | true
           value.converter.schema.registry.url           | https://host:8081  | false
           value.converter.basic.auth.credentials.source | USER_INFO          | false
           transforms.outbox.table.field.event.key       | id                 | false
