@@ -25,6 +25,7 @@ class DocumentsTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
   private static final Pattern CLASS = Pattern.compile("`([A-Z][A-Za-z0-9]+Test)`");
 
+  private static final Pattern METHOD = Pattern.compile("`(\\w+Test)\\.(\\w+)`");
   private static final Pattern COMMAND =
       Pattern.compile(
           "\\./(?:cutline )?(branch|client|controller|(?<=cutline )[a-z]+)\\b([^`\n\")|]*)");
@@ -69,6 +70,22 @@ class DocumentsTest {
       }
     }
     assertThat(named).isGreaterThan(3);
+  }
+
+  @Test
+  void everyRequirementHasATestInTheOrdinaryBuild() throws IOException {
+    List<String> rows =
+        Files.readAllLines(ROOT.resolve("docs/requirements.md")).stream()
+            .filter(line -> line.matches("\\| [BC]\\d.*"))
+            .toList();
+    assertThat(rows).hasSize(17).allMatch(row -> METHOD.matcher(row).find());
+    for (MatchResult test : METHOD.matcher(String.join("\n", rows)).results().toList()) {
+      String source = Files.readString(files(".+/" + test.group(1) + "\\.java").getFirst());
+      assertThat(source)
+          .as(test.group())
+          .contains("void " + test.group(2) + "(")
+          .doesNotContainPattern("@(Tag|Disabled)[^;]*(class |void " + test.group(2) + "\\()");
+    }
   }
 
   @Test

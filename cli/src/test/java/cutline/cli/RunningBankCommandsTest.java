@@ -81,7 +81,7 @@ class RunningBankCommandsTest {
       unordered.takeExact(other, 1);
       String member = "127.0.0.1:" + other.members().getFirst().port();
       Said said = succeeded(Said.by("snapshot", "--bank", member, "--transport", "udp"));
-      assertThat(said.out()).endsWith("total           7  ✓ exact\n");
+      assertThat(said.out()).endsWith("total      $7  ✓ exact\n");
       banks.add(other.address());
       assertThat(succeeded(Said.by("status")).out()).contains(member + " (UDP)  started");
     }
@@ -137,8 +137,8 @@ class RunningBankCommandsTest {
   @Test
   void takesAnExactSnapshot() {
     Said said = succeeded(Said.by("snapshot", "--bank", member(0)));
-    assertThat(said.out()).startsWith("Snapshot B0.1.1 from B0   markers 6   ");
-    assertThat(said.out()).endsWith("total       4,000  ✓ exact\n");
+    assertThat(said.out()).startsWith("Snapshot B0.1.1 from B0 took ").contains(" and 6 markers");
+    assertThat(said.out()).endsWith("total      $4,000  ✓ exact\n");
   }
 
   @Test

@@ -27,15 +27,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that the programs print what docs/use/bank.md shows. The HTML comment before each
- * transcript names the processes that must be running. The test types each line that starts with a
- * prompt. All other lines must appear in the same order, but may contain different numbers and
- * names. Lines about channels are skipped, because they differ in each run.
+ * Checks that the programs print what the README and docs/use/bank.md show. The HTML comment before
+ * each transcript names the processes that must be running. The test types each line that starts
+ * with a prompt. All other lines must appear in the same order, but may contain different numbers
+ * and names. The list of channels is skipped, because it differs in each run, and so is "…", which
+ * stands for omitted lines.
  */
 @Tag("long")
 class UsingDocTest {
 
-  private static final Path DOCUMENT = Path.of("../docs/use/bank.md");
   private static final Pattern TRANSCRIPT =
       Pattern.compile("<!-- (\\w+) -->\n```\n\\$ (.*)\n((?s:.*?))```\n");
 
@@ -53,8 +53,13 @@ class UsingDocTest {
     }
   }
 
+  private static String documents() throws IOException {
+    return Files.readString(Path.of("../README.md"))
+        + Files.readString(Path.of("../docs/use/bank.md"));
+  }
+
   static Stream<Transcript> transcripts() throws IOException {
-    Matcher matcher = TRANSCRIPT.matcher(Files.readString(DOCUMENT));
+    Matcher matcher = TRANSCRIPT.matcher(documents());
     return matcher
         .results()
         .map(found ->
@@ -72,8 +77,8 @@ class UsingDocTest {
 
   @Test
   void findsAllTranscripts() throws IOException {
-    assertThat(transcripts()).hasSize(6);
-    assertThat(Files.readString(DOCUMENT).lines().filter(line -> line.startsWith("$ "))).hasSize(6);
+    assertThat(transcripts()).hasSize(9);
+    assertThat(documents().lines().filter(line -> line.startsWith("$ "))).hasSize(9);
   }
 
   @ParameterizedTest
@@ -92,7 +97,7 @@ class UsingDocTest {
       if (line.startsWith("> ")) {
         command = restoreSeen(line.substring(2), terminal);
         terminal.line(command);
-      } else if (!line.contains("→")) {
+      } else if (!shape(line).isEmpty()) {
         from = awaitShape(terminal, line, from) + 1;
       }
     }
@@ -167,6 +172,7 @@ class UsingDocTest {
         .replaceAll("# m?s\\b", "# s")
         .replace("transfers", "transfer")
         .replaceAll("\\b[A-D]\\b", "X")
+        .replaceAll("\\$# from X to X( \\(# payments.*\\))?|…", "")
         .replaceAll("\\s+", " ")
         .strip();
   }
@@ -178,6 +184,15 @@ class UsingDocTest {
       // in flight.
       case "demo" -> command += " --every 100ms --delay 0s..1s --web 0";
       case "alone" -> command = command.replace("9091", "" + FreePorts.one());
+      case "branch" -> {
+        int port = FreePorts.one();
+        command = command.replace("9091", "" + port);
+        int other = start("branch", "B", "0").port();
+        Files.write(
+            directory.resolve("branches.txt"),
+            List.of("A 127.0.0.1 " + port, "B 127.0.0.1 " + other));
+        start("controller", "4000", "branches.txt", "--interval", "300ms");
+      }
       case "branches" -> startBranches();
       case "bank" -> {
         startBranches();

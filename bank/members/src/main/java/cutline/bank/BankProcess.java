@@ -9,7 +9,6 @@ import cutline.bank.domain.Transfer;
 import cutline.bank.domain.TransferRefusal;
 import cutline.core.Initiation;
 import cutline.core.Limits;
-import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.Decided;
@@ -211,6 +210,10 @@ public final class BankProcess implements AutoCloseable {
     return BankSnapshot.none(name, status, reason, bank.total(), startedAt);
   }
 
+  ProcessLog log() {
+    return environment.log();
+  }
+
   Observers observers() {
     return observers;
   }
@@ -309,11 +312,6 @@ public final class BankProcess implements AutoCloseable {
       if (callback != null) {
         callback.accept(decided);
       }
-    }
-
-    @Override
-    public void recorded(LocalSnapshot<BranchState, Transfer> part) {
-      environment.log().recorded(part);
     }
 
     @Override

@@ -35,6 +35,9 @@ public final class Controller implements AutoCloseable {
   private static final Request START =
       Request.newBuilder().setStart(Start.getDefaultInstance()).build();
 
+  /** The wait is short, because the initiator has a copy of every part. */
+  private static final Duration RETRIEVAL_TIMEOUT = Duration.ofSeconds(2);
+
   private final BankDefinition bank;
   private final ControllerOptions options;
   private final ControllerLog log;
@@ -80,7 +83,17 @@ public final class Controller implements AutoCloseable {
 
   private BankSnapshot snapshot() throws InterruptedException {
     String initiator = bank.names().get(random.nextInt(bank.members().size()));
-    return snapshots.take(initiator, log.taking());
+    BankSnapshot decided = snapshots.take(initiator, log.taking());
+    if (!decided.snapshot().isComplete()) {
+      return decided;
+    }
+    Retrieval retrieval = new Retrieval(decided);
+    BankSnapshot retrieved =
+        retrieval.run(links, Collections.min(List.of(RETRIEVAL_TIMEOUT, options.timeout())));
+    if (!retrieval.missing().isEmpty()) {
+      log.notRetrieved(retrieved, retrieval.missing());
+    }
+    return retrieved;
   }
 
   /**

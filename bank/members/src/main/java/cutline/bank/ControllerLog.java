@@ -19,5 +19,8 @@ public interface ControllerLog {
     return null;
   }
 
+  /** Called if branches didn't return their parts, so the snapshot has the initiator's copies. */
+  default void notRetrieved(BankSnapshot snapshot, List<String> branches) {}
+
   default void snapshot(BankSnapshot snapshot) {}
 }

@@ -79,10 +79,9 @@ public final class EventConverter<S, M> {
           new Details.MarkerSend(to, id, snapshot.toString());
       case ProcessEvent.MarkerReceived<S, M>(String from, String id, SnapshotId snapshot) ->
           new Details.MarkerReceive(from, id, snapshot.toString());
-      case ProcessEvent.ChannelClosed<S, M>(String from, SnapshotId snapshot) ->
+      case ProcessEvent.ChannelClosed<S, M>(String from, SnapshotId snapshot, _) ->
           new Details.ChannelClosed(from, snapshot.toString());
-      case ProcessEvent.PartComplete<S, M>(SnapshotId snapshot) ->
-          new Details.Complete(snapshot.toString());
+      case ProcessEvent.PartComplete<S, M>(var part) -> new Details.Complete(part.id().toString());
       case ProcessEvent.SnapshotFailed<S, M>(SnapshotId snapshot, String reason) ->
           new Details.Abort(snapshot.toString(), text(reason));
     };

@@ -3,6 +3,7 @@ package cutline.bank;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.bank.domain.TransferLog;
+import cutline.core.SnapshotId;
 import cutline.runtime.NodeListener;
 import cutline.runtime.ProcessObserver;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ public interface ProcessLog extends TransferLog, NodeListener<BranchState, Trans
 
   /** {@code line} contains the time, the authenticated client and the client's command. */
   default void commandGiven(String line) {}
+
+  /** Called when this process has answered {@code RetrieveSnapshot} with its part. */
+  default void retrieved(SnapshotId snapshot) {}
 
   default void recovered(BankDefinition bank, long balance) {}
 

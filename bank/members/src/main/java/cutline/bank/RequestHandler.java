@@ -168,7 +168,11 @@ final class RequestHandler implements Permissions.Requests {
       reply(access, client, BankMessages.refused(Refused.Code.NO_SUCH_SNAPSHOT, reason, snapshot));
     } else {
       List<Reply> replies = BankMessages.returnSnapshot(part.get());
-      access.afterCommit(() -> BankMessages.send(client, replies));
+      SnapshotId id = part.get().id();
+      access.afterCommit(() -> {
+        BankMessages.send(client, replies);
+        process.log().retrieved(id);
+      });
     }
   }
 

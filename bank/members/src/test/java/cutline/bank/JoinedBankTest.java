@@ -92,12 +92,9 @@ class JoinedBankTest {
   }
 
   @Test
-  void allClientsRecordTheirParts() throws Exception {
-    List<BankProcess> clients = joinAll(NONE);
-    String id = String.valueOf(snapshot(clients.get(1)).snapshot().id());
-    assertThat(memory.events)
-        .contains("1 recorded " + id, "2 recorded " + id, "3 recorded " + id)
-        .contains("1 connected to 2", "3 connected to 1");
+  void clientsLogTheirConnections() throws Exception {
+    snapshot(joinAll(NONE).get(1));
+    assertThat(memory.events).contains("1 connected to 2", "3 connected to 1");
   }
 
   @Test

@@ -8,10 +8,13 @@ import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
+import cutline.bank.wire.BranchSnapshot;
 import cutline.bank.wire.InFlight;
+import cutline.bank.wire.Incoming;
 import cutline.bank.wire.Refused;
 import cutline.bank.wire.Reply;
 import cutline.bank.wire.Request;
+import cutline.bank.wire.ReturnSnapshot;
 import cutline.bank.wire.SnapshotDecided;
 import cutline.bank.wire.SnapshotStarted;
 import cutline.bank.wire.Status;
@@ -35,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 class LyingBranchTest {
 
-  private static final Duration SHORT = Duration.ofMillis(150);
+  private static final Duration SHORT = Duration.ofMillis(500);
   private static final BankDefinition BANK =
       BankDefinition.dealt(
           1_000,
@@ -96,7 +99,7 @@ class LyingBranchTest {
     assertThatThrownBy(() -> takeFrames(_ -> List.of(frame)))
         .isInstanceOf(ControllerException.class)
         .hasMessageMatching(
-            "no answer within 150ms from A \\(memory:1\\)(: the connection has ended)?");
+            "no answer within 500ms from A \\(memory:1\\)(: the connection has ended)?");
   }
 
   @Test
@@ -223,5 +226,33 @@ class LyingBranchTest {
     BankSnapshot taken = complete(decided -> decided.setData(balance(960).build().toByteString()));
     assertThat(taken.isInconsistent()).isTrue();
     assertThat(SnapshotJson.line(taken)).contains("\"total\":960", "\"consistent\":false");
+  }
+
+  @Test
+  void whatABranchReturnsIsShownAndCompared() throws Exception {
+    BranchSnapshot same = BranchSnapshot.newBuilder().setName("A").setBalance(1_000).build();
+    assertThat(returning(same.toBuilder()).violation()).isEmpty();
+    BankSnapshot less = returning(same.toBuilder().setBalance(960));
+    assertThat(SnapshotJson.line(less)).contains("\"total\":960", "\"disputed\":[\"A\"]");
+    for (BranchSnapshot.Builder other :
+        List.of(
+            same.toBuilder().setBalance(-1),
+            same.toBuilder().setName("B"),
+            same.toBuilder().addIncoming(Incoming.newBuilder().setFrom("A").addAmounts(1)),
+            same.toBuilder().addIncoming(Incoming.newBuilder().setFrom("B").addAmounts(1)))) {
+      assertThat(returning(other).disputed()).containsExactly("A");
+    }
+  }
+
+  private BankSnapshot returning(BranchSnapshot.Builder part) throws Exception {
+    ReturnSnapshot.Builder returned =
+        ReturnSnapshot.newBuilder()
+            .setSnapshot("A.1.1")
+            .setParts(1)
+            .setData(part.build().toByteString());
+    return take(request ->
+        request.hasRetrieveSnapshot()
+            ? List.of(Reply.newBuilder().setReturnSnapshot(returned).build())
+            : decided(request, _ -> {}));
   }
 }

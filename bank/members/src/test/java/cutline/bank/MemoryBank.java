@@ -1,15 +1,12 @@
 package cutline.bank;
 
 import cutline.bank.config.Member;
-import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
-import cutline.bank.domain.Transfer;
 import cutline.bank.wire.Inquiry;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.Status;
 import cutline.core.ChannelOrder;
-import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Store;
@@ -219,11 +216,6 @@ final class MemoryBank implements AutoCloseable {
     @Override
     public void startedInEpoch(long epoch) {
       events.add("%s started in epoch %d".formatted(name, epoch));
-    }
-
-    @Override
-    public void recorded(LocalSnapshot<BranchState, Transfer> part) {
-      events.add("%s recorded %s".formatted(name, part.id()));
     }
 
     @Override

@@ -83,7 +83,7 @@ public final class BranchCommand implements Callable<Integer> {
               + " --json).")
   private @Nullable String bank;
 
-  @Option(names = "--quiet", description = "Do not log transfers.")
+  @Option(names = "--quiet", description = "Do not log transfers or the steps of snapshots.")
   private boolean quiet;
 
   @Option(
@@ -172,7 +172,7 @@ public final class BranchCommand implements Callable<Integer> {
         new BranchHost(
             network,
             () -> storeChoice.executor(network.executor()),
-            new BranchHost.Options(bank, !quiet, ledger),
+            new BranchHost.Options(bank, quiet, ledger),
             lines::line,
             end::halted);
     for (HostedBranch branch : branches) {

@@ -96,7 +96,7 @@ public final class ClientCommand implements Callable<Integer> {
               + " the bank.")
   private boolean insecure;
 
-  @Option(names = "--quiet", description = "Do not log transfers or other clients' snapshots.")
+  @Option(names = "--quiet", description = "Do not log transfers or the steps of snapshots.")
   private boolean quiet;
 
   @Mixin private LogChoice logChoice = new LogChoice();

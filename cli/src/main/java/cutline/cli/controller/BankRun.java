@@ -140,6 +140,15 @@ public final class BankRun implements ControllerLog {
   }
 
   @Override
+  public void notRetrieved(BankSnapshot snapshot, List<String> branches) {
+    progress.close();
+    err.printf(
+        "Snapshot %s: no part was returned by %s, so the copy that %s collected is used%n",
+        snapshot.snapshot().id(), String.join(", ", branches), snapshot.snapshot().initiator());
+    err.flush();
+  }
+
+  @Override
   public void snapshot(BankSnapshot snapshot) {
     progress.close();
     tally.add(snapshot);

@@ -75,7 +75,7 @@ final class DemoText {
     dead.forEach((branch, time) ->
         waits.add("%s was dead for %d s".formatted(branch, Math.max(1, time.toSeconds()))));
     return List.of(
-        "Snapshot %s  total %s ✓ exact   (%s)"
+        "Snapshot %s  total $%s ✓ exact   (%s)"
             .formatted(
                 snapshot.snapshot().id(),
                 Figures.number(snapshot.total()),

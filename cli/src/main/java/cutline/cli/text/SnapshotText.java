@@ -4,15 +4,18 @@ import cutline.bank.SnapshotJson;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
+import cutline.core.Channel;
 import cutline.core.SnapshotResult;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 public final class SnapshotText {
 
-  private static final int LEFT = 38;
+  private static final int DETAILS_WIDTH = 56;
   private static final int MAX_AMOUNTS = 3;
 
   private SnapshotText() {}
@@ -28,30 +31,18 @@ public final class SnapshotText {
     }
     List<String> lines = new ArrayList<>();
     lines.add(
-        "Snapshot %s from %s   markers %d   %s"
+        "Snapshot %s from %s took %s and %,d markers"
             .formatted(
                 snapshot.id(),
                 snapshot.initiator(),
-                snapshot.markers(),
-                Figures.took(bankSnapshot.took())));
-    addBlock(
-        lines,
-        snapshot.states().entrySet().stream()
-            .map(state ->
-                "%s %s".formatted(state.getKey(), Figures.number(state.getValue().balance())))
-            .toList(),
-        "balances",
-        bankSnapshot.balanceTotal(),
-        "");
-    addBlock(
-        lines,
-        snapshot.channels().entrySet().stream()
-            .map(channel -> "%s %s".formatted(channel.getKey(), amounts(channel.getValue())))
-            .toList(),
-        "in flight",
-        bankSnapshot.inFlightTotal(),
-        "");
-    addBlock(lines, List.of(), "total", bankSnapshot.total(), "  " + verdict(bankSnapshot));
+                Figures.took(bankSnapshot.took()),
+                snapshot.markers()));
+    int width = dollars(bankSnapshot.total()).length();
+    lines.addAll(rows("balances", bankSnapshot.balanceTotal(), width, balances(snapshot.states())));
+    List<String> channels = new ArrayList<>();
+    snapshot.channels().forEach((channel, transfers) -> channels.add(inFlight(channel, transfers)));
+    lines.addAll(rows("in flight", bankSnapshot.inFlightTotal(), width, channels));
+    lines.addAll(rows("total", bankSnapshot.total(), width, List.of(verdict(bankSnapshot))));
     return lines;
   }
 
@@ -62,7 +53,7 @@ public final class SnapshotText {
     }
     List<String> lines = new ArrayList<>();
     lines.add(
-        "Snapshot %s from Client %s   %s"
+        "Snapshot %s from Client %s took %s"
             .formatted(snapshot.id(), snapshot.initiator(), Figures.took(bankSnapshot.took())));
     lines.add(
         snapshot.states().entrySet().stream()
@@ -96,25 +87,42 @@ public final class SnapshotText {
     return snapshot.violation().map(violation -> "✗ " + violation).orElse("✓ exact");
   }
 
-  public static void addBlock(
-      List<String> lines, List<String> items, String name, BigInteger sum, String verdict) {
-    StringBuilder line = new StringBuilder();
-    for (String item : items) {
-      if (!line.isEmpty() && line.length() + 3 + item.length() > LEFT) {
-        lines.add("  " + line);
-        line.setLength(0);
-      }
-      line.append(line.isEmpty() ? "" : "   ").append(item);
+  /** Returns a named sum, with its details in a column beside it. */
+  private static List<String> rows(String name, BigInteger sum, int width, List<String> details) {
+    String amount = dollars(sum);
+    String head = "  %-9s  %s%s".formatted(name, " ".repeat(width - amount.length()), amount);
+    List<String> rows = new ArrayList<>();
+    for (String detail : details) {
+      rows.add((rows.isEmpty() ? head : " ".repeat(head.length())) + "  " + detail);
     }
-    String padding = " ".repeat(Math.max(1, LEFT + 1 - line.length()));
-    lines.add("  %s%s%-9s %7s%s".formatted(line, padding, name, Figures.number(sum), verdict));
+    return rows.isEmpty() ? List.of(head) : rows;
   }
 
-  private static String amounts(List<Transfer> transfers) {
-    if (transfers.size() <= MAX_AMOUNTS) {
-      return String.join(
-          "+", transfers.stream().map(transfer -> Figures.number(transfer.amount())).toList());
+  private static List<String> balances(Map<String, BranchState> states) {
+    List<String> rows = new ArrayList<>();
+    states.forEach((name, state) -> {
+      String item = name + " has " + dollars(state.balance());
+      boolean fits = !rows.isEmpty() && (rows.getLast() + ", " + item).length() <= DETAILS_WIDTH;
+      rows.add(fits ? rows.removeLast() + ", " + item : item);
+    });
+    return rows;
+  }
+
+  private static String inFlight(Channel channel, List<Transfer> transfers) {
+    String sum =
+        "%s from %s to %s"
+            .formatted(dollars(BankSnapshot.sum(transfers)), channel.from(), channel.to());
+    if (transfers.size() == 1) {
+      return sum;
     }
-    return "%s in %d".formatted(Figures.number(BankSnapshot.sum(transfers)), transfers.size());
+    if (transfers.size() > MAX_AMOUNTS) {
+      return "%s (%,d payments)".formatted(sum, transfers.size());
+    }
+    List<String> amounts = transfers.stream().map(each -> dollars(each.amount())).toList();
+    return "%s (%d payments: %s)".formatted(sum, amounts.size(), String.join(", ", amounts));
+  }
+
+  private static String dollars(Number amount) {
+    return String.format(Locale.ROOT, "$%,d", amount);
   }
 }

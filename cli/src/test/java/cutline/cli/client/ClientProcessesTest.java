@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("long")
 class ClientProcessesTest {
 
   @TempDir private Path directory;
@@ -86,9 +85,7 @@ class ClientProcessesTest {
       }
       client.awaitErr("Client \\d sent \\$\\d+ dollar to Client \\d\\. Balance: \\$[\\d,]+");
       client.awaitErr("Client \\d received \\$\\d+ dollar from Client \\d\\. Balance: \\$[\\d,]+");
-      client.awaitErr(
-          "Client \\d took part in snapshot \\d\\.1\\.\\d+ from Client \\d: balance \\$[\\d,]+, .*on"
-              + " the fly.*");
+      client.awaitErr("◆ Snapshot .*: Client \\d finished its part: .*");
     }
     assertThat(withMoneyOnTheFly).isGreaterThan(75);
     for (Program client : clients) {
@@ -123,6 +120,7 @@ class ClientProcessesTest {
     clients.get(2).awaitErr("Client 1 is offline\\.");
   }
 
+  @Tag("long")
   @Test
   void clientsOfDifferentBanksRefuseEachOther() throws Exception {
     List<Integer> ports = FreePorts.some(3);
@@ -141,6 +139,7 @@ class ClientProcessesTest {
     assertThat(first.err()).filteredOn(line -> line.matches(".*" + why)).hasSize(1);
   }
 
+  @Tag("long")
   @ParameterizedTest
   @CsvSource({"INT, 130", "TERM, 143"})
   void aSignalStopsTheClient(String signal, int exitCode) throws Exception {
@@ -152,6 +151,7 @@ class ClientProcessesTest {
   }
 
   /** Simulates a pipe to {@code head -1}, which stops reading after the first line. */
+  @Tag("long")
   @Test
   void stopsWhenNobodyReadsTheResults() throws Exception {
     ClientBank.write(directory.resolve("config.json"), ClientBank.STILL);

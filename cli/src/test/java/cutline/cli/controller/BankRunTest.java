@@ -74,7 +74,7 @@ class BankRunTest {
   void printsResultsAndProgressToDifferentStreams() throws Exception {
     assertThat(exitCode(run(false))).isEqualTo(ExitCode.OK);
     assertThat(out()).first().asString().startsWith("Snapshot B");
-    assertThat(out()).last().asString().endsWith("total       2,000  ✓ exact");
+    assertThat(out()).last().asString().endsWith("total      $2,000  ✓ exact");
     assertThat(err()).hasSize(2);
     assertThat(err().getFirst()).isEqualTo("2 branches connected · $1,000 each");
     assertThat(err().getLast()).matches("2 snapshots: 2 exact, [012] with money in flight");

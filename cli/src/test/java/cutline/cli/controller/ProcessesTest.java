@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -87,6 +89,7 @@ class ProcessesTest {
     assertThat(controller.out().lines()).filteredOn(line -> line.endsWith("✓ exact")).hasSize(3);
     assertThat(a.err())
         .contains("A joined a bank with 2 branches and a total of $2,001. Balance: $1,001");
+    assertThat(controller.out()).containsPattern("from . to .");
     a.awaitErr("A sent \\$\\d+ to B. Balance: \\$[\\d,]+");
     a.awaitErr("A received \\$\\d+ from B. Balance: \\$[\\d,]+");
 
@@ -100,6 +103,19 @@ class ProcessesTest {
     assertThat(a.signal("TERM").exitCode()).isEqualTo(ExitCode.TERMINATED);
     assertThat(a.err().getLast()).matches("A stopped\\. Balance: \\$[\\d,]+");
     assertThat(a.out()).isEmpty();
+  }
+
+  /** Each loopback address stands for a machine. Only Linux has several by default. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void branchesAreFoundAtTheirAddresses() throws Exception {
+    Program a = start("branch", "A", "0", "--bind", "127.0.0.2", "--insecure", "--quiet");
+    Program b = start("branch", "B", "0", "--bind", "127.0.0.3", "--insecure");
+    String file = file("A 127.0.0.2 " + a.port(), "B 127.0.0.3 " + b.port());
+    Said controller = Said.by("controller", "2000", file, "--count", "1");
+    assertThat(controller.out()).as("%s", controller).endsWith("$2,000  ✓ exact\n");
+    b.awaitErr("◆ .* B finished its part.*");
+    assertThat(a.err()).as("with --quiet").noneMatch(line -> line.contains("◆"));
   }
 
   @Tag("long")
@@ -117,7 +133,7 @@ class ProcessesTest {
             "--every=5ms",
             "--delay=500ms",
             "--interval=300ms");
-    assertThat(first.out()).contains("→");
+    assertThat(first.out()).containsPattern("from . to .");
     String next = file(branch("A", "new"), branch("C", "new"));
     String from = "--from=" + first.out().split(" ", 3)[1];
     assertThat(Said.by("controller", "2001", next, archive, from).err()).contains("--heir B=A");
@@ -175,7 +191,7 @@ class ProcessesTest {
           Map.of("LC_ALL", "C", "JAVA_TOOL_OPTIONS", "-Duser.language=de -Duser.country=DE");
       Program controller =
           start(german, Program.command("controller", "2001", file(bank), "--interval", "10ms"));
-      controller.awaitOut(".* 2,001  ✓ exact");
+      controller.awaitOut(".* \\$2,001  ✓ exact");
       assertThat(controller.signal("INT").exitCode()).isEqualTo(ExitCode.INTERRUPTED);
       assertThat(controller.err())
           .contains("2 branches connected · $1,000 each, $1 more for the first")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class DemoTerminalTest {
 
-  private static final String EXACT = "total +4,000  ✓ exact$";
+  private static final String EXACT = "total +\\$4,000  ✓ exact$";
 
   @TempDir private Path directory;
 
@@ -67,7 +67,7 @@ class DemoTerminalTest {
       assertThat(tmux.styled().lines()).anyMatch(line -> line.contains("\u001b[32m✓ exact"));
       tmux.line("pshot").line("quit").awaitLine("^\\(exit 0\\)$");
       assertThat(tmux.screen())
-          .anyMatch(line -> line.startsWith("Snapshot B.1.1 from B   markers 2"))
+          .anyMatch(line -> line.startsWith("Snapshot B.1.1 from B took"))
           .contains(
               "Saved ./cutline-runs/7/: cut.svg events.ndjson (see ./cutline check)",
               "Reproduce: ./cutline demo --branches 2 --seed 7 --every 50ms --web off"

@@ -59,9 +59,9 @@ class DemoTextTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "1655 | Naive snapshot        balances 3,655     ✗ 345 missing (was in flight)",
-        "2012 | Naive snapshot        balances 4,012     ✗ 12 too many (counted twice)",
-        "2000 | Naive snapshot        balances 4,000     = 4,000, by luck: nothing was in flight",
+        "1655 | Naive snapshot        balances $3,655    ✗ $345 is missing",
+        "2012 | Naive snapshot        balances $4,012    ✗ $12 too much",
+        "2000 | Naive snapshot        balances $4,000    right, but only by luck",
       })
   void naiveSumExplainsTheDifference(long balanceOfB, String line) {
     List<String> lines =
@@ -70,7 +70,9 @@ class DemoTextTest {
             List.of("A", "B"),
             sorted(Map.of("A", 2_000L, "B", balanceOfB)),
             new TreeMap<>());
-    assertThat(lines).containsExactly(line, "  asked one after another, no markers");
+    assertThat(lines)
+        .containsExactly(
+            line, "  asked one after another, so moving money can be missed or counted twice");
     assertThat(lines).allMatch(each -> each.length() <= 80);
   }
 
@@ -83,7 +85,7 @@ class DemoTextTest {
                     sorted(Map.of("A", 2_000L)),
                     sorted(Map.of("C", "killed")))
                 .getFirst())
-        .isEqualTo("Naive snapshot        balances 2,000     ✗ no balance from B, C (killed)");
+        .isEqualTo("Naive snapshot        balances $2,000    ✗ no balance from B, C (killed)");
   }
 
   private static <T> SequencedMap<String, T> sorted(Map<String, T> map) {
@@ -103,7 +105,7 @@ class DemoTextTest {
   void aSnapshotThatHadToWaitNamesTheDeadBranch() {
     BankSnapshot exact = new Snapshots().balance("A", 4_000).complete(4_000);
     assertThat(DemoText.afterWait(exact, sorted(Map.of("C", Duration.ofMillis(6_400)))))
-        .containsExactly("Snapshot A.1.7  total 4,000 ✓ exact   (C was dead for 6 s)");
+        .containsExactly("Snapshot A.1.7  total $4,000 ✓ exact   (C was dead for 6 s)");
     assertThat(DemoText.afterWait(exact, sorted(Map.of()))).isEqualTo(SnapshotText.lines(exact));
     BankSnapshot wrong = new Snapshots().balance("A", 3_000).complete(4_000);
     assertThat(DemoText.afterWait(wrong, sorted(Map.of("C", Duration.ZERO))))
@@ -127,8 +129,8 @@ class DemoTextTest {
     Colors colors = Colors.of(Colors.When.always, Map.of(), false);
     assertThat(DemoText.colored("total 4,000  ✓ exact", colors))
         .isEqualTo("total 4,000  " + colors.good("✓ exact"));
-    assertThat(DemoText.colored("balances 3,655  ✗ 345 missing of $4,000", colors))
-        .isEqualTo("balances 3,655  " + colors.bad("✗ 345 missing of $4,000"));
+    assertThat(DemoText.colored("balances $3,655 ✗ 345 missing of $4,000", colors))
+        .isEqualTo("balances $3,655 " + colors.bad("✗ 345 missing of $4,000"));
     assertThat(DemoText.colored("A 3 $1 ✓ exact", Colors.NONE)).isEqualTo("A 3 $1 ✓ exact");
   }
 }

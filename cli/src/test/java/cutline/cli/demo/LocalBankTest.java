@@ -128,7 +128,8 @@ class LocalBankTest implements BankCommands.Listener {
                 .findFirst()
                 .orElseThrow();
     assertThat(SupervisorSocket.ask(socket, "restart b"))
-        .matches("B recovered from its journal: \\d+ transfers? resent, 0 lost\\. Balance now: .*");
+        .matches(
+            "B recovered from its journal, with \\d+ transfers? waiting for it\\. Balance now: .*");
     assertThat(SupervisorSocket.ask(socket, "restart B")).isEqualTo("no: B is running");
     assertThat(SupervisorSocket.ask(socket, "kill Z")).isEqualTo("no: No branch Z. Branches: A B");
     assertThat(SupervisorSocket.ask(socket, "pause"))

@@ -71,7 +71,7 @@ class SnapshotsRestoreTest {
     assertThat(said.out())
         .startsWith("Restored snapshot %s: balances $".formatted(id))
         .contains(" in flight is being delivered again.\nSnapshot B")
-        .endsWith("total       4,000  ✓ exact\n");
+        .endsWith("total      $4,000  ✓ exact\n");
   }
 
   private static void failed(Said said, int exitCode, String line) {

@@ -57,8 +57,9 @@ class ProgressTest {
         terminal.awaitLine("^\\(exit 0\\)$");
         List<String> history = terminal.history();
         assertThat(history).noneMatch(line -> line.contains("/6"));
-        assertThat(history.getFirst()).matches("Snapshot B0\\.1\\.\\d from B0   markers 6   .*");
-        assertThat(history).anyMatch(line -> line.endsWith("total       4,000  ✓ exact"));
+        assertThat(history.getFirst())
+            .matches("Snapshot B0\\.1\\.\\d from B0 took .* and 6 markers");
+        assertThat(history).anyMatch(line -> line.endsWith("total      $4,000  ✓ exact"));
 
         assertThat(piped.exitCode()).isZero();
         assertThat(piped.err()).isEmpty();

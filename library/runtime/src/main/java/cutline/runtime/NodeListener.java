@@ -1,7 +1,6 @@
 package cutline.runtime;
 
 import cutline.core.Effects;
-import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +25,6 @@ public interface NodeListener<S, M> {
 
   /** Called when a snapshot that this process initiated has ended, whether it succeeded or not. */
   default void decided(String request, Decided<S, M> decided) {}
-
-  /** Called when this process has finished its part of a snapshot, whoever initiated it. */
-  default void recorded(LocalSnapshot<S, M> part) {}
 
   /**
    * Called when a restore that this process coordinated has ended. After a successful restore, some

@@ -1,5 +1,6 @@
 package cutline.runtime;
 
+import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +54,11 @@ public sealed interface ProcessEvent<S, M> {
       implements ProcessEvent<S, M> {}
 
   /** The process has recorded all messages in flight on one incoming channel for a snapshot. */
-  record ChannelClosed<S, M>(String from, SnapshotId snapshot) implements ProcessEvent<S, M> {}
+  record ChannelClosed<S, M>(String from, SnapshotId snapshot, List<M> inFlight)
+      implements ProcessEvent<S, M> {}
 
   /** The process has closed all incoming channels, and has reported its part. */
-  record PartComplete<S, M>(SnapshotId snapshot) implements ProcessEvent<S, M> {}
+  record PartComplete<S, M>(LocalSnapshot<S, M> part) implements ProcessEvent<S, M> {}
 
   /** The process can't complete its part of a snapshot, or has learned that the snapshot failed. */
   record SnapshotFailed<S, M>(SnapshotId snapshot, String reason) implements ProcessEvent<S, M> {}

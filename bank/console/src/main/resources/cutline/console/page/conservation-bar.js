@@ -59,7 +59,7 @@ export class ConservationBar extends HTMLElement {
         this.#snapshot,
         latest.total,
         latest.expected,
-        latest.consistent === false ? null : tone ? `${sign} ${words}` : words,
+        latest.consistent === false && latest.total !== latest.expected ? null : tone ? `${sign} ${words}` : words,
         tone,
       );
     }

@@ -23,7 +23,7 @@ export function outcome(snapshot) {
   if ((snapshot.violations ?? []).length > 0 || snapshot.consistent === false) {
     return ["✗", "bad", "inconsistent"];
   }
-  return snapshot.consistent ? ["✓", "good", "exact"] : ["✓", "good", "complete"];
+  return snapshot.consistent ? ["✓", "good", "exact"] : ["●", "", "complete"];
 }
 
 /** The snapshot's result, or what it is waiting for, in one line. @param {Snapshot} snapshot */

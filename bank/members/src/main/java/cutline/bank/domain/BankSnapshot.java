@@ -6,19 +6,30 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * {@code expected} is the bank's total in dollars. {@code took} is the time from the snapshot's
- * initiation to its decision.
+ * initiation to its decision. {@code disputed} names the branches that returned a part that differs
+ * from the initiator's copy.
  */
 public record BankSnapshot(
     SnapshotResult<BranchState, Transfer> snapshot,
     long expected,
     Instant startedAt,
-    Duration took) {
+    Duration took,
+    List<String> disputed) {
+
+  public BankSnapshot(
+      SnapshotResult<BranchState, Transfer> snapshot,
+      long expected,
+      Instant startedAt,
+      Duration took) {
+    this(snapshot, expected, startedAt, took, List.of());
+  }
 
   public static BankSnapshot none(
       String initiator, SnapshotStatus status, String reason, long expected, Instant startedAt) {
@@ -50,6 +61,11 @@ public record BankSnapshot(
   }
 
   public Optional<String> violation() {
+    if (!disputed.isEmpty()) {
+      return Optional.of(
+          "what %s returned differs from the copy that %s collected"
+              .formatted(String.join(", ", disputed), snapshot.initiator()));
+    }
     BigInteger difference = total().subtract(BigInteger.valueOf(expected));
     return difference.signum() == 0
         ? Optional.empty()

@@ -28,7 +28,7 @@ public final class BranchHost {
    * {@code onlyBank} is the id of the only bank that the branches may join, or {@code null} for any
    * bank.
    */
-  public record Options(@Nullable String onlyBank, boolean logsTransfers, boolean keepsLedger) {}
+  public record Options(@Nullable String onlyBank, boolean quiet, boolean keepsLedger) {}
 
   private final Network network;
   private final Supplier<ScheduledExecutorService> newThread;
@@ -67,8 +67,8 @@ public final class BranchHost {
             Clock.systemUTC(),
             threads.get(acceptors.size() % threads.size()),
             new SecureRandom()::nextLong,
-            new BranchLog(branch.name, lines, banks, halted, branch.eventLog),
-            options.logsTransfers(),
+            new BranchLog(branch.name, lines, options.quiet(), banks, halted, branch.eventLog),
+            !options.quiet(),
             options.keepsLedger());
     Transport.Acceptor acceptor = branch.start(environment, options.onlyBank());
     inside.listen(branch.name, acceptor);

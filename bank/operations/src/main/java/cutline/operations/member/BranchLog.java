@@ -16,10 +16,11 @@ final class BranchLog extends MemberLog {
   BranchLog(
       String name,
       Consumer<String> lines,
+      boolean quiet,
       RunningBanks banks,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {
-    super(lines, halted, eventLog);
+    super(lines, quiet, halted, eventLog);
     this.name = name;
     this.banks = banks;
   }

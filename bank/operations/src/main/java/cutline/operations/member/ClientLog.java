@@ -1,14 +1,9 @@
 package cutline.operations.member;
 
-import cutline.bank.domain.BankSnapshot;
-import cutline.bank.domain.BranchState;
-import cutline.bank.domain.Transfer;
-import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.operations.log.LocalLogWriter;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Warning;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -20,7 +15,7 @@ public final class ClientLog extends MemberLog {
       "; compare the ids, ports and opening balances in their config.json";
 
   private final String id;
-  private final boolean quiet;
+
   private final Set<String> known = new HashSet<>();
 
   public ClientLog(
@@ -29,9 +24,13 @@ public final class ClientLog extends MemberLog {
       boolean quiet,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {
-    super(lines, halted, eventLog);
+    super(lines, quiet, halted, eventLog);
     this.id = id;
-    this.quiet = quiet;
+  }
+
+  @Override
+  String title(String member) {
+    return "Client " + member;
   }
 
   @Override
@@ -49,22 +48,6 @@ public final class ClientLog extends MemberLog {
       lines.accept(
           "Client %s received $%,d dollar from Client %s. Balance: $%,d"
               .formatted(id, amount, from, balance));
-    }
-  }
-
-  @Override
-  public void recorded(LocalSnapshot<BranchState, Transfer> part) {
-    if (!quiet && !part.id().initiator().equals(id)) {
-      lines.accept(
-          ("Client %1$s took part in snapshot %2$s from Client %3$s: balance $%4$,d,"
-                  + " $%5$,d on the fly to Client %1$s")
-              .formatted(
-                  id,
-                  part.id(),
-                  part.id().initiator(),
-                  part.state().balance(),
-                  BankSnapshot.sum(
-                      part.channels().values().stream().flatMap(Collection::stream).toList())));
     }
   }
 

@@ -4,6 +4,7 @@ import cutline.bank.BankDefinition;
 import cutline.bank.ProcessLog;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
+import cutline.core.SnapshotId;
 import cutline.operations.log.LocalLogWriter;
 import cutline.runtime.HaltCause;
 import cutline.runtime.ProcessObserver;
@@ -18,11 +19,18 @@ abstract class MemberLog implements ProcessLog {
 
   final Consumer<String> lines;
   final WarningLines warnings;
+  final boolean quiet;
   private final BiConsumer<HaltCause, String> halted;
   private final LocalLogWriter eventLog;
+  private @Nullable Narrator narrator;
 
-  MemberLog(Consumer<String> lines, BiConsumer<HaltCause, String> halted, LocalLogWriter eventLog) {
+  MemberLog(
+      Consumer<String> lines,
+      boolean quiet,
+      BiConsumer<HaltCause, String> halted,
+      LocalLogWriter eventLog) {
     this.lines = lines;
+    this.quiet = quiet;
     this.warnings = new WarningLines(lines, Ticker.system());
     this.halted = halted;
     this.eventLog = eventLog;
@@ -31,7 +39,31 @@ abstract class MemberLog implements ProcessLog {
   @Override
   public @Nullable ProcessObserver<BranchState, Transfer> observer(
       String member, BankDefinition bank) {
-    return eventLog.observer(member, bank);
+    ProcessObserver<BranchState, Transfer> file = eventLog.observer(member, bank);
+    if (quiet) {
+      return file;
+    }
+    Narrator terminal =
+        new Narrator(member, bank.members().size() - 1, this::title, lines, Ticker.system());
+    narrator = terminal;
+    return (number, event) -> {
+      terminal.tell(event);
+      if (file != null) {
+        file.event(number, event);
+      }
+    };
+  }
+
+  /** Returns what the log calls a member. */
+  String title(String member) {
+    return member;
+  }
+
+  @Override
+  public void retrieved(SnapshotId snapshot) {
+    if (narrator != null) {
+      narrator.retrieved(snapshot);
+    }
   }
 
   @Override

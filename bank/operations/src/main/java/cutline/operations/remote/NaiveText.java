@@ -22,14 +22,14 @@ public final class NaiveText {
     if (!silent.isEmpty()) {
       verdict = "✗ no balance from " + String.join(", ", silent);
     } else if (sum < expected) {
-      verdict = "✗ %,d missing (was in flight)".formatted(expected - sum);
+      verdict = "✗ $%,d is missing".formatted(expected - sum);
     } else if (sum > expected) {
-      verdict = "✗ %,d too many (counted twice)".formatted(sum - expected);
+      verdict = "✗ $%,d too much".formatted(sum - expected);
     } else {
-      verdict = "= %,d, by luck: nothing was in flight".formatted(expected);
+      verdict = "right, but only by luck";
     }
     return List.of(
-        "Naive snapshot        balances %,-9d %s".formatted(sum, verdict),
-        "  asked one after another, no markers");
+        "Naive snapshot        balances $%,-8d %s".formatted(sum, verdict),
+        "  asked one after another, so moving money can be missed or counted twice");
   }
 }

@@ -95,7 +95,7 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
     if (isAlive && !local.absent().containsKey(branch)) {
       throw new Refusal(branch + " is running");
     }
-    int resent = channelsTo(branch).stream().mapToInt(Peer::getUnacknowledgedTransfers).sum();
+    int waiting = channelsTo(branch).stream().mapToInt(Peer::getUnacknowledgedTransfers).sum();
     try {
       if (!isAlive) { // Otherwise, the branch is already starting.
         local.start(branch);
@@ -110,14 +110,14 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
     }
 
     List<String> disconnected = disconnected(status);
-    return "%s recovered from its journal: %,d transfer%s resent, %s. Balance now: $%,d"
+    return "%s recovered from its journal, with %,d transfer%s waiting for it%s. Balance now: $%,d"
         .formatted(
             branch,
-            resent,
-            resent == 1 ? "" : "s",
+            waiting,
+            waiting == 1 ? "" : "s",
             disconnected.isEmpty()
-                ? "0 lost"
-                : "not yet connected to " + String.join(", ", disconnected),
+                ? ""
+                : ", but isn't connected to %s yet".formatted(String.join(", ", disconnected)),
             status.getBalance());
   }
 
@@ -140,8 +140,8 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
   }
 
   /**
-   * Waits until a restarted branch has reconnected to all other running branches, because only then
-   * is it known which transfers have arrived. Returns {@code null} if the branch never answered.
+   * Waits until a restarted branch has reconnected to all other running branches. Returns {@code
+   * null} if the branch never answered.
    */
   private @Nullable Status awaitConnections(String branch) throws InterruptedException {
     long deadline = System.nanoTime() + RECONNECT_TIMEOUT.toNanos();

@@ -2,10 +2,6 @@ package cutline.operations.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.domain.BranchState;
-import cutline.bank.domain.Transfer;
-import cutline.core.LocalSnapshot;
-import cutline.core.SnapshotId;
 import cutline.operations.log.LocalLogWriter;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Warning;
@@ -13,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ClientLogTest {
@@ -23,18 +18,6 @@ class ClientLogTest {
   private final ClientLog log =
       new ClientLog("1", lines::add, false, halts::put, LocalLogWriter.NONE);
 
-  private void recorded(String initiator, long... fromThree) {
-    TreeMap<String, List<Transfer>> channels = new TreeMap<>();
-    channels.put("2", List.of());
-    List<Transfer> transfers = new ArrayList<>();
-    for (long amount : fromThree) {
-      transfers.add(new Transfer(amount));
-    }
-    channels.put("3", transfers);
-    log.recorded(
-        new LocalSnapshot<>(new SnapshotId(initiator, 1, 1), "1", new BranchState(972), channels));
-  }
-
   @Test
   void logsTransfers() {
     log.sent("3", 40, 1_960);
@@ -43,19 +26,6 @@ class ClientLogTest {
         .containsExactly(
             "Client 1 sent $40 dollar to Client 3. Balance: $1,960",
             "Client 1 received $1,200 dollar from Client 2. Balance: $3,160");
-  }
-
-  @Test
-  void logsOtherClientsSnapshots() {
-    recorded("2", 30, 10);
-    recorded("3");
-    recorded("1", 5);
-    assertThat(lines)
-        .containsExactly(
-            "Client 1 took part in snapshot 2.1.1 from Client 2: balance $972, $40 on the fly to"
-                + " Client 1",
-            "Client 1 took part in snapshot 3.1.1 from Client 3: balance $972, $0 on the fly to"
-                + " Client 1");
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -144,6 +145,11 @@ public final class Recorder<S, M> {
     unsaved
         .computeIfAbsent(id, unused -> SavedInFlight.newBuilder())
         .addMessages(SavedMessage.newBuilder().setFrom(arrival.from()).setMessage(arrival.bytes()));
+  }
+
+  /** Returns what has been recorded so far for an undecided snapshot. */
+  LocalSnapshot<S, M> recorded(SnapshotId id) {
+    return Objects.requireNonNull(parts.get(id)).local;
   }
 
   private Part<S, M> recording(SnapshotId id) {

@@ -166,17 +166,16 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
 
   @Override
   public void closeChannel(SnapshotId id, int from) {
-    events.reportAfterReceipt(new ProcessEvent.ChannelClosed<>(context.topology().name(from), id));
+    String sender = context.topology().name(from);
+    List<M> inFlight = recorder.recorded(id).channels().getOrDefault(sender, List.of());
+    events.reportAfterReceipt(new ProcessEvent.ChannelClosed<>(sender, id, inFlight));
   }
 
   @Override
   public void complete(SnapshotId id) {
     givesUpAt.remove(id);
     report(id, recorder.complete(id));
-    events.reportAfterReceipt(new ProcessEvent.PartComplete<>(id));
-    recorder
-        .find(id)
-        .ifPresent(part -> context.afterCommit(() -> context.listener().recorded(part)));
+    events.reportAfterReceipt(new ProcessEvent.PartComplete<>(recorder.recorded(id)));
   }
 
   @Override

@@ -103,12 +103,13 @@ class ObserverTest {
                 + " early={}], cause=null]",
             "MarkerSent[to=B, id=0.1, snapshot=B.1.1]",
             "MarkerSent[to=C, id=0.1, snapshot=B.1.1]",
-            "ChannelClosed[from=B, snapshot=B.1.1]",
+            "ChannelClosed[from=B, snapshot=B.1.1, inFlight=[]]",
             "Received[from=C, id=0.1, message=Coins[number=1, amount=5, padding=0],"
                 + " inFlight=[B.1.1]]",
             "MarkerReceived[from=C, id=0.2, snapshot=B.1.1]",
-            "ChannelClosed[from=C, snapshot=B.1.1]",
-            "PartComplete[snapshot=B.1.1]");
+            "ChannelClosed[from=C, snapshot=B.1.1, inFlight=[Coins[number=1, amount=5, padding=0]]]",
+            "PartComplete[part=%s]"
+                .formatted(a.access().part(new SnapshotId("B", 1, 1)).orElseThrow()));
     told.clear();
     b.says(decision(2, of), marker(3, new SnapshotId("B", 1, 2), 0));
     c.says(coins(3, 2, 5), coins(4, 3, 5));

@@ -116,6 +116,5 @@ class PeersTest {
     assertThat(a.access().openSnapshots()).containsExactly(new OpenSnapshot(id, 1, 0));
     c.says(marker(1, id, 0));
     assertThat(a.access().openSnapshots()).containsExactly(new OpenSnapshot(id, 2, 1));
-    assertThat(a.told.recorded).containsExactly(id);
   }
 }

@@ -1,6 +1,5 @@
 package cutline.runtime.node;
 
-import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.runtime.Decided;
@@ -24,7 +23,7 @@ final class Told implements NodeListener<State, Coins> {
   final List<String> failures = new ArrayList<>();
   final List<String> halts = new ArrayList<>();
   final List<String> connections = new ArrayList<>();
-  final List<SnapshotId> recorded = new ArrayList<>();
+
   final List<SnapshotId> restored = new ArrayList<>();
   final List<String> coordinators = new ArrayList<>();
   @Nullable ProcessObserver<State, Coins> observer;
@@ -52,11 +51,6 @@ final class Told implements NodeListener<State, Coins> {
   @Override
   public void decided(String request, Decided<State, Coins> decided) {
     decisions.add(new Decision(request, decided));
-  }
-
-  @Override
-  public void recorded(LocalSnapshot<State, Coins> part) {
-    recorded.add(part.id());
   }
 
   @Override

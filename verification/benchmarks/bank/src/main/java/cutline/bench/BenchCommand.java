@@ -58,7 +58,7 @@ public final class BenchCommand implements Callable<Integer> {
               PauseTimes::measure),
           new Benchmark(
               List.of("audit"),
-              "transfers lost to a snapshot or a halt, by the channels' delay",
+              "transfers prevented by a snapshot or a halt, by the channels' delay",
               HaltComparison::measure),
           new Benchmark(
               List.of("growth"),

@@ -45,7 +45,7 @@ final class Report {
   private Plot audit() {
     List<Integer> delays = HaltComparison.DELAYS;
     return new Plot(
-        "Transfers lost per audit, at " + figure("audit.100.transfers").text(),
+        "Transfers not made per audit, at " + figure("audit.100.transfers").text(),
         "delay of the channels (ms)",
         delays,
         false,
