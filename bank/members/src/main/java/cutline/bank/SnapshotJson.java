@@ -38,7 +38,6 @@ public record SnapshotJson(
     int markers,
     String startedAt,
     long durationMicros,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> disputed,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String bank) {
 
   public static final String SCHEMA = "cutline.snapshot/1";
@@ -92,7 +91,6 @@ public record SnapshotJson(
         snapshot.markers(),
         INSTANT.format(of.startedAt()),
         of.took().toNanos() / 1_000,
-        of.disputed().isEmpty() ? null : of.disputed(),
         bank);
   }
 

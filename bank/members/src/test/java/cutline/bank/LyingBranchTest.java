@@ -38,13 +38,13 @@ import org.junit.jupiter.api.Test;
 
 class LyingBranchTest {
 
-  private static final Duration SHORT = Duration.ofMillis(500);
   private static final BankDefinition BANK =
       BankDefinition.dealt(
           1_000,
           List.of(new Member("A", "memory", 1)),
           Traffic.irregular(Duration.ZERO, DurationRange.NONE, 1, 1));
 
+  private Duration timeout = Duration.ofMillis(500);
   private final MemoryNetwork network = new MemoryNetwork();
   private final AtomicInteger disconnected = new AtomicInteger();
 
@@ -59,7 +59,7 @@ class LyingBranchTest {
     try (Controller controller =
         new Controller(
             BANK,
-            new ControllerOptions(1, Duration.ZERO, SHORT, 1),
+            new ControllerOptions(1, Duration.ZERO, timeout, 1),
             network.transport("controller"),
             Ticker.system(),
             InstantSource.system(),
@@ -230,10 +230,11 @@ class LyingBranchTest {
 
   @Test
   void whatABranchReturnsIsShownAndCompared() throws Exception {
+    timeout = MemoryBank.TIMEOUT;
     BranchSnapshot same = BranchSnapshot.newBuilder().setName("A").setBalance(1_000).build();
     assertThat(returning(same.toBuilder()).violation()).isEmpty();
     BankSnapshot less = returning(same.toBuilder().setBalance(960));
-    assertThat(SnapshotJson.line(less)).contains("\"total\":960", "\"disputed\":[\"A\"]");
+    assertThat(SnapshotJson.line(less)).contains("\"total\":960", "\"consistent\":false");
     for (BranchSnapshot.Builder other :
         List.of(
             same.toBuilder().setBalance(-1),

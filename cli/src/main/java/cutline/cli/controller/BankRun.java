@@ -153,6 +153,9 @@ public final class BankRun implements ControllerLog {
     progress.close();
     tally.add(snapshot);
     told.accept(snapshot);
+    if (json && snapshot.isInconsistent()) {
+      err.printf("Snapshot %s: %s%n", snapshot.snapshot().id(), snapshot.violation().orElseThrow());
+    }
     out.println(SnapshotText.of(snapshot, json));
     if (out.checkError()) {
       // Stop taking snapshots, because their results can't be printed. The program reports the

@@ -96,6 +96,16 @@ class ClientProcessesTest {
   }
 
   @Test
+  void aDelayedPaymentIsCaughtInFlight() throws Exception {
+    Program first = three("\"interval\": \"1h\"").getFirst();
+    first.type("transfer 3 $40", "snapshot").awaitOut("Total: .*");
+    assertThat(first.out())
+        .contains(
+            "$40 is in flight to Client 3 and will arrive in 5s",
+            "$40 is being sent from Client 1 to Client 3");
+  }
+
+  @Test
   void printsResultsAndTheLogToDifferentStreams() throws Exception {
     List<Program> clients = three(ClientBank.STILL);
     RunningBanks banks = new RunningBanks(directory.resolve("running"));

@@ -88,7 +88,7 @@ class ClientTerminalTest {
         .allMatch(line ->
             line.matches(
                 "> ?.*|Client \\d .*|Client 1: .*|Snapshot .*|\\$\\d+ is being .*|Balances: .*"
-                    + "|Total: .*|Type .*"));
+                    + "|Total: .*|Type .*|◆ .*"));
     exitWaitsForASnapshotUntilControlC(client, clients.get(2));
   }
 

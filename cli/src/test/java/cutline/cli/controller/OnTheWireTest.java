@@ -21,6 +21,7 @@ import cutline.runtime.wire.Hello;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the bank's requirements against the traffic of three real branches and a controller. */
@@ -75,7 +77,13 @@ class OnTheWireTest {
 
   private Said control(int count) {
     return Said.by(
-        "controller", "3000", "" + file, "--count=" + count, "--interval=200ms", "--every=50ms");
+        "controller",
+        "3000",
+        "" + file,
+        "--count=" + count,
+        "--interval=200ms",
+        "--every=50ms",
+        "--timeout=1h");
   }
 
   @AfterAll
@@ -107,7 +115,12 @@ class OnTheWireTest {
 
   @Test
   void eachSnapshotStartsAtOneBranch() {
-    assertThat(where(each -> request(each).hasInitSnapshot()))
+    List<Seen> inits = where(each -> request(each).hasInitSnapshot());
+    for (int i = 1; i < inits.size(); i++) {
+      assertThat(Duration.ofNanos(inits.get(i).nanos() - decisions().get(i - 1).nanos()))
+          .isGreaterThanOrEqualTo(Duration.ofMillis(200));
+    }
+    assertThat(inits)
         .hasSize(SNAPSHOTS)
         .extracting(Seen::branch)
         .isEqualTo(decisions().stream().map(Seen::branch).toList());
@@ -192,6 +205,7 @@ class OnTheWireTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
+  @Timeout(60)
   void aBranchMayDieBetweenTheDecisionAndTheRetrieval() {
     tap.filter =
         each -> {

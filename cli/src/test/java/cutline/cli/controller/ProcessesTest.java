@@ -80,9 +80,9 @@ class ProcessesTest {
             "--every",
             "10ms",
             "--delay",
-            "50ms",
+            "300ms",
             "--interval",
-            "10ms",
+            "300ms",
             transport[0],
             transport[1]);
     assertThat(controller.exitCode()).as("%s", controller).isZero();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Wiretap implements AutoCloseable {
 
   /** A frame that was sent to or from {@code branch}, which accepted the connection. */
-  record Seen(int connection, String branch, boolean isToBranch, Frame frame) {}
+  record Seen(int connection, String branch, boolean isToBranch, Frame frame, long nanos) {}
 
   final Queue<Seen> seen = new ConcurrentLinkedQueue<>();
 
@@ -42,8 +42,10 @@ final class Wiretap implements AutoCloseable {
     Transport.Acceptor acceptor =
         caller -> {
           int number = connections.incrementAndGet();
-          Direction in = new Direction(frame -> new Seen(number, branch, true, frame));
-          Direction out = new Direction(frame -> new Seen(number, branch, false, frame));
+          Direction in =
+              new Direction(frame -> new Seen(number, branch, true, frame, System.nanoTime()));
+          Direction out =
+              new Direction(frame -> new Seen(number, branch, false, frame, System.nanoTime()));
           out.open(caller);
           network.dial(
               new InetSocketAddress(loopback, port),

@@ -297,6 +297,9 @@ public final class SnapshotTrack {
 
   @JsonProperty
   @Nullable Boolean consistent() {
+    if (decision != null && decision.isInconsistent()) {
+      return false;
+    }
     BigInteger total = total();
     Long expected = expected();
     return (total == null || expected == null) ? null : total.equals(BigInteger.valueOf(expected));

@@ -8,7 +8,9 @@ import cutline.trace.Verification;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -61,6 +63,13 @@ public final class WatchedLog {
   private final SnapshotHistory snapshots;
   private final Deque<Signal> signals = new ArrayDeque<>();
   private long lastSignal;
+
+  /**
+   * Inconsistent snapshots whose events haven't arrived yet, by id. The events alone may look
+   * right.
+   */
+  private final SequencedMap<String, BankSnapshot> inconsistent = new LinkedHashMap<>();
+
   private volatile CommandHandler commands = CommandHandler.NONE;
   private Listener listener = new Listener() {};
   private @Nullable EventLog unverified;
@@ -134,11 +143,21 @@ public final class WatchedLog {
       track.decision = decision;
       if (wasOpen) {
         publish(track);
+      } else if (decision.isInconsistent()) {
+        signal(new Signal("snapshot", track));
+      }
+    } else if (track == null && decision.isInconsistent()) {
+      inconsistent.put(String.valueOf(decision.snapshot().id()), decision);
+      if (inconsistent.size() > MAX_SIGNALS) {
+        inconsistent.pollFirstEntry();
       }
     }
   }
 
   private void publish(SnapshotTrack decided) {
+    if (decided.decision == null) {
+      decided.decision = inconsistent.remove(decided.id());
+    }
     listener.decided(decided);
     signal(new Signal("snapshot", decided));
   }

@@ -85,7 +85,7 @@ function figure(name, id) {
 /** @param {Figure} figure @param {number|null} sum @param {number|null} expected @param {string|null} instead what to say instead of a verdict @param {string} [tone] */
 function judge(figure, sum, expected, instead, tone = "") {
   const off = Number(sum) - Number(expected);
-  const verdict = off === 0 ? "✓ exact" : `✗ $${whole(Math.abs(off))} ${off < 0 ? "missing" : "too much"}`;
+  const verdict = off === 0 ? "right, by luck" : `✗ $${whole(Math.abs(off))} ${off < 0 ? "missing" : "too much"}`;
   const said = expected === null ? (instead ?? "") : instead;
   setText(figure.sum, sum === null ? "–" : dollars(sum));
   setText(figure.verdict, said ?? verdict);

@@ -172,13 +172,12 @@ class SpaceTimeScreen extends HTMLElement {
       setText(this.#verdict, `✗ ${wrong}`);
     } else if (chosen.total !== null) {
       const sum = `${dollars(chosen.balanceTotal)} recorded + ${dollars(chosen.inFlightTotal)} in flight = ${dollars(chosen.total)}`;
-      this.#verdict.classList.add(chosen.consistent ? "good" : "bad");
-      setText(
-        this.#verdict,
-        diagram.straight
-          ? `${chosen.consistent ? "✓" : "✗"} No message runs backwards, so the cut could have been a single moment. ${sum}`
-          : `${chosen.consistent ? "✓" : "✗"} ${sum}`,
-      );
+      const sign = chosen.consistent === null ? "" : chosen.consistent ? "✓ " : "✗ ";
+      if (sign) {
+        this.#verdict.classList.add(chosen.consistent ? "good" : "bad");
+      }
+      const why = diagram.straight ? "No message runs backwards, so the cut could have been a single moment. " : "";
+      setText(this.#verdict, sign + why + sum);
     } else {
       setText(this.#verdict, chosen.reason ?? `${chosen.id} is under way.`);
     }

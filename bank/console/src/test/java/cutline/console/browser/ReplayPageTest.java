@@ -121,7 +121,7 @@ class ReplayPageTest {
     try (Console other = Consoles.replay(new EventLog(header, log.events()))) {
       Page page = browser.page();
       page.navigate(other.launchLink() + "&t=350");
-      Browser.awaitText(page.locator("#snapshot + .verdict"), "● complete");
+      Browser.awaitText(page.locator("#snapshot + .verdict"), "complete");
       assertThat(page.locator("#total + .verdict").textContent()).isEmpty();
     }
   }

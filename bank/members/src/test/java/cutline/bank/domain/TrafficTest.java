@@ -7,8 +7,10 @@ import cutline.bank.domain.RecordingSender.Sent;
 import cutline.core.ChannelOrder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,10 +92,18 @@ class TrafficTest {
   }
 
   @Test
-  void everyOtherBranchGetsMoney() {
+  void amountsReceiversAndTimesAreRandom() {
     Branch branch = started(1_000_000);
-    act(branch, 200);
-    assertThat(sender.sent).extracting(Sent::to).contains("B", "C", "D");
+    Set<Long> intervals = new HashSet<>();
+    for (int i = 0; i < 200; i++) {
+      long now = branch.nextTick();
+      branch.tick(now, sender);
+      intervals.add(branch.nextTick() - now);
+    }
+    assertThat(intervals).hasSizeGreaterThan(150);
+    assertThat(sender.sent.stream().map(Sent::amount).distinct()).hasSizeGreaterThan(50);
+    assertThat(String.join("", sender.sent.stream().map(Sent::to).toList()))
+        .contains("BB", "BC", "BD", "CB", "CC", "CD", "DB", "DC", "DD");
   }
 
   @Test

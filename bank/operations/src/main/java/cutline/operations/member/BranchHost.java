@@ -35,6 +35,7 @@ public final class BranchHost {
   private final Options options;
   private final Consumer<String> lines;
   private final BiConsumer<HaltCause, String> halted;
+  private final StoryLimit stories;
   private final MemoryNetwork inside = new MemoryNetwork();
   private final RunningBanks banks = new RunningBanks();
   private final List<ScheduledExecutorService> threads = new ArrayList<>();
@@ -50,6 +51,7 @@ public final class BranchHost {
     this.newThread = newThread;
     this.options = options;
     this.lines = lines;
+    this.stories = new StoryLimit(lines, Ticker.system());
     this.halted = halted;
   }
 
@@ -67,7 +69,8 @@ public final class BranchHost {
             Clock.systemUTC(),
             threads.get(acceptors.size() % threads.size()),
             new SecureRandom()::nextLong,
-            new BranchLog(branch.name, lines, options.quiet(), banks, halted, branch.eventLog),
+            new BranchLog(
+                branch.name, lines, options.quiet(), stories, banks, halted, branch.eventLog),
             !options.quiet(),
             options.keepsLedger());
     Transport.Acceptor acceptor = branch.start(environment, options.onlyBank());

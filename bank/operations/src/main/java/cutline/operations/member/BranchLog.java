@@ -17,10 +17,11 @@ final class BranchLog extends MemberLog {
       String name,
       Consumer<String> lines,
       boolean quiet,
+      StoryLimit stories,
       RunningBanks banks,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {
-    super(lines, quiet, halted, eventLog);
+    super(lines, quiet, stories, halted, eventLog);
     this.name = name;
     this.banks = banks;
   }

@@ -3,6 +3,7 @@ package cutline.operations.member;
 import cutline.core.SnapshotId;
 import cutline.operations.log.LocalLogWriter;
 import cutline.runtime.HaltCause;
+import cutline.runtime.Ticker;
 import cutline.runtime.Warning;
 import java.util.HashSet;
 import java.util.Set;
@@ -24,7 +25,7 @@ public final class ClientLog extends MemberLog {
       boolean quiet,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {
-    super(lines, quiet, halted, eventLog);
+    super(lines, quiet, new StoryLimit(lines, Ticker.system()), halted, eventLog);
     this.id = id;
   }
 

@@ -22,15 +22,18 @@ abstract class MemberLog implements ProcessLog {
   final boolean quiet;
   private final BiConsumer<HaltCause, String> halted;
   private final LocalLogWriter eventLog;
+  private final StoryLimit stories;
   private @Nullable Narrator narrator;
 
   MemberLog(
       Consumer<String> lines,
       boolean quiet,
+      StoryLimit stories,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {
     this.lines = lines;
     this.quiet = quiet;
+    this.stories = stories;
     this.warnings = new WarningLines(lines, Ticker.system());
     this.halted = halted;
     this.eventLog = eventLog;
@@ -44,7 +47,7 @@ abstract class MemberLog implements ProcessLog {
       return file;
     }
     Narrator terminal =
-        new Narrator(member, bank.members().size() - 1, this::title, lines, Ticker.system());
+        new Narrator(member, bank.members().size() - 1, this::title, lines, stories);
     narrator = terminal;
     return (number, event) -> {
       terminal.tell(event);

@@ -7,13 +7,13 @@ import cutline.core.Limits;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.runtime.ProcessEvent;
-import cutline.runtime.Ticker;
 import cutline.runtime.Untrusted;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Narrator {
 
-  private static final long PERIOD = Duration.ofSeconds(1).toNanos();
-  private static final int MAX_SNAPSHOTS_PER_PERIOD = 5;
   private static final int MAX_CHANNELS = 8;
   private static final int MAX_PAYMENTS = 10;
   private static final int MAX_STORIES = 2 * Limits.DEFAULT.maxSnapshots();
@@ -34,10 +32,8 @@ final class Narrator {
   private final int peers;
   private final UnaryOperator<String> title;
   private final Consumer<String> lines;
-  private final Ticker ticker;
+  private final StoryLimit limit;
   private final SequencedMap<SnapshotId, Story> stories = new LinkedHashMap<>();
-  private long periodEnd = Long.MIN_VALUE;
-  private int inPeriod;
 
   /** The story whose markers are being sent, if any. They share one line. */
   private @Nullable Story sending;
@@ -48,12 +44,12 @@ final class Narrator {
       int peers,
       UnaryOperator<String> title,
       Consumer<String> lines,
-      Ticker ticker) {
+      StoryLimit limit) {
     this.member = member;
     this.peers = peers;
     this.title = title;
     this.lines = lines;
-    this.ticker = ticker;
+    this.limit = limit;
   }
 
   void tell(ProcessEvent<BranchState, Transfer> event) {
@@ -83,20 +79,7 @@ final class Narrator {
     if (stories.size() > MAX_STORIES) {
       stories.pollFirstEntry();
     }
-    return stories.computeIfAbsent(id, _ -> new Story(id, admitsAnother()));
-  }
-
-  private boolean admitsAnother() {
-    long now = ticker.nanos();
-    if (now >= periodEnd) {
-      periodEnd = now + PERIOD;
-      inPeriod = 0;
-    }
-    if (inPeriod == MAX_SNAPSHOTS_PER_PERIOD) {
-      lines.accept(
-          "◆ %s shows only %d snapshots per second".formatted(title.apply(member), inPeriod));
-    }
-    return ++inPeriod <= MAX_SNAPSHOTS_PER_PERIOD;
+    return stories.computeIfAbsent(id, _ -> new Story(id, limit.admitsAnother()));
   }
 
   /** The lines about one snapshot. */
@@ -104,7 +87,7 @@ final class Narrator {
     private final SnapshotId id;
     private final List<String> receivers = new ArrayList<>();
     private boolean isShown;
-    private int markers;
+    private final Set<String> markers = new HashSet<>();
     private int channels;
     private int payments;
 
@@ -121,9 +104,7 @@ final class Narrator {
             "learned of the snapshot from a payment that overtook %s's marker"
                 .formatted(title.apply(cause.from())));
       }
-      say(
-          "recorded its balance, $%,d, and started recording its incoming channels"
-              .formatted(state.balance()));
+      say("recorded its balance: $%,d".formatted(state.balance()));
     }
 
     void markerSent(String to) {
@@ -145,9 +126,10 @@ final class Narrator {
     }
 
     void markerReceived(String from) {
-      if (++markers <= MAX_CHANNELS) {
+      markers.add(from);
+      if (markers.size() <= MAX_CHANNELS) {
         say("received a marker from " + title.apply(from));
-      } else if (markers == MAX_CHANNELS + 1) {
+      } else if (markers.size() == MAX_CHANNELS + 1) {
         say("received more markers, which aren't shown");
       }
     }
@@ -155,8 +137,11 @@ final class Narrator {
     void caught(String from, Transfer transfer) {
       if (++payments <= MAX_PAYMENTS) {
         say(
-            "caught $%,d in flight: %s sent it before its marker"
-                .formatted(transfer.amount(), title.apply(from)));
+            "caught that $%,d in flight: %s sent it before its marker%s"
+                .formatted(
+                    transfer.amount(),
+                    title.apply(from),
+                    markers.contains(from) ? ", which overtook it" : ""));
       } else if (payments == MAX_PAYMENTS + 1) {
         say("caught more payments in flight, which aren't shown");
       }
@@ -166,9 +151,7 @@ final class Narrator {
       if (++channels <= MAX_CHANNELS) {
         String content =
             held.isEmpty() ? "was empty" : "held $%,d".formatted(BankSnapshot.sum(held));
-        say(
-            "stopped recording the channel from %s, which %s"
-                .formatted(title.apply(from), content));
+        say("recorded the channel from %s: it %s".formatted(title.apply(from), content));
       }
     }
 

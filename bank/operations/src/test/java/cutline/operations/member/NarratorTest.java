@@ -19,7 +19,8 @@ class NarratorTest {
   private long now;
 
   private Narrator narrator(int peers) {
-    return new Narrator("B", peers, name -> name, lines::add, () -> now);
+    return new Narrator(
+        "B", peers, name -> name, lines::add, new StoryLimit(lines::add, () -> now));
   }
 
   /** Plays a snapshot in which each channel but the initiator's holds one payment of $5. */
@@ -48,12 +49,12 @@ class NarratorTest {
         .map(line -> line.replace("◆ Snapshot A.1.1: B ", ""))
         .containsExactly(
             "received a marker from A",
-            "recorded its balance, $900, and started recording its incoming channels",
+            "recorded its balance: $900",
             "sent markers to A, C",
-            "stopped recording the channel from A, which was empty",
-            "caught $5 in flight: C sent it before its marker",
+            "recorded the channel from A: it was empty",
+            "caught that $5 in flight: C sent it before its marker",
             "received a marker from C",
-            "stopped recording the channel from C, which held $5",
+            "recorded the channel from C: it held $5",
             "finished its part: a balance of $900, and $5 in flight");
   }
 
@@ -70,6 +71,8 @@ class NarratorTest {
     for (int number = 1; number <= 2_000; number++, now += 1_000_000) {
       play(narrator, number, List.of("A", "C"));
     }
-    assertThat(lines).hasSize(2 * (5 * 8 + 1)).endsWith("◆ B shows only 5 snapshots per second");
+    assertThat(lines)
+        .hasSize(2 * (5 * 8 + 1))
+        .endsWith("◆ Only 5 parts of snapshots are shown per second");
   }
 }
