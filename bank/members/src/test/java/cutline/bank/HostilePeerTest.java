@@ -271,9 +271,9 @@ class HostilePeerTest {
     peer.send(transfer(2, 7));
     peer.awaitAcknowledged(2);
     Status status = branches.status("A");
-    assertThat(status.getBalance()).isEqualTo(507);
-    assertThat(status.getReceived()).isOne();
-    assertThat(status.getPeers(0).getMessagesSetAside()).isOne();
+    assertThat(status.getBalance()).isEqualTo(500);
+    assertThat(status.getReceived()).isZero();
+    assertThat(status.getPeers(0).getMessagesSetAside()).as("the $7 waits, too").isEqualTo(2);
   }
 
   static Stream<Arguments> impossibleTransfersAreSetAside() {

@@ -3,6 +3,7 @@ package cutline.simulation;
 import cutline.core.Effects;
 import cutline.core.SnapshotId;
 import cutline.runtime.Arrival;
+import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.node.NodeAccess;
 import java.util.List;
@@ -39,6 +40,11 @@ public interface Mutation {
     List<Arrival<TracedTransfer>> outboxOf(int sender);
 
     List<SnapshotId> undecided();
+
+    /** Returns whether a message is set aside on a FIFO channel from this process. */
+    boolean isBlocked(String from);
+
+    boolean hasFullChannel();
   }
 
   default Effects<Arrival<TracedTransfer>> effects(
@@ -59,7 +65,8 @@ public interface Mutation {
     return frames;
   }
 
-  default byte[] incomingFrame(Site site, int from, byte[] frame, boolean isDuplicate) {
+  default byte[] incomingFrame(Site site, int from, byte[] frame, boolean isDuplicate)
+      throws MalformedException {
     return frame;
   }
 

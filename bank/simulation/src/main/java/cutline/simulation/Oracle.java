@@ -24,12 +24,6 @@ final class Oracle {
   final long total;
   private final List<TracedTransfer> transfers;
 
-  /**
-   * Transfers whose delivery threw an exception. They are delivered again later, so they may be out
-   * of order.
-   */
-  final Set<TracedTransfer> setAside;
-
   private final List<TracedState> states;
   private final TracedState[] current;
   private final TracedState[] durable;
@@ -48,7 +42,7 @@ final class Oracle {
     this.topology = topology;
     this.total = openingBalances.stream().mapToLong(Long::longValue).sum();
     this.transfers = new ArrayList<>();
-    this.setAside = new HashSet<>();
+
     this.states = new ArrayList<>();
     this.complete = new ArrayList<>();
     this.toBeRestored = new HashSet<>();
@@ -65,7 +59,7 @@ final class Oracle {
     this.topology = other.topology;
     this.total = other.total;
     this.transfers = other.transfers;
-    this.setAside = other.setAside;
+
     this.states = other.states;
     this.complete = other.complete;
     this.toBeRestored = other.toBeRestored;
@@ -243,8 +237,7 @@ final class Oracle {
             name(receiver.process), say(transfer), name(sender.process));
       }
     }
-    sent.removeIf(setAside::contains);
-    arrived.removeIf(setAside::contains);
+
     if (isFifo(sender.process, receiver.process) && !arrived.equals(sent)) {
       throw Law.CHANNEL_COMPLETE.broken(
           "%s received the messages from %s out of order: %s",

@@ -86,10 +86,12 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   }
 
   /**
-   * A process may give up on a snapshot that is already decided, or if it is recording too many.
+   * A process may give up on a snapshot that is already decided, or if it would have to record too
+   * much.
    */
   private boolean mayFail(Warning warning) {
     return world.isDecided(warning.snapshot())
+        || world.isOverload(warning.sentence())
         || warning.sentence().endsWith(SimulatedClient.TOO_MANY);
   }
 

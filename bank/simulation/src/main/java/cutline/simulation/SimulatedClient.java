@@ -107,7 +107,9 @@ final class SimulatedClient {
       switch (access.initiate(request.name, request.timeout)) {
         case Initiation.Started started -> access.afterCommit(() -> started(request, started.id()));
         case Initiation.Busy busy -> {
-          if (access.openSnapshots().isEmpty() && access.restoring().isEmpty()) {
+          if (access.openSnapshots().isEmpty()
+              && access.restoring().isEmpty()
+              && !world.isOverload(busy.reason())) {
             throw Law.SNAPSHOT_ENDS.broken(
                 "%s refuses to start a snapshot, although none is running: %s",
                 process.name(), busy.reason());
@@ -170,7 +172,9 @@ final class SimulatedClient {
       }
       case ABORTED -> {
         String reason = String.valueOf(snapshot.reason());
-        if (!reason.startsWith(BY_RESTORE) && !reason.endsWith(TOO_MANY)) {
+        if (!reason.startsWith(BY_RESTORE)
+            && !reason.endsWith(TOO_MANY)
+            && !world.isOverload(reason)) {
           throw Law.NO_FALSE_ALARM.broken("snapshot %s was abandoned: %s", snapshot.id(), reason);
         }
       }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,7 +133,8 @@ final class SimulatedProcess implements Mutation.Site {
             () -> world.mutation.nonce(this, random.nextLong()),
             Limits.DEFAULT,
             () -> world.network.moneyDelay(process),
-            () -> largestDelay);
+            () -> largestDelay,
+            world.plan.limits(name));
     try {
       node =
           new Node<>(
@@ -301,16 +303,32 @@ final class SimulatedProcess implements Mutation.Site {
     pay(new Operation.Pay(world.agenda.now(), name, name, 1, Operation.Manner.NOTED));
   }
 
-  /**
-   * Restarts the process if its application threw an exception, because the process delivers the
-   * failed messages again only after a restart.
-   */
-  void restartIfItThrew() {
+  /** Has the failed messages delivered again, by a retry or by a restart. */
+  void recoverIfItThrew() {
     TracedBranch current = branch;
-    if (current != null && current.hasThrown) {
+    if (current == null || !current.hasThrown) {
+      return;
+    }
+    if (random.nextBoolean()) {
+      post(own -> own.setAside().forEach(message -> own.retry(message.id())));
+    } else {
       down = 1;
       die(Operation.CrashPoint.BETWEEN_STEPS);
     }
+  }
+
+  @Override
+  public boolean isBlocked(String from) {
+    return oracle.isFifo(oracle.topology.index(from), process)
+        && access().setAside().stream().anyMatch(message -> message.from().equals(from));
+  }
+
+  @Override
+  public boolean hasFullChannel() {
+    int limit = world.plan.limits(name).backlog();
+    return access != null
+        && IntStream.of(world.plan.topology().outgoing(process))
+            .anyMatch(to -> access().unacknowledged(oracle.name(to)) >= limit);
   }
 
   @Override

@@ -102,6 +102,12 @@ public final class SimulatedWorld {
     return agenda.now() > plan.end() + nanos;
   }
 
+  /** Returns whether a snapshot failed because it reached a limit of a tiny channel. */
+  boolean isOverload(String reason) {
+    return plan.operations().stream().anyMatch(Operation.Window.class::isInstance)
+        && (reason.contains(" is blocked with ") || reason.contains(" has a backlog of "));
+  }
+
   void decided(@Nullable SnapshotId id) {
     decided.add(id);
   }
@@ -202,6 +208,7 @@ public final class SimulatedWorld {
       }
       case Operation.Absence absence -> leave(absence, process);
       case Operation.Copy made -> copy = new OldCopy(this, process, made.keepsOriginal());
+      case Operation.Window _ -> {}
       case Operation.Join _ -> process.startUnlessUp();
     }
   }
@@ -231,7 +238,7 @@ public final class SimulatedWorld {
       process.disarm();
       process.reactsAsUsual();
       process.setClockRate(1);
-      process.restartIfItThrew();
+      process.recoverIfItThrew();
       process.startUnlessUp();
     }
   }

@@ -124,24 +124,26 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
     branch.deliver(from, message.transfer(), new TracedSender(sender, Operation.Manner.PLAIN));
     oracle.requireBalance(process, branch.balance());
     if (message.manner() == Operation.Manner.ANSWERED) {
-      answer(message, sender);
+      answer(message, (message.amount() + 1) / 2, Operation.Manner.PLAIN, sender);
+    } else if (message.manner() == Operation.Manner.SPLIT && message.amount() > 1) {
+      answer(message, message.amount() / 2, Operation.Manner.SPLIT, sender);
+      answer(message, (message.amount() + 1) / 2, Operation.Manner.SPLIT, sender);
     } else if (message.manner() == Operation.Manner.DELIVERY_THROWS && !oracle.areFailuresOver) {
-      oracle.setAside.add(message);
+
       fail(before);
     }
   }
 
-  /**
-   * Sends half of the money back, or to a different process if there is no channel to the sender.
-   */
-  private void answer(TracedTransfer message, Sender<TracedTransfer> sender) {
+  /** Sends money back, or to a different process if there is no channel to the sender. */
+  private void answer(
+      TracedTransfer message, long amount, Operation.Manner manner, Sender<TracedTransfer> sender) {
     int to =
         oracle.topology.connects(process, message.from())
             ? message.from()
             : oracle.topology.outgoing(process)[0];
-    long amount = (message.amount() + 1) / 2;
+
     branch
-        .transfer(oracle.name(to), amount, new TracedSender(sender, Operation.Manner.PLAIN))
+        .transfer(oracle.name(to), amount, new TracedSender(sender, manner))
         .ifPresent(refusal -> {
           throw Law.CALL_WHOLE.broken(
               "%s accepted %s, but could not answer it: %s",

@@ -59,6 +59,10 @@ class PlantedBugsTest {
     SENTENCES.put(
         Bug.FIFO_BROKEN,
         reordered + "|" + inSnapshot + "the messages from [A-E] to [A-E] are duplicated or out .*");
+    SENTENCES.put(Bug.SET_ASIDE_OVERTAKEN, reordered);
+    SENTENCES.put(
+        Bug.FULL_CHANNEL_STOPS_RECEIVING,
+        ".* the world was still busy .*|.* although nothing went wrong .*|.* never received .*");
     SENTENCES.put(Bug.RECORDING_STARTS_LATE, missing);
     SENTENCES.put(Bug.STATE_RECORDED_LATE, twice + "|" + missing);
     SENTENCES.put(
@@ -110,6 +114,7 @@ class PlantedBugsTest {
     return switch (bug) {
       case FIFO_BROKEN, MARKER_OVERTAKES_MONEY, ABORT_FORGOTTEN ->
           Fault.parse("delay,slow,clock,concurrent,abort");
+      case FULL_CHANNEL_STOPS_RECEIVING -> Fault.parse("backlog");
       default -> Fault.parse("all");
     };
   }

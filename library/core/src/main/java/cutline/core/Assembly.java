@@ -56,9 +56,18 @@ public final class Assembly<S, M> {
     reports.put(process, report);
     return switch (report) {
       case FailedReport<S, M> failed -> abort(failed.reason());
-      case LocalSnapshot<S, M> unused ->
-          missing.isEmpty() ? decide(SnapshotStatus.COMPLETE, null) : null;
+      case LocalSnapshot<S, M> unused -> missing.isEmpty() ? conclude() : null;
     };
+  }
+
+  /** An earlier report may have failed if a restarted initiator could no longer decode it. */
+  private SnapshotResult<S, M> conclude() {
+    for (Report<S, M> report : reports.values()) {
+      if (report instanceof FailedReport<S, M> failed) {
+        return abort(failed.reason());
+      }
+    }
+    return decide(SnapshotStatus.COMPLETE, null);
   }
 
   /**

@@ -148,4 +148,14 @@ class AssemblyTest {
       SnapshotStatus status, @Nullable String reason) {
     return new SnapshotResult<>(ID, "A", status, reason, new TreeMap<>(), new TreeMap<>(), 0);
   }
+
+  @Test
+  void aFailedReportIsNotForgotten() {
+    SnapshotId id = new SnapshotId("A", 1, 1);
+    Assembly<Integer, String> two = new Assembly<>(id, List.of("A", "B"));
+    two.report(new FailedReport<>(id, "B", "unreadable"));
+    assertThat(two.report(new LocalSnapshot<>(id, "A", 1, new TreeMap<>())))
+        .extracting(SnapshotResult::reason)
+        .isEqualTo("unreadable");
+  }
 }

@@ -23,7 +23,20 @@ public record NodeConfig(
     LongSupplier random,
     Limits limits,
     LongSupplier messageDelay,
-    Supplier<Duration> largestDelay) {
+    Supplier<Duration> largestDelay,
+    ChannelLimits channels) {
+
+  /** Creates a configuration with the default limits for channels. */
+  public NodeConfig(
+      String system,
+      String name,
+      Topology topology,
+      LongSupplier random,
+      Limits limits,
+      LongSupplier messageDelay,
+      Supplier<Duration> largestDelay) {
+    this(system, name, topology, random, limits, messageDelay, largestDelay, ChannelLimits.DEFAULT);
+  }
 
   /** Returns a configuration with the default limits, secure random numbers, and no delays. */
   public static NodeConfig of(String system, String name, Topology topology) {

@@ -40,6 +40,14 @@ public interface NodeListener<S, M> {
   /** Called after this process and its application have been restored to a snapshot. */
   default void restored(SnapshotId snapshot) {}
 
+  /**
+   * Called for each peer after each commit.
+   *
+   * @param backlog how many messages the peer hasn't acknowledged
+   * @param isBlocked whether a message from the peer is set aside
+   */
+  default void measured(String peer, long backlog, boolean isBlocked) {}
+
   /** Called when the handshake with a peer has succeeded. */
   default void connected(String peer) {}
 

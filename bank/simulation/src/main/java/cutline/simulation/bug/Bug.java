@@ -39,7 +39,11 @@ public enum Bug {
   /** Acknowledged messages are never deleted from the store. */
   OUTBOX_NEVER_TRUNCATED,
   /** Messages that a restore put back in flight are delivered again at every restart. */
-  REPLAY_NOT_FORGOTTEN;
+  REPLAY_NOT_FORGOTTEN,
+  /** A process accepts no messages while one of its own channels is full, so cycles deadlock. */
+  FULL_CHANNEL_STOPS_RECEIVING,
+  /** Later messages overtake a message that is set aside. */
+  SET_ASIDE_OVERTAKEN;
 
   public static Bug parse(String name) {
     return Names.find(Bug.class, "a bug", name);
@@ -55,7 +59,8 @@ public enum Bug {
    * can.
    */
   public Optional<String> cannotShowOn(Channels channels) {
-    return (this == MARKER_OVERTAKES_MONEY || this == FIFO_BROKEN) && channels == Channels.NON_FIFO
+    return (this == MARKER_OVERTAKES_MONEY || this == FIFO_BROKEN || this == SET_ASIDE_OVERTAKEN)
+            && channels == Channels.NON_FIFO
         ? Optional.of(this + " has no effect on non-FIFO channels, which guarantee no order")
         : Optional.empty();
   }

@@ -5,6 +5,7 @@ import com.google.protobuf.UnknownFieldSet;
 import cutline.core.Effects;
 import cutline.core.SnapshotId;
 import cutline.runtime.Arrival;
+import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -13,10 +14,12 @@ import cutline.runtime.wire.RestoreAbort;
 import cutline.simulation.ForwardingEffects;
 import cutline.simulation.Mutation;
 import cutline.simulation.TracedTransfer;
+import cutline.simulation.plan.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 final class PlantedBug implements Mutation {
@@ -34,9 +37,26 @@ final class PlantedBug implements Mutation {
   public Effects<Arrival<TracedTransfer>> effects(
       Site site, Effects<Arrival<TracedTransfer>> real) {
     effects.put(site.process(), real);
-    return bug == Bug.OUTBOX_COUNTED
-        ? outboxCounted(site, real)
-        : EffectsBugs.plant(bug, real, site::undecided);
+    return switch (bug) {
+      case OUTBOX_COUNTED -> outboxCounted(site, real);
+      case SET_ASIDE_OVERTAKEN -> overtaking(site, real);
+      default -> EffectsBugs.plant(bug, real, site::undecided);
+    };
+  }
+
+  private static Effects<Arrival<TracedTransfer>> overtaking(
+      Site site, Effects<Arrival<TracedTransfer>> real) {
+    return new ForwardingEffects<>(real) {
+      @Override
+      public void deliver(int from, Arrival<TracedTransfer> arrival) {
+        TracedTransfer message = Objects.requireNonNull(arrival.message());
+        if (site.isBlocked(arrival.from()) && message.manner() == Operation.Manner.PLAIN) {
+          site.deliver(from, arrival.bytes().toByteArray());
+        } else {
+          real.deliver(from, arrival);
+        }
+      }
+    };
   }
 
   private static Effects<Arrival<TracedTransfer>> outboxCounted(
@@ -140,7 +160,8 @@ final class PlantedBug implements Mutation {
   }
 
   @Override
-  public byte[] incomingFrame(Site site, int from, byte[] frame, boolean isDuplicate) {
+  public byte[] incomingFrame(Site site, int from, byte[] frame, boolean isDuplicate)
+      throws MalformedException {
     Entry entry = entry(frame);
     switch (bug) {
       case DUPLICATE_MARKER_RECORDS_AGAIN -> {
@@ -149,6 +170,11 @@ final class PlantedBug implements Mutation {
           SnapshotId id =
               new SnapshotId(wired.getInitiator(), wired.getIncarnation(), wired.getNumber());
           site.post(_ -> recordAgain(site, id));
+        }
+      }
+      case FULL_CHANNEL_STOPS_RECEIVING -> {
+        if (entry.hasMessage() && site.hasFullChannel()) {
+          throw new MalformedException("a channel has no room for an answer");
         }
       }
       case NO_DEDUPLICATION -> {

@@ -36,7 +36,9 @@ public enum Fault {
   /** A process is down while another process takes hundreds of snapshots. */
   ABSENCE,
   /** An old copy of a process's directory is started, perhaps while the original is running. */
-  COPY;
+  COPY,
+  /** Payments multiply as they go around a cycle of tiny channels, and some deliveries fail. */
+  BACKLOG;
 
   public static Set<Fault> parse(String text) {
     Set<Fault> chosen = EnumSet.noneOf(Fault.class);

@@ -34,7 +34,9 @@ public sealed interface Operation {
     /** The sender's codec throws an exception, so the payment is not made. */
     CODEC_THROWS,
     /** The message is too large, so the payment is not made. */
-    TOO_LARGE
+    TOO_LARGE,
+    /** The receiver splits the money into two such payments, until each has $1. */
+    SPLIT
   }
 
   /** A payment, which is skipped if the sender's balance is too low. */
@@ -129,6 +131,13 @@ public sealed interface Operation {
    * last copy.
    */
   record Copy(@Millis long at, String process, boolean keepsOriginal) implements Operation {}
+
+  /** For the whole run, a process keeps only this many entries of each channel in memory. */
+  record Window(@Millis long at, String process, int entries) implements Operation {
+    public Window {
+      require(entries, 1, 1_000, "the window");
+    }
+  }
 
   record Join(@Millis long at, String process) implements Operation {}
 

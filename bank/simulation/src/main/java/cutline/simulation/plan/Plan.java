@@ -1,6 +1,7 @@
 package cutline.simulation.plan;
 
 import cutline.core.Topology;
+import cutline.runtime.ChannelLimits;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.SortedMap;
@@ -74,6 +75,16 @@ public record Plan(
     if (!holds) {
       throw new IllegalArgumentException(message);
     }
+  }
+
+  /** Returns the limits of a process's channels, which an {@link Operation.Window} makes tiny. */
+  public ChannelLimits limits(String process) {
+    for (Operation operation : operations) {
+      if (operation instanceof Operation.Window window && window.process().equals(process)) {
+        return new ChannelLimits(window.entries(), 4 * window.entries(), 2 * window.entries());
+      }
+    }
+    return ChannelLimits.DEFAULT;
   }
 
   public SortedMap<String, Long> opening() {

@@ -6,6 +6,7 @@ import cutline.core.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -36,6 +37,9 @@ public final class Planner {
    * snapshot needs one marker and one decision, so this many snapshots exceed the limit.
    */
   private static final int MISSED_SNAPSHOTS = 600;
+
+  private static final List<Operation.Manner> SINGLE_PAYMENTS =
+      List.copyOf(EnumSet.complementOf(EnumSet.of(Operation.Manner.SPLIT)));
 
   private final SplittableRandom random;
   private final Set<Fault> faults;
@@ -68,12 +72,13 @@ public final class Planner {
     planAbsence();
     planCopy();
     Weather weather = weather();
-    operations.removeIf(operation -> operation.at() >= end);
-    operations.sort(Comparator.comparingLong(Operation::at));
     List<Long> opening = new ArrayList<>();
     for (int process = 0; process < size; process++) {
       opening.add(random.nextInt(8) == 0 ? 0 : 1 + random.nextLong(2 * AVERAGE_BALANCE));
     }
+    planBacklog();
+    operations.removeIf(operation -> operation.at() >= end);
+    operations.sort(Comparator.comparingLong(Operation::at));
     return new Plan(seed, topology, opening, weather, operations, end);
   }
 
@@ -153,9 +158,7 @@ public final class Planner {
               : anyOf(snapshots).at() + random.nextLong(-MILLISECOND / 2, MILLISECOND);
       int to = receivers[random.nextInt(receivers.length)];
       Operation.Manner manner =
-          isPlain || random.nextInt(4) > 0
-              ? Operation.Manner.PLAIN
-              : anyOf(List.of(Operation.Manner.values()));
+          isPlain || random.nextInt(4) > 0 ? Operation.Manner.PLAIN : anyOf(SINGLE_PAYMENTS);
       operations.add(
           new Operation.Pay(
               Math.max(0, at), name(from), name(to), 1 + random.nextLong(MAX_AMOUNT), manner));
@@ -290,6 +293,26 @@ public final class Planner {
               anyName(),
               random.nextInt(3),
               random.nextInt(4) == 0 ? 30 * MILLISECOND : 10_000 * MILLISECOND));
+    }
+  }
+
+  private void planBacklog() {
+    // Markers are acknowledged late, so hundreds of them would take minutes to pass a tiny window.
+    boolean hasAbsence = operations.stream().anyMatch(Operation.Absence.class::isInstance);
+    if (hasAbsence || !isChosen(Fault.BACKLOG) || random.nextBoolean()) {
+      return;
+    }
+    long at = Math.max(0, anyBusyTime() - random.nextLong(3 * MILLISECOND));
+    for (int process = 0; process < size; process++) {
+      String from = name(process);
+      String to = name(topology.outgoing(process)[0]);
+      operations.add(new Operation.Window(0, from, 1 + random.nextInt(3)));
+      operations.add(
+          new Operation.Pay(at, from, to, 4 + random.nextInt(20), Operation.Manner.SPLIT));
+      if (random.nextInt(4) == 0) {
+        operations.add(
+            new Operation.Pay(anyBusyTime(), from, to, 1, Operation.Manner.DELIVERY_THROWS));
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 public sealed interface Mail {
 
@@ -16,7 +17,10 @@ public sealed interface Mail {
 
   record Refused(Session session, Refusal refusal) implements Mail {}
 
-  record Arrived(Session session, List<Numbered> entries, Cursor acknowledged) implements Mail {}
+  /** {@code stopReason} is from the last acknowledgement; {@code null} if none has arrived. */
+  record Arrived(
+      Session session, List<Numbered> entries, Cursor acknowledged, @Nullable String stopReason)
+      implements Mail {}
 
   record Numbered(Entry entry, long digest, int bytes) {}
 

@@ -2,7 +2,7 @@ package cutline.runtime.channel;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
@@ -12,10 +12,13 @@ import java.util.concurrent.LinkedBlockingQueue;
  */
 public final class Mailbox {
 
-  /** How many entries a process handles in one step. A higher number would delay the commit. */
+  /**
+   * How many events, and how many entries, a process handles in one step. A higher number would
+   * delay the commit.
+   */
   public static final int BATCH = 256;
 
-  private final Queue<Mail> mail = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Mail> mail = new LinkedBlockingQueue<>();
   private volatile Runnable onPost = () -> {};
   private volatile boolean closed;
 
@@ -44,23 +47,10 @@ public final class Mailbox {
     return mail.isEmpty();
   }
 
-  /**
-   * Removes and returns the next events. They may contain slightly more than {@link #BATCH}
-   * entries, because an event is never split.
-   */
+  /** Removes and returns up to {@link #BATCH} events. */
   public List<Mail> drain() {
     List<Mail> batch = new ArrayList<>();
-    for (int size = 0; size < BATCH; size += size(batch.getLast())) {
-      Mail next = mail.poll();
-      if (next == null) {
-        break;
-      }
-      batch.add(next);
-    }
+    mail.drainTo(batch, BATCH);
     return batch;
-  }
-
-  private static int size(Mail item) {
-    return item instanceof Mail.Arrived arrived ? Math.max(1, arrived.entries().size()) : 1;
   }
 }

@@ -1,14 +1,13 @@
 package cutline.runtime.channel;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import cutline.core.ChannelOrder;
+import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
-import cutline.runtime.saved.SavedEntries;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -18,11 +17,15 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The sending end of a channel: a numbered, durable log. An entry stays in the log until the
  * receiver has acknowledged it. On every new connection, all entries that the receiver lacks are
  * sent again.
+ *
+ * <p>Only the oldest entries are in memory. The others are read from the store as acknowledgements
+ * make room.
  *
  * <p>On a FIFO channel, a delayed message also delays everything after it, so a marker never
  * overtakes a message.
@@ -42,72 +45,71 @@ public final class Outbox {
     }
   }
 
-  /** If this many messages are unacknowledged, the application can send only replies. */
-  public static final int MAX_MESSAGES = 65_536;
+  /** With this many unacknowledged bytes of messages, the application can send only replies. */
+  private static final long MAX_BACKLOG_BYTES = 64 * 1024 * 1024;
 
-  static final long MAX_MESSAGE_BYTES = 64 * 1024 * 1024;
+  private static final long MAX_HELD_BYTES = 16 * 1024 * 1024;
 
   /** How many entries may be sent before the first of them is acknowledged. */
   public static final int WINDOW = Cursor.SPAN;
 
-  static final int WINDOW_BYTES = 16 * 1024 * 1024;
-
-  @SuppressWarnings("ArrayRecordComponent") // Safe because these records are never compared.
-  private record Held(long number, byte[] frame, long due, Kind kind) {
-    int messages() {
-      return kind == Kind.MESSAGE ? 1 : 0;
-    }
-  }
+  static final int WINDOW_BYTES = 4 * 1024 * 1024;
 
   private static final class Amount {
-    private int count;
+    private long count;
     private long bytes;
   }
 
-  /** The first and the last number of the entries that one commit stored under the same key. */
-  private record Chunk(long first, long last) {}
+  private record Range(long first, long last) {}
 
-  private static final Comparator<Held> FIRST_DUE =
-      Comparator.comparingLong(Held::due).thenComparingLong(Held::number);
+  private static final Comparator<Outgoing> FIRST_DUE =
+      Comparator.comparingLong(Outgoing::due).thenComparingLong(Outgoing::number);
 
-  private final String key;
+  private final Chunks chunks;
+  private final ChannelLimits limits;
   private final boolean isFifo;
 
-  // Invariant: acknowledged ≤ transmitted ≤ committed ≤ last.
+  // Invariant: acknowledged ≤ transmitted ≤ loaded ≤ committed ≤ last.
   private Cursor acknowledged = new Cursor(0);
   private Cursor transmitted = new Cursor(0);
+  private long loaded;
   private long committed;
   private long last;
 
-  private final Deque<Held> held = new ArrayDeque<>();
+  /** The entries after {@link #committed}. */
+  private List<Outgoing> fresh = new ArrayList<>();
 
-  // Each entry that hasn't been sent on the current connection is in exactly one of the next four
-  // queues.
+  /** The entries after {@link #acknowledged}, up to {@link #loaded}. */
+  private final Deque<Outgoing> held = new ArrayDeque<>();
 
-  /** Entries that aren't durable yet. */
-  private final Deque<Held> fresh = new ArrayDeque<>();
+  private long heldBytes;
+
+  // Each held entry that hasn't been sent on the current connection is in exactly one of the next
+  // three queues.
 
   /** Durable entries that must wait until earlier ones are acknowledged; see {@link #WINDOW}. */
-  private final Queue<Held> beyond = new ArrayDeque<>();
+  private final Queue<Outgoing> beyond = new ArrayDeque<>();
 
   /** Entries that can be sent, in ascending order of both their numbers and their due times. */
-  private final Deque<Held> next = new ArrayDeque<>();
+  private final Deque<Outgoing> next = new ArrayDeque<>();
 
   /** Entries that are due before an entry with a lower number. Always empty on a FIFO channel. */
-  private final Queue<Held> earlier = new PriorityQueue<>(FIRST_DUE);
+  private final Queue<Outgoing> earlier = new PriorityQueue<>(FIRST_DUE);
 
+  /** The unacknowledged entries, whether they are in memory or not. */
   private final Map<Kind, Amount> amounts = new EnumMap<>(Kind.class);
+
   long bytesInFlight;
-  private int messagesInFlight;
-  private int freshMessages;
 
   /** The sum of the {@link Digest}s of all entries that have been acknowledged and removed. */
   private long digest;
 
-  private final Deque<Chunk> chunks = new ArrayDeque<>();
+  /** The chunks up to {@link #loaded} that are still in the store. */
+  private final Deque<Range> loadedChunks = new ArrayDeque<>();
 
-  Outbox(String peer, ChannelOrder order) {
-    this.key = ENTRIES + peer + " ";
+  Outbox(String peer, ChannelOrder order, ChannelLimits limits) {
+    this.chunks = new Chunks(peer, limits);
+    this.limits = limits;
     this.isFifo = order == ChannelOrder.FIFO;
     for (Kind kind : Kind.values()) {
       amounts.put(kind, new Amount());
@@ -124,40 +126,33 @@ public final class Outbox {
 
   /** Appends a message. The frame must contain the number {@link #nextNumber}. */
   public void append(byte[] frame, long due) {
-    append(frame, due, Kind.MESSAGE);
+    append(new Outgoing(nextNumber(), frame, due, Kind.MESSAGE));
   }
 
   public void append(Entry.Builder entry) {
     Entry numbered = entry.setNumber(nextNumber()).build();
-    append(
-        Frame.newBuilder().setEntry(numbered).build().toByteArray(),
-        Long.MIN_VALUE,
-        Kind.of(numbered));
+    append(Outgoing.of(numbered, Frame.newBuilder().setEntry(numbered).build().toByteArray()));
   }
 
-  private void append(byte[] frame, long due, Kind kind) {
-    long notBefore = isFifo && !held.isEmpty() ? held.getLast().due() : Long.MIN_VALUE;
-    Held entry = new Held(++last, frame, Math.max(due, notBefore), kind);
-    held.add(entry);
+  private void append(Outgoing entry) {
+    last++;
     fresh.add(entry);
-    freshMessages += entry.messages();
     count(entry, 1);
   }
 
   /** Removes the last entry, which must not have been committed yet. */
   public void withdraw() {
-    count(held.removeLast(), -1);
-    freshMessages -= fresh.removeLast().messages();
+    count(fresh.removeLast(), -1);
     last--;
   }
 
-  private void count(Held entry, int sign) {
+  private void count(Outgoing entry, int sign) {
     Amount amount = amount(entry.kind());
     amount.count += sign;
     amount.bytes += (long) sign * entry.frame().length;
   }
 
-  public int count(Kind kind) {
+  public long count(Kind kind) {
     return amount(kind).count;
   }
 
@@ -170,68 +165,96 @@ public final class Outbox {
   }
 
   public boolean hasRoomForMessage() {
-    return count(Kind.MESSAGE) < MAX_MESSAGES && bytes(Kind.MESSAGE) < MAX_MESSAGE_BYTES;
+    return count(Kind.MESSAGE) < limits.backlog() && bytes(Kind.MESSAGE) < MAX_BACKLOG_BYTES;
   }
 
-  /** Checked before a message is accepted, so that the application can always send a reply. */
-  boolean hasRoomForAnswer() {
-    return count(Kind.MESSAGE) < 2 * MAX_MESSAGES && bytes(Kind.MESSAGE) < 2 * MAX_MESSAGE_BYTES;
+  /**
+   * Returns whether a snapshot, which keeps the messages in flight in memory, has room for the
+   * backlog.
+   */
+  public boolean fitsIntoSnapshot() {
+    return count(Kind.MESSAGE) <= 2L * limits.backlog()
+        && bytes(Kind.MESSAGE) <= 2 * MAX_BACKLOG_BYTES;
   }
 
+  /** Leaves out the messages that are only in the store. */
   public List<byte[]> unacknowledgedMessages() {
-    return held.stream()
+    return Stream.concat(held.stream(), fresh.stream())
         .filter(entry -> entry.kind() == Kind.MESSAGE && !acknowledged.contains(entry.number()))
-        .map(Held::frame)
+        .map(Outgoing::frame)
         .toList();
   }
 
   public boolean isChanged() {
-    return !fresh.isEmpty();
+    return !fresh.isEmpty() || canRefill();
   }
 
-  public long committed() {
-    return committed;
+  /**
+   * Returns the number of the last entry that may have been sent, even by an earlier incarnation.
+   */
+  public long loaded() {
+    return loaded;
   }
 
   public void save(Journal journal) {
-    if (!fresh.isEmpty()) {
-      SavedEntries.Builder entries = SavedEntries.newBuilder();
-      fresh.forEach(entry -> entries.addFrames(UnsafeByteOperations.unsafeWrap(entry.frame())));
-      journal.put(key(committed + 1), entries.build());
-    }
+    chunks.split(fresh).forEach(chunk -> chunks.write(journal, chunk));
   }
 
   /** Marks all new entries as durable, so that they can be sent. */
   public void release() {
     if (!fresh.isEmpty()) {
-      chunks.add(new Chunk(committed + 1, last));
       committed = last;
-      freshMessages = 0;
-      admit();
-      // New entries usually fit into the window, so they needn't go through the queue `beyond`.
-      while (!fresh.isEmpty()) {
-        Held entry = fresh.remove();
-        if (beyond.isEmpty() && isWithinWindow(entry)) {
-          admit(entry);
-        } else {
-          beyond.add(entry);
-        }
-      }
+      chunks.split(fresh).forEach(this::holdIfRoom);
+      fresh = new ArrayList<>();
     }
   }
 
+  /**
+   * Reads entries from the store while there is room. The caller must commit {@link
+   * #acknowledged()} before it sends them. Then a restart loads at least as far, and can check what
+   * the peer has received.
+   */
+  void refill(Journal journal) throws Store.StoreException {
+    while (canRefill()) {
+      hold(chunks.read(journal, loaded + 1));
+    }
+  }
+
+  private boolean canRefill() {
+    return loaded < committed && hasRoomInMemory();
+  }
+
+  private boolean hasRoomInMemory() {
+    return held.size() < limits.inMemory() && heldBytes < MAX_HELD_BYTES;
+  }
+
+  private void holdIfRoom(List<Outgoing> chunk) {
+    if (chunk.getFirst().number() <= loaded + 1 && hasRoomInMemory()) {
+      hold(chunk);
+    }
+  }
+
+  private void hold(List<Outgoing> chunk) {
+    loadedChunks.add(new Range(chunk.getFirst().number(), chunk.getLast().number()));
+    for (Outgoing entry : chunk) {
+      if (entry.number() > loaded) {
+        loaded++;
+        held.add(isFifo && !held.isEmpty() ? entry.notBefore(held.getLast().due()) : entry);
+        heldBytes += entry.frame().length;
+        beyond.add(held.getLast());
+      }
+    }
+    admit();
+  }
+
   boolean hasAcknowledgedChunk() {
-    return !chunks.isEmpty() && chunks.getFirst().last() <= acknowledged();
+    return !loadedChunks.isEmpty() && loadedChunks.getFirst().last() <= acknowledged();
   }
 
   void deleteAcknowledgedChunks(Journal journal) {
     while (hasAcknowledgedChunk()) {
-      journal.delete(key(chunks.removeFirst().first()));
+      chunks.delete(journal, loadedChunks.removeFirst().first());
     }
-  }
-
-  private String key(long first) {
-    return key + Journal.padded(first, 19);
   }
 
   /**
@@ -244,29 +267,26 @@ public final class Outbox {
     transmitted = new Cursor(upTo);
     last = upTo;
     digest = digestUpTo;
-    journal.scan(
-        key,
-        SavedEntries.parser(),
-        (key, saved) -> {
-          long first = 0;
-          for (ByteString bytes : saved.getFramesList()) {
-            byte[] frame = bytes.toByteArray();
-            Entry entry = Wire.parse(frame).getEntry();
-            first = first == 0 ? entry.getNumber() : first;
-            if (entry.getNumber() > nextNumber()) {
+    loaded = upTo;
+    chunks.readAll(
+        journal,
+        (key, chunk) -> {
+          for (Outgoing entry : chunk) {
+            if (entry.number() > nextNumber()) {
               throw new MalformedException("entry " + nextNumber() + " is missing");
             }
-            if (entry.getNumber() == nextNumber()) {
-              append(frame, now + (entry.hasMessage() ? delay.getAsLong() : 0), Kind.of(entry));
+            if (entry.number() == nextNumber()) {
+              last++;
+              count(entry, 1);
             }
           }
-          chunks.add(new Chunk(first, first + saved.getFramesCount() - 1));
+          chunk.replaceAll(entry ->
+              entry.kind() == Kind.MESSAGE && entry.number() > upTo
+                  ? entry.notBefore(now + delay.getAsLong())
+                  : entry);
+          holdIfRoom(chunk);
         });
     committed = last;
-    freshMessages = 0;
-    beyond.addAll(fresh);
-    fresh.clear();
-    admit();
   }
 
   public long acknowledged() {
@@ -280,7 +300,7 @@ public final class Outbox {
   /** Returns the digest of the received entries, which must include all acknowledged entries. */
   public long digestOf(Cursor received) {
     long sum = digest;
-    for (Held entry : held) {
+    for (Outgoing entry : held) {
       if (entry.number() > received.highest()) {
         break;
       }
@@ -302,23 +322,21 @@ public final class Outbox {
   }
 
   public void acknowledge(Cursor received) {
-    for (Held entry : held) {
+    for (Outgoing entry : held) {
       if (entry.number() > received.highest()) {
         break;
       }
-      if (received.contains(entry.number())
-          && !acknowledged.contains(entry.number())
-          && transmitted.contains(entry.number())) {
-        bytesInFlight -= entry.frame().length;
-        messagesInFlight -= entry.messages();
+      if (received.contains(entry.number()) && !acknowledged.contains(entry.number())) {
+        count(entry, -1);
+        bytesInFlight -= transmitted.contains(entry.number()) ? entry.frame().length : 0;
       }
     }
     acknowledged.addAll(received);
     transmitted.addAll(received);
     while (!held.isEmpty() && held.getFirst().number() <= acknowledged()) {
-      Held entry = held.removeFirst();
+      Outgoing entry = held.removeFirst();
       digest += Digest.of(entry.frame());
-      count(entry, -1);
+      heldBytes -= entry.frame().length;
     }
     admit();
   }
@@ -328,11 +346,11 @@ public final class Outbox {
     transmitted = new Cursor(0);
     transmitted.addAll(acknowledged);
     bytesInFlight = 0;
-    messagesInFlight = 0;
+
     next.clear();
     earlier.clear();
     beyond.clear();
-    held.stream().filter(entry -> entry.number() <= committed).forEach(beyond::add);
+    beyond.addAll(held);
     admit();
   }
 
@@ -342,42 +360,34 @@ public final class Outbox {
     }
   }
 
-  private boolean isWithinWindow(Held entry) {
+  private boolean isWithinWindow(Outgoing entry) {
     return entry.number() <= acknowledged() + WINDOW;
   }
 
-  private void admit(Held entry) {
+  private void admit(Outgoing entry) {
     if (!acknowledged.contains(entry.number())) {
       (next.isEmpty() || next.getLast().due() <= entry.due() ? next : earlier).add(entry);
     }
   }
 
-  private Queue<Held> first() {
-    Held early = earlier.peek();
-    Held late = next.peek();
+  private Queue<Outgoing> first() {
+    Outgoing early = earlier.peek();
+    Outgoing late = next.peek();
     return early != null && (late == null || FIRST_DUE.compare(early, late) < 0) ? earlier : next;
   }
 
   long nextDue() {
-    Held first = first().peek();
+    Outgoing first = first().peek();
     return first == null || bytesInFlight >= WINDOW_BYTES ? Long.MAX_VALUE : first.due();
   }
 
   public void transmit(long now, List<byte[]> into) {
     while (nextDue() <= now) {
-      Held entry = first().remove();
+      Outgoing entry = first().remove();
       bytesInFlight += entry.frame().length;
-      messagesInFlight += entry.messages();
+
       transmitted.add(entry.number());
       into.add(entry.frame());
     }
-  }
-
-  /**
-   * Returns how many messages have been sent but not acknowledged, plus the new messages that
-   * aren't durable yet.
-   */
-  public int unacknowledged() {
-    return messagesInFlight + freshMessages;
   }
 }

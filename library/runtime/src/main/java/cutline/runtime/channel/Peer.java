@@ -3,10 +3,12 @@ package cutline.runtime.channel;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotMachine;
 import cutline.core.Topology;
+import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.wire.Entry;
+import cutline.runtime.wire.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,10 +63,17 @@ public final class Peer {
 
   private int owedMarkers;
 
-  public Peer(Topology topology, int self, int index) {
+  private final List<byte[]> signals = new ArrayList<>();
+
+  /**
+   * Why the peer accepts no more messages, according to its last acknowledgement; empty if it does.
+   */
+  private String stopReason = "";
+
+  public Peer(Topology topology, int self, int index, ChannelLimits limits) {
     this.index = index;
     this.name = topology.name(index);
-    this.outbox = new Outbox(name, order(topology, self, index));
+    this.outbox = new Outbox(name, order(topology, self, index), limits);
     this.comesInOrder = order(topology, index, self) == ChannelOrder.FIFO;
     this.link = new Link(self < index);
   }
@@ -82,10 +91,11 @@ public final class Peer {
   }
 
   /** Also deletes acknowledged entries, and saves the number of the last one in the same commit. */
-  public void save(Journal journal, SnapshotMachine<?> machine) {
+  public void save(Journal journal, SnapshotMachine<?> machine) throws Store.StoreException {
     if (isChanged() || outbox.hasAcknowledgedChunk()) {
       put(journal, machine);
       outbox.save(journal);
+      outbox.refill(journal);
       outbox.deleteAcknowledgedChunks(journal);
     }
   }
@@ -193,21 +203,45 @@ public final class Peer {
     return acknowledgeBy != Long.MAX_VALUE;
   }
 
-  long nextTransmission() {
-    return Math.min(acknowledgeBy, outbox.nextDue());
+  /**
+   * Sends an entry after the next commit, but outside the log, so that it doesn't wait for a
+   * backlog. The entry is lost unless the current connection lasts.
+   */
+  public void signal(Entry.Builder entry) {
+    if (link.isConnected()) {
+      signals.add(Frame.newBuilder().setEntry(entry).build().toByteArray());
+    }
   }
 
-  public void transmit(long now) {
+  public String stopReason() {
+    return stopReason;
+  }
+
+  public void setStopReason(String reason) {
+    stopReason = reason;
+  }
+
+  long nextTransmission() {
+    return !signals.isEmpty() ? Long.MIN_VALUE : Math.min(acknowledgeBy, outbox.nextDue());
+  }
+
+  /**
+   * {@code ownStopReason} says why this process accepts no more messages from the peer; empty if it
+   * does.
+   */
+  public void transmit(long now, String ownStopReason) {
     Session session = link.session();
     if (session == null || nextTransmission() > now) {
       return;
     }
     List<byte[]> frames = new ArrayList<>();
     if (isOwedAcknowledgement()) {
-      frames.add(Session.acknowledgement(received));
+      frames.add(Session.acknowledgement(received, ownStopReason));
       acknowledgeBy = Long.MAX_VALUE;
       owedMarkers = 0;
     }
+    frames.addAll(signals);
+    signals.clear();
     outbox.transmit(now, frames);
     session.send(frames);
   }
@@ -237,6 +271,8 @@ public final class Peer {
   public void resumeWith(Incarnation current, Cursor heard) {
     changed |= !current.equals(incarnation);
     incarnation = current;
+    signals.clear();
+    stopReason = "";
     outbox.resume(heard);
   }
 

@@ -2,6 +2,7 @@ package cutline.runtime.channel;
 
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
+import cutline.runtime.RefusedException;
 import cutline.runtime.Store;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -21,14 +22,11 @@ public final class PeerSet implements Iterable<Peer> {
    */
   private @Nullable SnapshotId restoring;
 
-  /** A channel that was too full even for replies when last checked; {@code null} if none. */
-  private @Nullable Outbox overfull;
-
   public PeerSet(Context<?, ?> context) {
     this.context = context;
     for (int index = 0; index < context.topology().size(); index++) {
       if (index != context.self()) {
-        peers.add(new Peer(context.topology(), context.self(), index));
+        peers.add(new Peer(context.topology(), context.self(), index, context.config().channels()));
       }
     }
   }
@@ -127,6 +125,15 @@ public final class PeerSet implements Iterable<Peer> {
     return outdatedReason;
   }
 
+  /** Throws a {@link RefusedException} if this process knows that its state is outdated. */
+  public void requireUpToDate() {
+    if (outdatedReason != null) {
+      throw new RefusedException(
+          RefusedException.Kind.OUTDATED_STATE,
+          "this process was started from an old copy of its state: " + outdatedReason);
+    }
+  }
+
   public void setOutdatedReason(Peer by, @Nullable String sentence) {
     by.setOutdatedReason(sentence);
     outdatedReason = null;
@@ -143,18 +150,10 @@ public final class PeerSet implements Iterable<Peer> {
     restoring = snapshot;
   }
 
-  public void outboxAppended(Outbox outbox) {
-    if (!outbox.hasRoomForAnswer()) {
-      overfull = outbox;
+  public void save(Journal journal, SnapshotMachine<?> machine) throws Store.StoreException {
+    for (Peer peer : peers) {
+      peer.save(journal, machine);
     }
-  }
-
-  public boolean haveRoomForAnswers() {
-    return overfull == null || overfull.hasRoomForAnswer();
-  }
-
-  public void save(Journal journal, SnapshotMachine<?> machine) {
-    peers.forEach(peer -> peer.save(journal, machine));
   }
 
   public boolean isChanged() {

@@ -3,6 +3,7 @@ package cutline.runtime.channel;
 import cutline.runtime.Connection;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
+import cutline.runtime.Untrusted;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
@@ -14,8 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** A connection to another process. Converts incoming frames to {@link Mail} for this process. */
 public final class Session implements Transport.Receiver {
 
-  /** Reading pauses while more than this many bytes of entries are waiting to be handled. */
-  private static final int MAX_UNHANDLED = 4 * 1024 * 1024;
+  /**
+   * Reading pauses while more than this many bytes of entries are waiting to be handled. The
+   * sender's whole window fits, so acknowledgements and restores get through, however slow the
+   * application is.
+   */
+  public static final int MAX_UNHANDLED =
+      Outbox.WINDOW_BYTES + Outbox.WINDOW * Backlog.weight(0) + 2 * Connection.MAX_FRAME;
 
   private final Connection connection;
   private final Mailbox mailbox;
@@ -24,7 +30,7 @@ public final class Session implements Transport.Receiver {
   private boolean refused;
   private List<Mail.Numbered> entries = new ArrayList<>();
   private Cursor acknowledged = new Cursor(0);
-  private boolean acknowledges;
+  private @Nullable String stopReason;
 
   /** The peer that this process has connected to; {@code null} if the peer made the connection. */
   public final @Nullable String dialled;
@@ -79,8 +85,8 @@ public final class Session implements Transport.Receiver {
       }
       case ACKNOWLEDGEMENT -> {
         requireGreeted();
-        acknowledges = true;
         Acknowledgement more = parsed.getAcknowledgement();
+        stopReason = more.getStopReason().isEmpty() ? "" : Untrusted.line(more.getStopReason());
         acknowledged.addAll(Cursor.of(more.getReceived(), more.getReceivedAbove()));
       }
       case CLIENT ->
@@ -97,12 +103,13 @@ public final class Session implements Transport.Receiver {
 
   @Override
   public void batchEnd() {
-    if (entries.isEmpty() && !acknowledges) {
+    if (entries.isEmpty() && stopReason == null) {
       return;
     }
-    acknowledges = false;
+
     unhandled.add(weight(entries));
-    mailbox.post(new Mail.Arrived(this, entries, acknowledged));
+    mailbox.post(new Mail.Arrived(this, entries, acknowledged, stopReason));
+    stopReason = null;
     entries = new ArrayList<>();
     acknowledged = new Cursor(0);
   }
@@ -112,8 +119,8 @@ public final class Session implements Transport.Receiver {
     mailbox.post(new Mail.Closed(this));
   }
 
-  public void handled(List<Mail.Numbered> posted) {
-    unhandled.remove(weight(posted));
+  public void handled(Mail.Numbered entry) {
+    unhandled.remove(Backlog.weight(entry.bytes()));
   }
 
   private static int weight(List<Mail.Numbered> entries) {
@@ -137,12 +144,13 @@ public final class Session implements Transport.Receiver {
     connection.send(frames);
   }
 
-  public static byte[] acknowledgement(Cursor received) {
+  public static byte[] acknowledgement(Cursor received, String stopReason) {
     return Frame.newBuilder()
         .setAcknowledgement(
             Acknowledgement.newBuilder()
                 .setReceived(received.upTo())
-                .setReceivedAbove(received.above()))
+                .setReceivedAbove(received.above())
+                .setStopReason(stopReason))
         .build()
         .toByteArray();
   }

@@ -178,7 +178,8 @@ public final class PrivateFiles {
   public static Path temporary(String prefix) throws IOException {
     String name = isNameless() ? user().getName() : System.getProperty("user.name", "");
     return Path.of(
-        System.getProperty("java.io.tmpdir", ""), prefix + name.replaceAll("[^\\w.-]", "_"));
+            System.getProperty("java.io.tmpdir", ""), prefix + name.replaceAll("[^\\w.-]", "_"))
+        .toAbsolutePath();
   }
 
   /** Returns whether this user has no entry in {@code /etc/passwd}, as in some containers. */

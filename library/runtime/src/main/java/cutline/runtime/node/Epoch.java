@@ -20,7 +20,9 @@ import cutline.runtime.snapshot.Restores;
 import cutline.runtime.snapshot.Snapshots;
 import cutline.runtime.wire.Entry;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /** The parts of a process that are created anew by each restore. */
 final class Epoch<S, M> {
@@ -35,6 +37,7 @@ final class Epoch<S, M> {
   final KeyedTransfers transfers;
   final Handshakes handshakes;
 
+  final Inboxes inboxes;
   private boolean begun;
 
   /** If {@code isFirst} is true, the process has just started, and its state may be outdated. */
@@ -54,6 +57,7 @@ final class Epoch<S, M> {
     restores = new Restores(context, local, peers, snapshots, initiator);
     transfers = new KeyedTransfers(context, peers, snapshots);
     handshakes = new Handshakes(context, local, nonce, peers, restores, halt, !isFirst);
+    inboxes = new Inboxes(snapshots.undelivered(), this::handle);
     events.load();
     peers.load(now);
     snapshots.load(now);
@@ -62,7 +66,8 @@ final class Epoch<S, M> {
     local.save(local.lastSnapshot());
   }
 
-  public void begin(long now) {
+  public void begin(long now, BooleanSupplier isOutOfTime) {
+    inboxes.beginStep(isOutOfTime);
     snapshots.calls().at(now);
     if (!begun) {
       begun = true;
@@ -80,6 +85,9 @@ final class Epoch<S, M> {
   }
 
   public long nextStep(long now) {
+    if (inboxes.hasWork()) {
+      return now;
+    }
     return Math.min(
         Math.min(initiator.nextAction(), Math.min(snapshots.nextAction(), restores.deadline())),
         Math.min(
@@ -111,53 +119,75 @@ final class Epoch<S, M> {
 
   public void arrived(Mail.Arrived arrived, long now) {
     Session session = arrived.session();
-    session.handled(arrived.entries());
     Peer peer = peers.connectedBy(session);
     if (peer == null) {
       peer = handshakes.agreed(session);
     }
-    if (peer == null) {
-      return;
+    if (peer != null) {
+      acknowledged(peer, arrived);
     }
-    if (peer.outbox.isOutOfOrder(arrived.acknowledged())) {
-      reject(session, peer, "it acknowledged entries with gaps, although the channel is FIFO");
-      return;
-    }
-    if (!peer.outbox.canAcknowledge(arrived.acknowledged())) {
-      reject(session, peer, "it acknowledged entries that were not sent");
-      return;
-    }
-    peer.outbox.acknowledge(arrived.acknowledged());
     for (Mail.Numbered numbered : arrived.entries()) {
-      // During a restore, entries are handled even if too many messages are set aside, because the
-      // vote or abort that ends the restore may come after the messages.
-      if (snapshots.undelivered().isFull(peer.name) && peers.restoring() == null) {
-        return; // Nothing is lost, because the peer keeps unacknowledged entries.
+      if (peer == null || !peer.link.isConnected()) {
+        session.handled(numbered);
+      } else if (isSignal(numbered.entry())) {
+        session.handled(numbered);
+        applyOrReject(peer, numbered.entry(), now);
+      } else {
+        inboxes.add(peer, session, numbered);
+        if (snapshots.undelivered().isFull(peer.name)) {
+          peer.acknowledgeBy(now); // Tells the peer why its entry has to wait.
+        }
       }
-      Entry entry = numbered.entry();
-      peer.oweAcknowledgement(entry, now);
-      if (peer.received().contains(entry.getNumber())) {
-        continue;
-      }
-      if (!peer.awaits(entry.getNumber())) {
-        reject(
-            session,
-            peer,
-            "entry %d arrived too early: only entries up to %s had been received"
-                .formatted(entry.getNumber(), peer.received()));
-        return;
-      }
-      try {
-        apply(peer, entry, now);
-      } catch (MalformedException e) {
-        reject(session, peer, "entry %d: %s".formatted(entry.getNumber(), e.getMessage()));
-        return;
-      }
+    }
+    inboxes.work();
+  }
+
+  private void acknowledged(Peer peer, Mail.Arrived arrived) {
+    if (peer.outbox.isOutOfOrder(arrived.acknowledged())) {
+      reject(peer, "it acknowledged entries with gaps, although the channel is FIFO");
+    } else if (!peer.outbox.canAcknowledge(arrived.acknowledged())) {
+      reject(peer, "it acknowledged entries that were not sent");
+    } else if (arrived.stopReason() != null) {
+      peer.outbox.acknowledge(arrived.acknowledged());
+      peer.setStopReason(arrived.stopReason());
+    }
+  }
+
+  /** See {@link Peer#signal}. */
+  private static boolean isSignal(Entry entry) {
+    return entry.getNumber() == 0
+        && (entry.hasRestorePrepare() || entry.hasRestoreVote() || entry.hasRestoreAbort());
+  }
+
+  private void handle(Peer peer, Mail.Numbered numbered) {
+    long now = snapshots.calls().now();
+    Entry entry = numbered.entry();
+    peer.oweAcknowledgement(entry, now);
+    if (peer.received().contains(entry.getNumber())) {
+      return;
+    }
+    if (!peer.awaits(entry.getNumber())) {
+      reject(
+          peer,
+          "entry %d arrived too early: only entries up to %s had been received"
+              .formatted(entry.getNumber(), peer.received()));
+    } else if (applyOrReject(peer, entry, now)) {
       peer.receive(numbered);
     }
   }
 
-  private void reject(Session session, Peer peer, String what) {
+  private boolean applyOrReject(Peer peer, Entry entry, long now) {
+    try {
+      apply(peer, entry, now);
+      return true;
+    } catch (MalformedException e) {
+      reject(peer, "entry %d: %s".formatted(entry.getNumber(), e.getMessage()));
+      return false;
+    }
+  }
+
+  private void reject(Peer peer, String what) {
+    Session session = Objects.requireNonNull(peer.link.session());
     context.warn(
         new Warning(
             Warning.Kind.PROTOCOL_ERROR,
@@ -171,10 +201,6 @@ final class Epoch<S, M> {
     switch (entry.getContentCase()) {
       case MESSAGE -> {
         requireChannel(peer);
-        if (!peers.haveRoomForAnswers()) {
-          throw new MalformedException(
-              "a channel has no room for an answer, so the message will be sent again");
-        }
         List<SnapshotId> carried = Wire.carried(context.topology(), entry);
         if (peer.comesInOrder && !carried.isEmpty()) {
           throw new MalformedException(

@@ -161,6 +161,7 @@ final class Handshakes {
     peer.link.establish(offer);
     peer.resumeWith(
         new Incarnation(offer.hello().getIncarnation(), offer.hello().getNonce()), offer.heard());
+    restores.connected(peer);
   }
 
   private void greet(Session session, Peer peer) {

@@ -105,11 +105,11 @@ sealed interface HelloVerdict {
     Outbox outbox = peer.outbox;
     Cursor received = peer.received();
     boolean hasForgotten = outbox.hasAcknowledgedMoreThan(heard);
-    if (heard.highest() > outbox.committed()) {
+    if (heard.highest() > outbox.loaded()) {
       return new Outdated(
           peer,
           "%s has received %s entries, but was sent only %d"
-              .formatted(peer.name, Long.toUnsignedString(heard.highest()), outbox.committed()));
+              .formatted(peer.name, Long.toUnsignedString(heard.highest()), outbox.loaded()));
     } else if (hello.getAcknowledged() > received.highest()) {
       return new Outdated(
           peer,

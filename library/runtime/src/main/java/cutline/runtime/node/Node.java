@@ -11,20 +11,23 @@ import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Journal;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
+import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Session;
 import cutline.runtime.snapshot.Restores;
+import cutline.runtime.snapshot.Undelivered;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One process: an application, its channels and its part in snapshots. Each {@link #step} handles
- * everything that has arrived, commits, and only then sends anything.
+ * what has arrived, commits, and only then sends anything.
  *
  * <p>A node has no thread, clock or source of randomness of its own. In production, a {@link
  * NodeDriver} calls {@code step}.
@@ -143,18 +146,24 @@ public final class Node<S, M> {
   }
 
   void step(long time, List<Mail> mail) {
+    step(time, mail, () -> false);
+  }
+
+  /** Once {@code isOutOfTime} returns true, leaves the remaining entries to later steps. */
+  void step(long time, List<Mail> mail, BooleanSupplier isOutOfTime) {
     if (isHalted()) {
       return;
     }
     now = time;
     thread = Thread.currentThread();
-    epoch.begin(now);
+    epoch.begin(now, isOutOfTime);
     for (Mail item : mail) {
       apply(item);
       if (isHalted()) {
         return;
       }
     }
+    epoch.inboxes.work();
     if (nextTick() <= now) {
       tick();
     }
@@ -216,14 +225,20 @@ public final class Node<S, M> {
    * everything that leaves the process must be durable.
    */
   private void release() {
+    Undelivered<M> undelivered = epoch.snapshots.undelivered();
     for (Peer peer : epoch.peers) {
-      peer.transmit(now);
+      peer.transmit(now, undelivered.stopReason(peer.name));
+      context
+          .listener()
+          .measured(
+              peer.name, peer.outbox.count(Outbox.Kind.MESSAGE), undelivered.isBlocked(peer.name));
       peer.link.requireGreeting(now);
       if (peer.link.dialAt() <= now) {
         peer.link.dialling();
         transport.dial(peer.name, Session.dialer(mailbox, peer.name));
       }
     }
+
     List<Runnable> actions = List.copyOf(context.afterCommit());
     context.afterCommit().clear();
     actions.forEach(Runnable::run);

@@ -5,6 +5,7 @@ import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
+import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeListener;
 import cutline.runtime.OpenSnapshot;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +135,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return epoch.get().snapshots.restorable();
   }
 
-  /** Returns the messages that the application hasn't accepted, oldest first. */
+  /** Returns the message that is set aside on each blocked channel, sorted by sender. */
   public List<SetAsideMessage<M>> setAside() {
     return epoch.get().snapshots.undelivered().list();
   }
@@ -158,18 +158,15 @@ public final class NodeAccess<S, M> implements Sender<M> {
     release(undelivered -> undelivered.drop(id));
   }
 
-  /** Runs an action that removes a message from those set aside and returns its sender. */
-  private void release(Function<Undelivered<M>, String> action) {
-    Epoch<S, M> now = epoch.get();
-    Undelivered<M> undelivered = now.snapshots.undelivered();
-    now.snapshots.calls().settle();
-    String from = action.apply(undelivered);
-    now.snapshots.calls().settle();
-    if (undelivered.count(from) == Undelivered.MAX_PER_PEER - 1
-        && !from.equals(now.context.name())) {
-      // This process has ignored the peer's latest entries. A new connection sends them again.
-      now.peers.disconnect(now.peers.get(from));
-    }
+  private void release(Consumer<Undelivered<M>> action) {
+    calls().settle();
+    action.accept(epoch.get().snapshots.undelivered());
+    calls().settle();
+  }
+
+  /** Throws a {@link RefusedException} if this process knows that its state is outdated. */
+  public void requireUpToDate() {
+    epoch.get().peers.requireUpToDate();
   }
 
   /** Returns the snapshots whose results this process doesn't know yet. */
@@ -216,7 +213,10 @@ public final class NodeAccess<S, M> implements Sender<M> {
         .toList();
   }
 
-  /** Returns copies of the messages that a peer hasn't acknowledged, oldest first. */
+  /**
+   * Returns copies of the messages that a peer hasn't acknowledged, oldest first, as far as they
+   * are {@linkplain ChannelLimits#inMemory in memory}.
+   */
   public List<M> unacknowledgedMessages(String to) {
     List<M> messages = new ArrayList<>();
     try {

@@ -24,6 +24,11 @@ public final class NodeDriver implements AutoCloseable {
    */
   private static final long MAX_WAIT = Duration.ofSeconds(5).toNanos();
 
+  /**
+   * After this time, a step commits what it has done, so that slow handlers don't hold up calls.
+   */
+  private static final long STEP_TIME = Duration.ofMillis(10).toNanos();
+
   private final Node<?, ?> node;
   private final ScheduledExecutorService executor;
   private final boolean ownsExecutor;
@@ -80,7 +85,8 @@ public final class NodeDriver implements AutoCloseable {
       return;
     }
     try {
-      node.step(ticker.nanos());
+      long start = ticker.nanos();
+      node.step(start, node.mailbox().drain(), () -> ticker.nanos() - start > STEP_TIME);
       planNextTurn();
     } catch (Throwable e) {
       halt(e);

@@ -17,6 +17,7 @@ import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Wire;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
@@ -208,7 +209,18 @@ public final class Calls<S, M> {
   }
 
   public void load() throws Store.StoreException {
-    journal.scan(STATE, (key, value) -> application.restore(context.codec().decodeState(value)));
+    List<byte[]> stored = new ArrayList<>();
+    journal.scan(STATE, (key, value) -> stored.add(value));
+    try {
+      for (byte[] value : stored) {
+        application.restore(context.codec().decodeState(value));
+      }
+    } catch (MalformedException | IllegalArgumentException e) {
+      throw new Store.StoreException(
+          "this version of the program can't read the stored state (%s): start the version that wrote it"
+              .formatted(e.getMessage()),
+          e);
+    }
     keyed.load();
     keep();
   }
@@ -224,7 +236,7 @@ public final class Calls<S, M> {
     peer.outbox.append(
         Wire.message(context.topology(), peer.outbox.nextNumber(), carried, encoded),
         now + context.config().messageDelay().getAsLong());
-    peers.outboxAppended(peer.outbox);
+
     sentTo.push(peer);
     if (events.hasListeners()) {
       events.report(new ProcessEvent.Sent<>(to, events.id(peer.outbox.last()), message));
@@ -232,22 +244,19 @@ public final class Calls<S, M> {
   }
 
   private void requireCanSend(Peer peer) {
-    if (peers.outdatedReason() != null) {
-      throw new RefusedException(
-          Kind.OUTDATED_STATE,
-          "this process was started from an old copy of its state: " + peers.outdatedReason());
-    }
+    peers.requireUpToDate();
     if (peers.restoring() != null) {
       throw new RefusedException(Kind.BUSY, Restores.inProgress(peers.restoring()));
     }
     if (!peer.outbox.hasRoomForMessage()) {
       throw new RefusedException(
           Kind.CHANNEL_FULL,
-          "channel %s is full: %s has not acknowledged %d messages"
+          "channel %s is full: %s has not acknowledged %d messages%s"
               .formatted(
                   new Channel(context.name(), peer.name),
                   peer.name,
-                  peer.outbox.count(Outbox.Kind.MESSAGE)));
+                  peer.outbox.count(Outbox.Kind.MESSAGE),
+                  peer.stopReason().isEmpty() ? "" : "; " + peer.stopReason()));
     }
   }
 
@@ -260,7 +269,7 @@ public final class Calls<S, M> {
   }
 
   public int unacknowledged(String to) {
-    return receiver(to).outbox.unacknowledged();
+    return Math.clamp(receiver(to).outbox.count(Outbox.Kind.MESSAGE), 0, Integer.MAX_VALUE);
   }
 
   public <V> Map<String, V> keyedState(String name, Class<V> type) {

@@ -13,6 +13,7 @@ import cutline.runtime.Store;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Journal;
 import cutline.runtime.channel.LocalProcess;
+import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Wire;
@@ -22,10 +23,12 @@ import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.ReportPart;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +101,7 @@ public final class Initiator<S, M> {
     if (peers.restoring() != null) {
       return new Initiation.Busy(Restores.inProgress(peers.restoring()));
     }
-    String reason = snapshots.undelivered().stopReason();
+    String reason = snapshots.overloadReason();
     if (reason != null) {
       return new Initiation.Busy(reason);
     }
@@ -192,7 +195,12 @@ public final class Initiator<S, M> {
       for (SnapshotId id : List.copyOf(undecided.keySet())) {
         Undecided<S, M> snapshot = undecided.get(id);
         if (snapshot != null && snapshot.deadline() <= now) {
-          decide(id, late(snapshot.assembly()), now);
+          decide(
+              id,
+              snapshot
+                  .assembly()
+                  .decide(SnapshotStatus.INCOMPLETE, whyLate(snapshot.assembly().missing())),
+              now);
         }
       }
       save(now);
@@ -201,20 +209,40 @@ public final class Initiator<S, M> {
   }
 
   /**
-   * Decides a snapshot at its deadline. If a member is offline, the other members can't report
-   * either, because they are waiting for its marker. The reason therefore names only the offline
-   * members, if there are any.
+   * Explains a missed deadline. One member that is offline or slow keeps the others from reporting,
+   * because they wait for its marker. So the reason names the members that are known to be the
+   * cause, if any.
    */
-  private SnapshotResult<S, M> late(Assembly<S, M> assembly) {
-    List<String> away =
-        peers.list().stream()
-            .filter(peer -> !peer.link.isConnected())
-            .map(peer -> peer.name)
-            .filter(assembly.missing()::contains)
-            .toList();
-    return away.isEmpty()
-        ? assembly.deadlinePassed()
-        : assembly.decide(SnapshotStatus.INCOMPLETE, "no report from " + String.join(", ", away));
+  private String whyLate(Collection<String> missing) {
+    List<Peer> late = peers.list().stream().filter(peer -> missing.contains(peer.name)).toList();
+    List<Peer> offline = late.stream().filter(peer -> !peer.link.isConnected()).toList();
+    if (!offline.isEmpty()) {
+      return noReportFrom(offline);
+    }
+    for (Peer peer : late) {
+      if (!peer.stopReason().isEmpty()) {
+        return peer.stopReason();
+      }
+    }
+    String overload = snapshots.overloadReason();
+    if (overload != null) {
+      return overload;
+    }
+    return late.isEmpty()
+        ? context.name() + " is still handling messages that were sent before the snapshot"
+        : noReportFrom(late);
+  }
+
+  private String noReportFrom(List<Peer> late) {
+    StringJoiner names = new StringJoiner(", ", "no report from ", "");
+    for (Peer peer : late) {
+      long backlog = peer.link.isConnected() ? peer.outbox.count(Outbox.Kind.MESSAGE) : 0;
+      names.add(
+          backlog == 0
+              ? peer.name
+              : "%s (backlog from %s: %,d)".formatted(peer.name, context.name(), backlog));
+    }
+    return names.toString();
   }
 
   public long nextAction() {

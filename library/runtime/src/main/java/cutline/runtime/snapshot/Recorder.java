@@ -62,6 +62,9 @@ public final class Recorder<S, M> {
     /** The encoded messages in flight, by sender. Empty once they have been reported. */
     final SortedMap<String, ChannelState.Builder> encoded = new TreeMap<>();
 
+    /** The encoded state. Empty once it has been reported. */
+    byte[] encodedState = {};
+
     int chunks;
     boolean isComplete;
     boolean isDecided;
@@ -69,7 +72,7 @@ public final class Recorder<S, M> {
     boolean hasEntries;
 
     /**
-     * Whether this process can't decode one of the messages in flight. The message is still
+     * Whether this process can't decode the state or a message in flight. The part is still
      * reported to the initiator.
      */
     boolean hasUnreadable;
@@ -77,6 +80,11 @@ public final class Recorder<S, M> {
     Part(LocalSnapshot<S, M> local) {
       this.local = local;
       local.channels().keySet().forEach(from -> channel(from).setFrom(from));
+    }
+
+    void reported() {
+      encodedState = new byte[0];
+      encoded.clear();
     }
 
     private ChannelState.Builder channel(String from) {
@@ -106,6 +114,7 @@ public final class Recorder<S, M> {
     byte[] encoded = context.codec().encodeState(state);
     journal.put(key(id, STATE), encoded);
     Part<S, M> part = part(id, context.codec().isProven() ? state : copy(encoded));
+    part.encodedState = encoded.clone();
     parts.put(id, part);
     if (hasEntries) {
       part.hasEntries = true;
@@ -163,12 +172,12 @@ public final class Recorder<S, M> {
   public Report complete(SnapshotId id) {
     Part<S, M> part = recording(id);
     part.isComplete = true;
-    byte[] state = context.codec().encodeState(part.local.state());
+
     cutline.runtime.wire.LocalSnapshot.Builder local =
         cutline.runtime.wire.LocalSnapshot.newBuilder()
-            .setState(UnsafeByteOperations.unsafeWrap(state));
+            .setState(UnsafeByteOperations.unsafeWrap(part.encodedState));
     part.encoded.values().forEach(local::addChannels);
-    part.encoded.clear();
+    part.reported();
     return Report.newBuilder().setLocal(local).build();
   }
 
@@ -258,7 +267,7 @@ public final class Recorder<S, M> {
         PART,
         (key, value) -> {
           if (key.endsWith(" " + STATE)) {
-            found.put(id(key), part(id(key), context.codec().decodeState(value)));
+            found.put(id(key), stored(id(key), value));
           }
         });
     journal.scan(
@@ -286,10 +295,23 @@ public final class Recorder<S, M> {
       part.isDecided = machine.recording(id) == null;
       part.isComplete = part.isDecided || machine.isComplete(id);
       if (part.isComplete) {
-        part.encoded.clear();
+        part.reported();
       }
     });
     parts.putAll(found);
+  }
+
+  /** A part that a newer version of the application has written must not prevent the start. */
+  private Part<S, M> stored(SnapshotId id, byte[] state) {
+    Part<S, M> part;
+    try {
+      part = part(id, context.codec().decodeState(state));
+    } catch (MalformedException e) {
+      part = part(id, context.application().capture()); // Never reported or restored.
+      part.hasUnreadable = true;
+    }
+    part.encodedState = state;
+    return part;
   }
 
   private @Nullable M decoded(ByteString message) {

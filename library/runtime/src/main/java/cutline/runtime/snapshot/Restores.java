@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
  * first handshake with a process in the new epoch.
  *
  * <p>If a coordinator finds an undecided attempt after a restart, it aborts the attempt.
+ *
+ * <p>The entries of a restore {@linkplain Peer#signal bypass the log}, so they may be lost or
+ * repeated. On each new connection, the coordinator repeats its request, and a prepared member its
+ * vote. A vote for any attempt but the current one is answered with an abort (presumed abort:
+ * Mohan, Lindsay and Obermarck 1986).
  */
 public final class Restores {
 
@@ -79,6 +84,9 @@ public final class Restores {
 
   private State state = new State.Idle();
   private int attempts;
+
+  /** The last attempt that this process has aborted, if any. */
+  private @Nullable Attempt aborted;
 
   /**
    * For each successful request, the latest time at which to report the success. The success is
@@ -195,12 +203,6 @@ public final class Restores {
       become(new State.Wanted(request, snapshot, timeout, deadline));
       return;
     }
-    for (Peer peer : peers) {
-      if (peer.isLagging()) {
-        throw new RefusedException(
-            Kind.BUSY, peer.name + " was offline for a long time and hasn't caught up yet");
-      }
-    }
     String reason = refusalReason(snapshot, snapshots.isResult(snapshot));
     if (reason != null) {
       throw new RefusedException(Kind.NOT_FOUND, reason);
@@ -220,14 +222,21 @@ public final class Restores {
     Attempt attempt = new Attempt(id, local.epoch() + 1, snapshot, context.name());
     become(new State.Coordinating(attempt, request, deadline, new TreeSet<>()));
     initiator.abortAll(snapshot, now);
-    RestorePrepare prepare =
-        RestorePrepare.newBuilder()
-            .setAttempt(id)
-            .setEpoch(attempt.epoch())
-            .setSnapshot(Wire.id(snapshot))
-            .build();
-    peers.forEach(peer -> peer.outbox.append(Entry.newBuilder().setRestorePrepare(prepare)));
+    peers.forEach(peer -> peer.signal(prepareOf(attempt)));
     decideIfAllAreReady();
+  }
+
+  /** Repeats what an earlier connection may have lost. */
+  public void connected(Peer peer) {
+    if (aborted != null) {
+      peer.signal(abortOf(aborted.id()));
+    }
+    if (state instanceof State.Coordinating mine) {
+      peer.signal(prepareOf(mine.attempt()));
+    } else if (state instanceof State.Prepared(Attempt attempt)
+        && attempt.coordinator().equals(peer.name)) {
+      peer.signal(voteOn(attempt.id(), ""));
+    }
   }
 
   public void voteArrived(Peer peer, RestoreVote vote) {
@@ -235,9 +244,7 @@ public final class Restores {
     boolean isReady = vote.getReason().isEmpty();
     if (current == null || !current.id().equals(vote.getAttempt())) {
       if (isReady && isAttemptOf(context.name(), vote.getAttempt())) {
-        // On a non-FIFO channel, the first abort may have overtaken the request to prepare, so the
-        // abort is sent again.
-        peer.outbox.append(abortOf(vote.getAttempt()));
+        peer.signal(abortOf(vote.getAttempt()));
       }
     } else if (state instanceof State.Coordinating mine) {
       if (isReady) {
@@ -261,8 +268,23 @@ public final class Restores {
   }
 
   private void abort(Attempt attempt) {
-    peers.forEach(peer -> peer.outbox.append(abortOf(attempt.id())));
+    aborted = attempt;
+    peers.forEach(peer -> peer.signal(abortOf(attempt.id())));
     become(new State.Idle());
+  }
+
+  private static Entry.Builder prepareOf(Attempt attempt) {
+    return Entry.newBuilder()
+        .setRestorePrepare(
+            RestorePrepare.newBuilder()
+                .setAttempt(attempt.id())
+                .setEpoch(attempt.epoch())
+                .setSnapshot(Wire.id(attempt.snapshot())));
+  }
+
+  private static Entry.Builder voteOn(String attempt, String reason) {
+    return Entry.newBuilder()
+        .setRestoreVote(RestoreVote.newBuilder().setAttempt(attempt).setReason(reason));
   }
 
   private static Entry.Builder abortOf(String attempt) {
@@ -341,6 +363,10 @@ public final class Restores {
     if (!isAttemptOf(peer.name, prepare.getAttempt())) {
       throw new MalformedException("a restore request that didn't come from the coordinator");
     }
+    Attempt current = attempt(state);
+    if (current != null && current.id().equals(prepare.getAttempt())) {
+      return; // This process has already voted on this connection.
+    }
     String reason = refusalReason(peer, prepare, snapshot);
     if (reason == null) {
       State before = state;
@@ -353,12 +379,7 @@ public final class Restores {
         ended(wanted.request(), inProgress(snapshot));
       }
     }
-    peer.outbox.append(
-        Entry.newBuilder()
-            .setRestoreVote(
-                RestoreVote.newBuilder()
-                    .setAttempt(prepare.getAttempt())
-                    .setReason(reason == null ? "" : Untrusted.line(reason))));
+    peer.signal(voteOn(prepare.getAttempt(), reason == null ? "" : Untrusted.line(reason)));
   }
 
   private static boolean isAttemptOf(String coordinator, String id) {

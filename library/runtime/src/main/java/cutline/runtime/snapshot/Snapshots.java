@@ -1,5 +1,6 @@
 package cutline.runtime.snapshot;
 
+import cutline.core.Channel;
 import cutline.core.Effects;
 import cutline.core.LocalSnapshot;
 import cutline.core.Marker;
@@ -93,16 +94,17 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
    * before anything else happens.
    */
   public void begin() {
-    undelivered.deliver();
+    undelivered.replay();
   }
 
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> carried) {
     Arrival<M> arrival =
         Arrival.decode(peer.name, entry.getNumber(), carried, entry.getMessage(), context.codec());
-    int setAside = undelivered.count(peer.name);
+    int waiting = undelivered.count(peer.name);
+    carried.forEach(this::declineIfOverloaded);
     events.startReceipt(arrival);
     machine.messageArrived(peer.index, carried, arrival);
-    if (undelivered.count(peer.name) == setAside) {
+    if (undelivered.count(peer.name) == waiting) {
       events.received(arrival);
     }
     events.endReceipt();
@@ -112,10 +114,8 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     SnapshotId id = marker.id();
     int initiator = context.topology().index(id.initiator());
     events.report(new ProcessEvent.MarkerReceived<>(peer.name, events.id(number), id));
-    String reason = undelivered.stopReason();
-    if (reason != null) {
-      machine.decline(id, reason);
-    } else if (initiator >= 0
+    declineIfOverloaded(id);
+    if (initiator >= 0
         && initiator != context.self()
         && peers.get(initiator).outbox.bytes(Outbox.Kind.REPORT) > MAX_REPORT_BYTES) {
       machine.decline(
@@ -125,6 +125,29 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     if (machine.undecided().contains(id)) {
       saved.recordingChanged(id);
     }
+  }
+
+  private void declineIfOverloaded(SnapshotId id) {
+    String reason = machine.undecided().contains(id) ? null : overloadReason();
+    if (reason != null) {
+      machine.decline(id, reason);
+    }
+  }
+
+  /** Returns why one of this process's channels can't be recorded now; {@code null} if all can. */
+  @Nullable String overloadReason() {
+    for (Peer peer : peers) {
+      String stopReason = undelivered.stopReason(peer.name);
+      if (!stopReason.isEmpty()) {
+        return stopReason;
+      }
+      if (!peer.outbox.fitsIntoSnapshot()) {
+        return "channel %s has a backlog of %,d messages, which is too large for a snapshot"
+            .formatted(
+                new Channel(context.name(), peer.name), peer.outbox.count(Outbox.Kind.MESSAGE));
+      }
+    }
+    return null;
   }
 
   @Override
@@ -158,10 +181,7 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
 
   @Override
   public void deliver(int from, Arrival<M> arrival) {
-    Exception failure = calls.deliver(arrival);
-    if (failure != null) {
-      undelivered.add(arrival, failure);
-    }
+    undelivered.offer(arrival);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package cutline.runtime.snapshot;
 
+import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.Arrival;
 import cutline.runtime.MalformedException;
@@ -14,46 +15,45 @@ import cutline.runtime.channel.Journal;
 import cutline.runtime.channel.Wire;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that the process has received but the application hasn't accepted, for example because
- * they can't be decoded. Right after a restore, the messages that were in flight are undelivered,
- * too. Every snapshot records undelivered messages as in flight, so none is lost.
+ * Messages that the process has received but the application hasn't accepted. If a delivery fails,
+ * the message is set aside, and its channel is blocked: later messages wait here until it is
+ * retried or dropped. Right after a restore, the messages that were in flight are undelivered, too.
+ * Every snapshot records undelivered messages as in flight, so none is lost.
  */
 public final class Undelivered<M> {
 
   public static final String REPLAY = "replay";
 
-  /**
-   * If this many messages from a peer are set aside, the process accepts no more messages from that
-   * peer.
-   */
-  public static final int MAX_PER_PEER = 1_000;
-
   /** Maximum length of {@link Arrival#inFlight}. Older snapshots are dropped from the list. */
   private static final int MAX_IN_FLIGHT = 16;
 
-  private record Held<M>(long place, Arrival<M> arrival, String reason) {}
+  private record Held<M>(long place, Arrival<M> arrival) {}
 
   private final Context<?, M> context;
   private final Journal journal;
   private final Calls<?, M> calls;
   private final EventReporter<?, M> events;
 
-  /** The messages found in the store, until {@link #deliver} has tried to deliver them. */
+  /** The messages found in the store, until {@link #replay} has tried to deliver them. */
   private final List<Arrival<M>> loaded = new ArrayList<>();
 
-  /** The messages that are set aside, by id and oldest first. */
-  private final Map<String, Held<M>> held = new LinkedHashMap<>();
+  /** The undelivered messages, by sender and oldest first. No queue is empty. */
+  private final Map<String, Deque<Held<M>>> queues = new TreeMap<>();
+
+  /** For each blocked channel, why the first message in its queue is set aside. */
+  private final Map<String, String> blocked = new TreeMap<>();
 
   private long lastPlace;
-  private final Map<String, Integer> counts = new TreeMap<>();
 
   Undelivered(Context<?, M> context, Calls<?, M> calls, EventReporter<?, M> events) {
     this.calls = calls;
@@ -62,49 +62,79 @@ public final class Undelivered<M> {
     this.journal = context.journal();
   }
 
-  /**
-   * Sets a message aside. If {@code reason} is a {@link MalformedException}, the sender is at
-   * fault; otherwise, the application is.
-   */
-  void add(Arrival<M> arrival, Exception reason) {
-    long place = ++lastPlace;
-    held.put(events.incarnation() + "." + place, new Held<>(place, arrival, text(reason)));
-    save(place, arrival);
+  /** Delivers a message, unless it must wait for earlier ones. Returns whether it was delivered. */
+  boolean offer(Arrival<M> arrival) {
     String from = arrival.from();
-    String sentence = "a message from %s is set aside".formatted(from);
-    if (reason instanceof MalformedException) {
-      context.warn(new Warning(Warning.Kind.SET_ASIDE, sentence + ": " + reason.getMessage()));
+    if (!queues.containsKey(from)) {
+      Exception failure = calls.deliver(arrival);
+      if (failure == null) {
+        return true;
+      }
+      block(from, failure);
+    }
+    queues
+        .computeIfAbsent(from, unused -> new ArrayDeque<>())
+        .add(new Held<>(++lastPlace, arrival));
+    save(lastPlace, arrival);
+    if (count(from) == context.config().channels().undelivered() && isBlocked(from)) {
+      context.warn(new Warning(Warning.Kind.SET_ASIDE, stopReason(from)));
+    }
+    return false;
+  }
+
+  /** After a {@link MalformedException}, the sender is at fault; otherwise, the application is. */
+  private void block(String from, Exception failure) {
+    blocked.put(from, text(failure));
+    String sentence = "a message from %s is set aside, and later ones wait for it".formatted(from);
+    if (failure instanceof MalformedException) {
+      context.warn(new Warning(Warning.Kind.SET_ASIDE, sentence + ": " + failure.getMessage()));
     } else {
-      context.afterCommit(() -> context.listener().failed(sentence, reason));
+      context.afterCommit(() -> context.listener().failed(sentence, failure));
     }
-    if (counts.merge(from, 1, Integer::sum) == MAX_PER_PEER) {
-      context.warn(new Warning(Warning.Kind.SET_ASIDE, stopped(from)));
+  }
+
+  /** Returns whether a message is waiting on a channel that is no longer blocked. */
+  public boolean canDeliver() {
+    return queues.size() > blocked.size();
+  }
+
+  /** Tries to deliver one such message, and returns whether there was one. */
+  public boolean deliverNext() {
+    if (!canDeliver()) {
+      return false;
     }
+    String from =
+        queues.keySet().stream().filter(each -> !isBlocked(each)).findFirst().orElseThrow();
+    Exception failure = deliverFirst(from);
+    if (failure != null) {
+      block(from, failure);
+    }
+    return true;
   }
 
   public int count(String peer) {
-    return counts.getOrDefault(peer, 0);
+    return queues.containsKey(peer) ? queue(peer).size() : 0;
+  }
+
+  public boolean isBlocked(String peer) {
+    return blocked.containsKey(peer);
   }
 
   public boolean isFull(String peer) {
-    return count(peer) >= MAX_PER_PEER;
+    return count(peer) >= context.config().channels().undelivered();
   }
 
-  /**
-   * Returns a sentence that names a peer whose messages the process no longer accepts, and says
-   * why; {@code null} if there is no such peer.
-   */
-  public @Nullable String stopReason() {
-    return counts.keySet().stream()
-        .filter(this::isFull)
-        .findFirst()
-        .map(this::stopped)
-        .orElse(null);
-  }
-
-  private String stopped(String peer) {
-    return "%1$s accepts nothing more from %2$s, because it has set aside %3$,d messages"
-        .formatted(context.name(), peer, count(peer));
+  /** Returns why the process accepts no more messages from a peer; empty if it does. */
+  public String stopReason(String peer) {
+    return isBlocked(peer) && isFull(peer)
+        ? Untrusted.line(
+            "channel %s is blocked with %,d messages, until %s retries or drops the first: %s"
+                .formatted(
+                    new Channel(peer, context.name()),
+                    count(peer),
+                    context.name(),
+                    blocked.get(peer)))
+        : "";
   }
 
   private void save(long place, Arrival<M> arrival) {
@@ -141,34 +171,53 @@ public final class Undelivered<M> {
   }
 
   /** Tries again to deliver all messages. Called when the process has started or been restored. */
-  public void deliver() {
+  public void replay() {
     if (!loaded.isEmpty()) {
       journal.deletePrefix(REPLAY);
     }
     for (Arrival<M> arrival : loaded) {
       Arrival<M> decoded = decoded(arrival);
-      Exception failure = deliver(decoded);
-      if (failure != null) {
-        add(decoded, failure);
+      if (offer(decoded)) {
+        reportReceipt(decoded);
       }
     }
     loaded.clear();
   }
 
-  private @Nullable Exception deliver(Arrival<M> arrival) {
+  private @Nullable Exception deliverFirst(String from) {
+    Arrival<M> arrival = decoded(queue(from).element().arrival());
     Exception failure = calls.deliver(arrival);
-    if (failure == null && arrival.entry() > 0) {
-      events.received(arrival);
+    if (failure == null) {
+      removeFirst(from);
+      reportReceipt(arrival);
     }
     return failure;
   }
 
+  private void reportReceipt(Arrival<M> arrival) {
+    if (arrival.entry() > 0) {
+      events.received(arrival);
+    }
+  }
+
+  private void removeFirst(String from) {
+    journal.delete(key(queue(from).remove().place()));
+    blocked.remove(from);
+    if (queue(from).isEmpty()) {
+      queues.remove(from);
+    }
+  }
+
+  private Deque<Held<M>> queue(String from) {
+    return Objects.requireNonNull(queues.get(from));
+  }
+
   public List<SetAsideMessage<M>> list() {
     List<SetAsideMessage<M>> all = new ArrayList<>();
-    held.forEach((id, each) ->
-        all.add(
-            new SetAsideMessage<>(
-                id, each.arrival().from(), decoded(each.arrival()).message(), each.reason())));
+    blocked.forEach((from, reason) -> {
+      M message = decoded(queue(from).element().arrival()).message();
+      all.add(new SetAsideMessage<>(firstId(from), from, message, reason));
+    });
     return all;
   }
 
@@ -181,36 +230,34 @@ public final class Undelivered<M> {
     return copy;
   }
 
-  /** Delivers a message that is set aside, and returns its sender. */
-  public String retry(String id) {
-    Held<M> found = find(id);
-    Exception failure = deliver(decoded(found.arrival()));
+  /** Delivers a message that is set aside. */
+  public void retry(String id) {
+    String from = senderOf(id);
+    Exception failure = deliverFirst(from);
     if (failure != null) {
-      String reason = text(failure);
-      held.put(id, new Held<>(found.place(), found.arrival(), reason));
+      blocked.put(from, text(failure));
       throw new RefusedException(
-          Kind.FAILED, "message %s stays set aside: %s".formatted(id, reason));
+          Kind.FAILED, "message %s stays set aside: %s".formatted(id, text(failure)));
     }
-    return drop(id);
   }
 
-  /** Deletes a message that is set aside, and returns its sender. */
-  public String drop(String id) {
-    Held<M> found = find(id);
-    held.remove(id);
-    journal.delete(key(found.place()));
-    String from = found.arrival().from();
-    counts.merge(from, -1, Integer::sum);
-    return from;
+  /** Deletes a message that is set aside. */
+  public void drop(String id) {
+    removeFirst(senderOf(id));
   }
 
-  private Held<M> find(String id) {
-    Held<M> found = held.get(id);
-    if (found == null) {
-      throw new RefusedException(
-          Kind.NOT_FOUND, "no message with the id %s is set aside".formatted(id));
+  private String firstId(String from) {
+    return events.incarnation() + "." + queue(from).element().place();
+  }
+
+  private String senderOf(String id) {
+    for (String from : blocked.keySet()) {
+      if (firstId(from).equals(id)) {
+        return from;
+      }
     }
-    return found;
+    throw new RefusedException(
+        Kind.NOT_FOUND, "no message with the id %s is set aside".formatted(id));
   }
 
   private static String text(Exception reason) {
@@ -223,7 +270,7 @@ public final class Undelivered<M> {
   }
 
   public void record(SnapshotId id, Recorder<?, M> recorder) {
-    for (Held<M> each : held.values()) {
+    for (Held<M> each : queues.values().stream().flatMap(Deque::stream).toList()) {
       Arrival<M> arrival = each.arrival();
       arrival.inFlight().add(id);
       if (arrival.inFlight().size() > MAX_IN_FLIGHT) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
+import cutline.runtime.ChannelLimits;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.wire.Entry;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class OutboxTest {
 
-  private final Outbox outbox = new Outbox("B", ChannelOrder.NON_FIFO);
+  private final Outbox outbox = new Outbox("B", ChannelOrder.NON_FIFO, ChannelLimits.DEFAULT);
 
   private static byte[] frame(long number, int size) {
     byte[] frame = new byte[size];
@@ -138,7 +139,7 @@ class OutboxTest {
 
   @Test
   void onAFifoChannelNothingOvertakesADelayedEntry() {
-    Outbox fifo = new Outbox("B", ChannelOrder.FIFO);
+    Outbox fifo = new Outbox("B", ChannelOrder.FIFO, ChannelLimits.DEFAULT);
     fifo.append(frame(1, 10), 30);
     fifo.append(frame(2, 10), 10);
     fifo.append(Entry.newBuilder());
@@ -168,7 +169,7 @@ class OutboxTest {
       }
     }
     journal.commit();
-    Outbox later = new Outbox("B", ChannelOrder.NON_FIFO);
+    Outbox later = new Outbox("B", ChannelOrder.NON_FIFO, ChannelLimits.DEFAULT);
     later.load(journal, 7, 99, 0, () -> 0);
     assertThat(later.acknowledgedDigest()).isEqualTo(99);
     assertThat(later.acknowledged()).isEqualTo(7);
@@ -189,7 +190,11 @@ class OutboxTest {
   void everythingArrivesInTheEnd() {
     Random random = new Random(3);
     for (int round = 0; round < 50; round++) {
-      Outbox sender = new Outbox("B", round % 2 == 0 ? ChannelOrder.FIFO : ChannelOrder.NON_FIFO);
+      Outbox sender =
+          new Outbox(
+              "B",
+              round % 2 == 0 ? ChannelOrder.FIFO : ChannelOrder.NON_FIFO,
+              ChannelLimits.DEFAULT);
       Cursor receiver = new Cursor(0);
       TreeSet<Integer> arrived = new TreeSet<>();
       int count = 1 + random.nextInt(100);

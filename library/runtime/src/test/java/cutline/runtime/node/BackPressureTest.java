@@ -10,6 +10,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
 import cutline.runtime.channel.Backlog;
 import cutline.runtime.channel.Mailbox;
+import cutline.runtime.channel.Session;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class BackPressureTest {
 
-  private static final int LIMIT = 8_192;
+  private static final int LIMIT = Session.MAX_UNHANDLED / Backlog.weight(0);
 
   private static class Reading implements Connection {
     boolean paused;
@@ -116,7 +117,7 @@ class BackPressureTest {
     receiver.received(hello(PlayedPeer.dials(b, "A").greeting()).toByteArray());
     ByteString large = ByteString.copyFrom(new byte[60 * 1024]);
     Entry.Builder entry = Entry.newBuilder().setMessage(large);
-    for (int number = 1; number <= 70; number++) {
+    for (int number = 1; number <= 210; number++) {
       receiver.received(Frame.newBuilder().setEntry(entry.setNumber(number)).build().toByteArray());
     }
     receiver.batchEnd();

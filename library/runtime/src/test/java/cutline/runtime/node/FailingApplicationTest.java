@@ -11,12 +11,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.core.Initiation;
+import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
+import cutline.runtime.ChannelLimits;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.channel.Link;
-import cutline.runtime.channel.Mailbox;
-import cutline.runtime.channel.Outbox;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.wire.Entry;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class FailingApplicationTest {
@@ -172,7 +172,8 @@ class FailingApplicationTest {
     c.says(coins(1, 1, 5));
     assertThat(a.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE + 5);
     assertThat(b.acknowledgements()).endsWith(1L);
-    assertThat(a.told.failures).containsExactly("a message from B is set aside: $13");
+    assertThat(a.told.failures)
+        .containsExactly("a message from B is set aside, and later ones wait for it: $13");
     SnapshotId id = new SnapshotId("B", 1, 1);
     b.says(marker(2, id, 1));
     c.says(marker(2, id, 1));
@@ -203,14 +204,17 @@ class FailingApplicationTest {
     c.says(marker(1, id, 0));
     assertThat(b.isClosed()).isFalse();
     assertThat(b.acknowledgements()).endsWith(3L);
-    assertThat(a.told.warnings).containsExactly("a message from B is set aside: too many coins");
-    assertThat(a.access().peers().getFirst().messagesSetAside()).isOne();
+    assertThat(a.told.warnings)
+        .containsExactly(
+            "a message from B is set aside, and later ones wait for it: too many coins");
+    assertThat(a.access().peers().getFirst().messagesSetAside()).isEqualTo(2);
     assertThat(a.access().part(id).orElseThrow().channels().get("B"))
         .extracting(Coins::amount)
-        .containsExactly(Purse.TOO_MANY);
+        .containsExactly(Purse.TOO_MANY, 5);
     NodeUnderTest again = node(store, Purse.Habit.KEEP);
+    assertThat(again.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);
+    again.act(() -> again.access().drop(again.access().setAside().getFirst().id()));
     assertThat(again.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE + 5);
-    assertThat(again.access().peers().getFirst().messagesSetAside()).isOne();
   }
 
   private static final String UNREADABLE = "no coins";
@@ -236,7 +240,7 @@ class FailingApplicationTest {
     assertThat(inFlightFromB(c, 2)).containsExactly(UNREADABLE, "$5");
     assertThat(a.access().part(during)).as("a part with a gap").isEmpty();
     NodeUnderTest again = node(store, Purse.Habit.KEEP);
-    assertThat(again.access().peers().getFirst().messagesSetAside()).isOne();
+    assertThat(again.access().peers().getFirst().messagesSetAside()).isEqualTo(2);
     c = PlayedPeer.accepts(again, "C");
     c.says(PlayedPeer.hello(c.greeting().setSent(1).setReceived(2)));
     b = PlayedPeer.accepts(again, "B");
@@ -244,7 +248,7 @@ class FailingApplicationTest {
     SnapshotId after = new SnapshotId("C", 1, 2);
     c.says(marker(2, after, 0));
     b.says(marker(4, after, 2));
-    assertThat(inFlightFromB(c, 4)).containsExactly(UNREADABLE);
+    assertThat(inFlightFromB(c, 4)).containsExactly(UNREADABLE, "$5");
   }
 
   private static List<String> inFlightFromB(PlayedPeer initiator, long number) throws Exception {
@@ -291,7 +295,8 @@ class FailingApplicationTest {
     for (int number = 1; number <= 1_003; number++) {
       b.says(coins(number, number, UNLUCKY));
     }
-    String stopped = "A accepts nothing more from B, because it has set aside 1,000 messages";
+    String stopped =
+        "channel B→A is blocked with 1,000 messages, until A retries or drops the first: java.lang.IllegalStateException: $13";
     assertThat(a.told.warnings).containsExactly(stopped);
     assertThat(b.acknowledgements()).endsWith(1_000L);
     assertThat(b.isClosed()).isFalse();
@@ -333,8 +338,8 @@ class FailingApplicationTest {
       b.says(coins(number, 1, UNLUCKY));
     }
     a.act(() -> a.access().drop(a.access().setAside().getFirst().id()));
-    assertThat(b.isClosed()).as("B must connect again and resend its last message").isTrue();
-    assertThat(a.store.count("replay")).isEqualTo(999);
+    assertThat(b.acknowledgements()).endsWith(1_001L);
+    assertThat(a.store.count("replay")).isEqualTo(1_000);
   }
 
   /**
@@ -352,10 +357,8 @@ class FailingApplicationTest {
       b.says(coins(number, 1, UNLUCKY));
     }
     assertThat(a.access().restoring()).isPresent();
-    b.says(abort(1_004, "B.1.1"));
+    b.says(abort(0, "B.1.1"));
     assertThat(a.access().restoring()).isEmpty();
-    b.says(coins(1_005, 1, UNLUCKY));
-    assertThat(a.access().peers().getFirst().messagesSetAside()).isEqualTo(1_001);
   }
 
   private static final Purse.Habit ANSWER =
@@ -376,32 +379,33 @@ class FailingApplicationTest {
     assertThat(messages(b)).hasSize(1);
   }
 
-  /**
-   * A message and its answer are committed together. If a full channel had no room for the answer,
-   * the message could never be handled.
-   */
   @Test
-  void answersHaveLimitedExtraRoomInAFullChannel() {
-    NodeUnderTest a = node(new FragileStore(), ANSWER);
-    a.act(() -> {
-      for (int i = 0; i < Outbox.MAX_MESSAGES; i++) {
-        assertThat(a.purse.pay("B", 1, 0, a.access())).isEmpty();
-      }
-      assertThat(a.purse.pay("B", 1, 0, a.access())).isPresent();
-    });
-    PlayedPeer b = PlayedPeer.connected(a, "B");
-    int number = 1;
-    for (; !b.isClosed(); number += Mailbox.BATCH) {
-      b.says(
-          IntStream.range(number, number + Mailbox.BATCH)
-              .mapToObj(each -> coins(each, each, 1))
-              .toArray(Frame[]::new));
-    }
-    number = Outbox.MAX_MESSAGES + 1;
-    assertThat(a.purse.capture().receivedFrom("B")).isEqualTo(number - 1);
-    b = PlayedPeer.accepts(a.step().after(Link.MAX_REDIAL_DELAY), "B");
-    b.says(PlayedPeer.hello(b.greeting().setSent(number).setReceived(10)));
-    b.says(acknowledgement(10), coins(number, number, 1));
-    assertThat(a.purse.capture().receivedFrom("B")).isEqualTo(number);
+  void answersBeyondAFullChannelWaitInTheStore() {
+    NodeConfig tiny =
+        new NodeConfig(
+            "bank",
+            "A",
+            World.complete("A", "B", "C"),
+            () -> 1,
+            Limits.DEFAULT,
+            () -> 0,
+            () -> Duration.ZERO,
+            new ChannelLimits(2, 4, 1));
+    NodeUnderTest a = new NodeUnderTest(tiny, new FragileStore(), null, ANSWER).step();
+    PlayedPeer first = PlayedPeer.connected(a, "B");
+    IntStream.rangeClosed(1, 100).forEach(number -> first.says(coins(number, number, 1)));
+    assertThat(first.acknowledgements()).endsWith(100L);
+    assertThat(a.told.warnings).isEmpty();
+    assertThat(a.access().unacknowledgedMessages("B")).as("in memory").hasSize(2);
+    assertThat(a.pay("B", 1)).as("refusal of new work").isPresent();
+    assertThat(a.initiate("request", TIMEOUT).toString()).contains("A→B has a backlog of 100");
+    first.says(acknowledgement(2));
+
+    NodeUnderTest again = a.restarted(tiny);
+    assertThat(again.access().unacknowledged("B")).isEqualTo(98);
+    PlayedPeer b = PlayedPeer.accepts(again, "B");
+    b.says(PlayedPeer.hello(b.greeting().setSent(100).setReceived(4)));
+    IntStream.rangeClosed(5, 100).forEach(number -> b.says(acknowledgement(number)));
+    assertThat(b.numbers()).isEqualTo(LongStream.rangeClosed(5, 100).boxed().toList());
   }
 }

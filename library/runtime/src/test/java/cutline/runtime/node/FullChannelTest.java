@@ -73,7 +73,7 @@ class FullChannelTest {
   }
 
   @Test
-  void underWayCountsWhatHasLeftOrWillLeaveWithTheNextCommit() {
+  void theBacklogIncludesMessagesThatWaitForAConnection() {
     PlayedPeer b = PlayedPeer.connected(a, "B");
     a.act(() -> {
       for (int i = 0; i < 3; i++) {
@@ -85,7 +85,7 @@ class FullChannelTest {
     b.says(acknowledgement(2));
     assertThat(a.access().unacknowledged("B")).isEqualTo(1);
     assertThat(a.pay("C", 1)).isEmpty();
-    assertThat(a.access().unacknowledged("C")).isZero();
+    assertThat(a.access().unacknowledged("C")).isOne();
   }
 
   @Test
@@ -108,7 +108,7 @@ class FullChannelTest {
       }
     });
     int window = b.entries().size();
-    assertThat(window).isBetween(200, 300);
+    assertThat(window).isBetween(60, 80);
     b.says(acknowledgement(10));
     assertThat(b.entries()).hasSize(window + 10);
     b.close();

@@ -63,12 +63,10 @@ class RecoveryTest {
   @ValueSource(
       strings = {
         "process",
-        "state",
         "peer B",
         "entries B ",
         "recording B.1.1",
         "part B.1.1 0",
-        "part B.1.1 state",
         "decisions A",
         "initiation A.1.1",
         "report A.1.1 B"

@@ -21,10 +21,10 @@ import cutline.runtime.channel.Wire;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.node.Told.RestoreEnd;
+import cutline.runtime.wire.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -289,8 +289,7 @@ class RestoreCoordinatorTest extends RestoreScene {
     assertThat(later.told.restoreEnds).isEmpty();
     c = PlayedPeer.accepts(later, "C");
     c.says(hello(c.greeting().setReceived(2).setSent(3)));
-    assertThat(c.entries()).hasSize(2);
-    assertThat(c.entries().getFirst().hasRestorePrepare()).isTrue();
+    assertThat(c.entries()).hasSize(1);
     assertThat(c.entries().getLast().getRestoreAbort().getAttempt()).isEqualTo(ATTEMPT);
     c.says(vote(4, ATTEMPT, ""));
     assertThat(later.access().epoch()).isZero();
@@ -415,14 +414,17 @@ class RestoreCoordinatorTest extends RestoreScene {
   }
 
   @Test
-  void requestsToAnOfflineMemberDoNotPileUp() {
+  void aReturningMemberGetsOnlyTheLastAbortAndTheCurrentRequest() {
     b.close();
     a.step();
-    Optional<String> refused = Optional.empty();
-    for (int number = 0; number < 1_000 && refused.isEmpty(); number++) {
-      refused = a.restore("request " + number, FIRST, Duration.ZERO);
+    for (int number = 0; number < 1_000; number++) {
+      assertThat(a.restore("request " + number, FIRST, Duration.ZERO)).isEmpty();
     }
-    assertThat(refused.orElseThrow())
-        .isEqualTo("B was offline for a long time and hasn't caught up yet");
+    a.restore("last", FIRST, TIMEOUT);
+    b = PlayedPeer.accepts(a.after(Link.MAX_REDIAL_DELAY), "B");
+    b.says(hello(b.greeting().setReceived(2).setSent(2)));
+    assertThat(b.entries())
+        .extracting(Entry::getContentCase)
+        .containsExactly(Entry.ContentCase.RESTORE_ABORT, Entry.ContentCase.RESTORE_PREPARE);
   }
 }

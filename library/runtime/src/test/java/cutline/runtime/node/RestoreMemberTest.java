@@ -14,6 +14,7 @@ import cutline.core.SnapshotId;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.channel.Link;
 import cutline.runtime.wire.Hello;
+import cutline.runtime.wire.RestoreVote;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -310,5 +311,13 @@ class RestoreMemberTest extends RestoreScene {
     b.says(prepare(3, attempt, 1, FIRST));
     assertThat(b.isClosed()).isTrue();
     assertThat(a.access().restoring()).isEmpty();
+  }
+
+  @Test
+  void aPreparedMemberRepeatsItsVoteOnEachConnection() {
+    b.says(prepare(0, OF_B, 1, FIRST));
+    b = PlayedPeer.accepts(a.restarted(NodeUnderTest.config("A", 2)), "B");
+    b.says(PlayedPeer.hello(b.greeting().setReceived(2).setSent(2)), prepare(0, OF_B, 1, FIRST));
+    assertThat(votes(b)).containsExactly(RestoreVote.newBuilder().setAttempt(OF_B).build());
   }
 }

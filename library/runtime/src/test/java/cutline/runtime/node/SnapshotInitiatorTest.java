@@ -65,7 +65,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     byte[] whole = local(8, "A", "B").toByteArray();
     c.says(marker(1, FIRST, 0), part(2, FIRST, 0, 2, Arrays.copyOf(whole, 9)));
     assertThat(a.told.decisions).isEmpty();
-    NodeUnderTest later = a.restarted(NodeUnderTest.config("A", 2));
+    NodeUnderTest later = a.soon().restarted(NodeUnderTest.config("A", 2));
     c = PlayedPeer.accepts(later, "C");
     c.says(hello(c.greeting().setSent(2).setReceived(1)));
     c.says(part(3, FIRST, 1, 2, Arrays.copyOfRange(whole, 9, whole.length)));
@@ -79,7 +79,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     a.initiate("request", TIMEOUT);
     c.says(marker(1, FIRST, 0));
     b.says(marker(1, FIRST, 0), report(2, FIRST, local(7, "A", "C")));
-    NodeUnderTest later = a.restarted(NodeUnderTest.config("A", 2));
+    NodeUnderTest later = a.soon().restarted(NodeUnderTest.config("A", 2));
     c = PlayedPeer.accepts(later, "C");
     c.says(hello(c.greeting().setSent(1)), report(2, FIRST, local(8, "A", "B")));
     SnapshotResult<State, Coins> snapshot = later.told.decisionsOn("request").getFirst();

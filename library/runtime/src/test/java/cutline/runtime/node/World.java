@@ -17,6 +17,8 @@ import cutline.runtime.Transport;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Cursor;
 import cutline.runtime.channel.Mail;
+import cutline.runtime.channel.Mailbox;
+import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Session;
 import cutline.runtime.channel.Wire;
 import cutline.runtime.memory.MemoryNetwork;
@@ -339,11 +341,14 @@ final class World {
       host.pending.add(event);
       return;
     }
-    host.pending.add(new Mail.Arrived(arrived.session(), List.of(), arrived.acknowledged()));
+    host.pending.add(
+        new Mail.Arrived(
+            arrived.session(), List.of(), arrived.acknowledged(), arrived.stopReason()));
     arrived
         .entries()
         .forEach(entry ->
-            host.pending.add(new Mail.Arrived(arrived.session(), List.of(entry), new Cursor(0))));
+            host.pending.add(
+                new Mail.Arrived(arrived.session(), List.of(entry), new Cursor(0), null)));
   }
 
   private boolean isUnordered(Host host, Mail.Arrived arrived) {
@@ -404,6 +409,11 @@ final class World {
       host.node().step(now, batch);
       if (host.epoch() != host.epoch) {
         assertBeginning(host);
+      }
+      for (int more = Outbox.WINDOW / Mailbox.BATCH;
+          more > 0 && host.node().nextStep() <= now;
+          more--) {
+        host.node().step(now, List.of()); // A step handles only one batch of entries.
       }
       if (!host.node().isHalted() && host.node().nextStep() <= now) {
         throw new AssertionError(host.name + " has not done everything that is due");

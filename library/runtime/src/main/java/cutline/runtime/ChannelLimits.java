@@ -1,0 +1,18 @@
+package cutline.runtime;
+
+/**
+ * Limits for each channel of a process. None of them stops a process from handling a message
+ * because of its own outgoing channels, so a cycle of processes can't deadlock.
+ *
+ * @param inMemory how many unacknowledged entries the sender keeps in memory; the others are only
+ *     in its store
+ * @param backlog how many unacknowledged messages make the sender refuse new work; replies are
+ *     never refused
+ * @param undelivered how many messages the receiver stores for a blocked channel; the others stay
+ *     with the sender
+ */
+public record ChannelLimits(int inMemory, int backlog, int undelivered) {
+
+  /** The limits of every process outside of tests. */
+  public static final ChannelLimits DEFAULT = new ChannelLimits(65_536, 65_536, 1_000);
+}

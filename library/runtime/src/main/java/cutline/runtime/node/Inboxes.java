@@ -1,0 +1,103 @@
+package cutline.runtime.node;
+
+import cutline.runtime.channel.Mail;
+import cutline.runtime.channel.Mailbox;
+import cutline.runtime.channel.Peer;
+import cutline.runtime.channel.Session;
+import cutline.runtime.snapshot.Undelivered;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Holds the entries that have arrived until the process has time for them. Channels take turns, and
+ * each step handles only a few entries, so a backlog holds up neither other channels nor calls.
+ * Nothing here is durable: the senders keep these entries until they are acknowledged.
+ */
+final class Inboxes {
+
+  /** A step that is out of time ends after a multiple of this many entries. */
+  private static final int STRIDE = 16;
+
+  private record Inbox(Peer peer, Session session, Deque<Mail.Numbered> entries) {
+    boolean isConnected() {
+      return peer.link.session() == session;
+    }
+  }
+
+  private final Undelivered<?> undelivered;
+  private final BiConsumer<Peer, Mail.Numbered> handler;
+
+  /** The inboxes that aren't empty, in the order of their next turns. */
+  private final Deque<Inbox> turns = new ArrayDeque<>();
+
+  private int budget;
+  private BooleanSupplier isOutOfTime = () -> false;
+
+  Inboxes(Undelivered<?> undelivered, BiConsumer<Peer, Mail.Numbered> handler) {
+    this.undelivered = undelivered;
+    this.handler = handler;
+  }
+
+  void beginStep(BooleanSupplier isOutOfTime) {
+    this.isOutOfTime = isOutOfTime;
+    budget = Mailbox.BATCH;
+  }
+
+  void add(Peer peer, Session session, Mail.Numbered entry) {
+    inbox(peer, session).entries().add(entry);
+  }
+
+  private Inbox inbox(Peer peer, Session session) {
+    for (Inbox inbox : turns) {
+      if (inbox.session() == session) {
+        return inbox;
+      }
+    }
+    turns.add(new Inbox(peer, session, new ArrayDeque<>()));
+    return turns.getLast();
+  }
+
+  boolean hasWork() {
+    return undelivered.canDeliver() || turns.stream().anyMatch(this::isReady);
+  }
+
+  /** Handles entries until none is ready, or the step has done enough. */
+  void work() {
+    while (budget > 0 && (undelivered.deliverNext() || takeTurn())) {
+      if (--budget % STRIDE == 0 && isOutOfTime.getAsBoolean()) {
+        budget = 0;
+      }
+    }
+  }
+
+  private boolean takeTurn() {
+    for (int left = turns.size(); left > 0; left--) {
+      Inbox inbox = turns.remove();
+      if (!inbox.isConnected()) {
+        inbox.entries().forEach(inbox.session()::handled);
+      } else if (isReady(inbox)) {
+        handleFirst(inbox);
+        return true;
+      } else {
+        turns.add(inbox);
+      }
+    }
+    return false;
+  }
+
+  private void handleFirst(Inbox inbox) {
+    Mail.Numbered first = inbox.entries().remove();
+    if (!inbox.entries().isEmpty()) {
+      turns.add(inbox);
+    }
+    inbox.session().handled(first);
+    handler.accept(inbox.peer(), first);
+  }
+
+  private boolean isReady(Inbox inbox) {
+    return !undelivered.isFull(inbox.peer().name)
+        || !inbox.entries().element().entry().hasMessage();
+  }
+}
