@@ -23,6 +23,7 @@
     <dependency>
       <groupId>dev.cutline</groupId>
       <artifactId>cutline-quic</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>

@@ -28,6 +28,8 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <version>${bouncycastle.version}</version>
+      <!-- Needed to create certificates, but not to use them. -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

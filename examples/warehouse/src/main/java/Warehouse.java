@@ -103,6 +103,7 @@ public final class Warehouse implements Application<Warehouse.Status, Warehouse.
         }
         Thread.sleep(1_000);
       }
+      node.ended().join(); // Throws the reason why the node has stopped.
     }
   }
 }

@@ -76,7 +76,7 @@ class WarehouseTest {
     stop();
     List<String> four = List.of("Basel", "Genoa", "Lyon", "Porto");
     for (String name : four) {
-      nodes.put(name, Warehouse.node(name, four).from(saved).start());
+      nodes.put(name, Warehouse.node(name, four).inMemory().from(saved).start());
     }
     assertThat(snapshot("Porto").states()).containsOnlyKeys(four);
   }

@@ -1,7 +1,7 @@
 /** Runs your own program as a node that takes part in snapshots of the whole system. */
 module cutline.api {
   requires com.fasterxml.jackson.annotation;
-  requires cutline.quic;
+  requires static cutline.quic;
   requires cutline.rocksdb;
   requires cutline.runtime;
   requires cutline.tcp;

@@ -7,6 +7,7 @@ module cutline.quic {
   requires io.netty.common;
   requires io.netty.handler;
   requires io.netty.transport.classes.epoll;
+  requires org.bouncycastle.pkix;
   requires static org.jspecify;
 
   exports cutline.quic to

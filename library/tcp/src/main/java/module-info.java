@@ -10,8 +10,8 @@ module cutline.tcp {
   requires io.netty.transport.classes.epoll;
   requires java.naming;
   requires jdk.net;
-  requires org.bouncycastle.pkix;
-  requires org.bouncycastle.provider;
+  requires static org.bouncycastle.pkix;
+  requires static org.bouncycastle.provider;
   requires static org.jspecify;
 
   exports cutline.netty to

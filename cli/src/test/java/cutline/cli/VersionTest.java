@@ -21,7 +21,8 @@ class VersionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"docs/use/library.md", "examples/warehouse/pom.xml"})
+  @ValueSource(
+      strings = {"docs/use/library.md", "examples/paths/pom.xml", "examples/warehouse/pom.xml"})
   void examplesDependOnTheVersion(String file) throws IOException {
     assertThat(find(file, "cutline-\\w+</artifactId>\\s*<version>(.*)</version>"))
         .containsOnly(version());

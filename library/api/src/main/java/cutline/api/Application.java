@@ -13,7 +13,7 @@ public interface Application<S, M> {
    * Handles a message. All changes made in this call are committed together with the message's
    * receipt. If this method throws an exception, its changes are undone and the message is set
    * aside: snapshots record the message as in flight, and it is delivered again when you retry it
-   * or the node next starts.
+   * or the node next starts. Later messages from the same sender wait for it.
    */
   void deliver(String from, M message, Sender<M> sender);
 

@@ -14,13 +14,14 @@ public interface Codec<S, M> {
    * annotations, but a sealed interface needs {@code @JsonTypeInfo(use = Id.NAME)}. If a value
    * can't be read back from its JSON (for example, a map whose keys are records), the call that
    * sends or saves the value fails. JSON with a field that the type lacks can't be decoded, unless
-   * the type has a getter with this name.
+   * the field is {@code null} or the type has a getter with this name.
    *
    * @throws IllegalArgumentException if {@code state} or {@code message} is an interface or an
    *     abstract class without {@code @JsonTypeInfo}; collections and maps don't need this
    *     annotation
    */
   static <S, M> Codec<S, M> json(Class<S> state, Class<M> message) {
+    Dependencies.require();
     return new JsonCodec<>(state, message);
   }
 

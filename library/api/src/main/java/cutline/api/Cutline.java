@@ -6,6 +6,7 @@ import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
+import cutline.rocksdb.WaitingStore;
 import cutline.runtime.Decided;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
@@ -36,6 +37,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +77,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private final Node<S, M> node;
   private final NodeDriver driver;
   private final Codec<S, M> codec;
-  private final Set<String> others;
+  final Set<String> others;
 
   private final Requests requests = new Requests(this::isNodeThread);
 
@@ -86,6 +88,8 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
       new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
 
+  final Map<String, Long> backlogs = new ConcurrentHashMap<>();
+  final Map<String, Boolean> blocked = new ConcurrentHashMap<>();
   final Set<String> connected = ConcurrentHashMap.newKeySet();
 
   /**
@@ -101,6 +105,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    */
   public static <S, M, A extends Application<S, M>> NodeBuilder<S, M, A> node(
       String name, A application) {
+    Dependencies.require();
     return new NodeBuilder<>(name, application);
   }
 
@@ -158,7 +163,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    */
   public <T> CompletableFuture<T> call(BiFunction<A, Sender<M>, T> action) {
     return requests.change(
-        () -> node.call(access -> action.apply(application, Adapters.toApi(access))));
+        () -> onNode(access -> action.apply(application, Adapters.toApi(access))));
   }
 
   /** Like {@link #call}, for an action without a result. */
@@ -251,7 +256,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    */
   public CompletableFuture<List<String>> restorable() {
     return requests.query(
-        () -> node.call(access -> access.restorable().stream().map(SnapshotId::toString).toList()));
+        () -> onNode(access -> access.restorable().stream().map(SnapshotId::toString).toList()));
   }
 
   /**
@@ -284,14 +289,14 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
     });
   }
 
-  /** Returns the messages that the application hasn't accepted, oldest first. */
+  /** Returns the messages that are set aside: at most one for each sender, sorted by sender. */
   public CompletableFuture<List<SetAsideMessage<M>>> setAside() {
     return requests.query(
-        () -> node.call(access -> access.setAside().stream().map(Adapters::toApi).toList()));
+        () -> onNode(access -> access.setAside().stream().map(Adapters::toApi).toList()));
   }
 
   /**
-   * Delivers a message that was set aside.
+   * Delivers a message that was set aside. The messages that have waited for it follow.
    *
    * @param id the message's {@link SetAsideMessage#id}
    * @return a future that fails with a {@link RefusedException} if there is no such message, or if
@@ -328,7 +333,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
   private void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
     var unused =
-        node.call(
+        onNode(
                 access -> {
                   action.accept(access);
                   return true;
@@ -336,22 +341,36 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
             .exceptionally(result::completeExceptionally);
   }
 
+  /**
+   * Every request passes through here, so none is confirmed by a node that can't keep its effects.
+   */
+  private <T> CompletableFuture<T> onNode(Function<NodeAccess<S, M>, T> action) {
+    String full = store instanceof WaitingStore disk ? disk.fullReason() : null;
+    if (full != null) {
+      return CompletableFuture.failedFuture(new RefusedException(Reason.STORE_FULL, full));
+    }
+    return node.call(access -> {
+      access.requireUpToDate();
+      return action.apply(access);
+    });
+  }
+
   private boolean isNodeThread() {
     return node.isNodeThread();
   }
 
   /**
-   * Returns a future that completes when this node has stopped, either because of {@link #close} or
-   * because of an error such as a full disk. The value of the future is a sentence that says why
-   * the node has stopped.
+   * Returns a future that completes after {@link #close}. If the node stops by itself, for example
+   * after an {@link Error} in the application, the future fails with a {@link RefusedException}
+   * that says why.
    */
-  public CompletableFuture<String> ended() {
+  public CompletableFuture<@Nullable Void> ended() {
     return requests.ended();
   }
 
-  private void end(String reason) {
+  private void end(String reason, boolean isFailure) {
     connected.clear();
-    requests.end(reason);
+    requests.end(reason, isFailure);
   }
 
   /**
@@ -360,13 +379,23 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    */
   @Override
   public void close() {
+    if (store instanceof WaitingStore disk) {
+      disk.stopWaiting();
+    }
     driver.close();
     network.close();
     store.close();
-    end(name + " is closed");
+    end(name + " is closed", false);
   }
 
   private final class Listener implements NodeListener<S, M> {
+    private final LimitedLog problems = new LimitedLog();
+
+    @Override
+    public void measured(String peer, long backlog, boolean isBlocked) {
+      backlogs.put(peer, backlog);
+      blocked.put(peer, isBlocked);
+    }
 
     @Override
     public void decided(String request, Decided<S, M> decided) {
@@ -398,7 +427,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
 
     @Override
     public void failed(String what, Exception failure) {
-      LOG.log(Level.ERROR, what, failure);
+      problems.log(what, Level.ERROR, what, failure);
     }
 
     @Override
@@ -425,13 +454,13 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
 
     @Override
     public void warning(Warning warning) {
-      LOG.log(Level.WARNING, warning.sentence());
+      problems.log(warning.kind(), Level.WARNING, warning.sentence(), null);
     }
 
     @Override
     public void halted(HaltCause cause, String reason) {
       LOG.log(Level.ERROR, reason);
-      end(reason);
+      end(reason, true);
     }
   }
 }

@@ -6,9 +6,16 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Micrometer metrics for a node. {@code cutline.peers.connected} is the number of connected peers,
- * and {@code cutline.snapshot.age} is the number of seconds since the node last took a complete
- * snapshot. The tag {@code process} is the node's name.
+ * Micrometer metrics for a node. The tag {@code process} is the node's name.
+ *
+ * <ul>
+ *   <li>{@code cutline.peers.connected}: the number of connected peers
+ *   <li>{@code cutline.snapshot.age}: the seconds since the node last took a complete snapshot
+ *   <li>{@code cutline.channel.backlog}: for each {@code peer}, the messages that it hasn't
+ *       acknowledged
+ *   <li>{@code cutline.channel.blocked}: for each {@code peer}, 1 if a message from it is set
+ *       aside, otherwise 0
+ * </ul>
  */
 public final class CutlineMetrics implements MeterBinder {
 
@@ -25,6 +32,19 @@ public final class CutlineMetrics implements MeterBinder {
     bind(
         registry,
         Gauge.builder("cutline.snapshot.age", node, CutlineMetrics::age).baseUnit("seconds"));
+    for (String peer : node.others) {
+      bind(
+          registry,
+          Gauge.builder("cutline.channel.backlog", node.backlogs, all -> all.getOrDefault(peer, 0L))
+              .tag("peer", peer));
+      bind(
+          registry,
+          Gauge.builder(
+                  "cutline.channel.blocked",
+                  node.blocked,
+                  all -> all.getOrDefault(peer, false) ? 1 : 0)
+              .tag("peer", peer));
+    }
   }
 
   private void bind(MeterRegistry registry, Gauge.Builder<?> gauge) {

@@ -135,14 +135,15 @@ public final class GlobalSnapshot<S, M> {
   }
 
   /**
-   * Returns a snapshot in which one of a process's maps is replaced with these values.
+   * Returns a snapshot in which one of a process's maps is replaced with these values. If the
+   * process isn't in this snapshot, it joins with this map and the application's initial state.
    *
-   * @throws IllegalArgumentException if there is no such process, or if the name, a key or a value
-   *     isn't allowed in keyed state
+   * @throws IllegalArgumentException if the name, a key or a value isn't allowed in keyed state
    */
   public <V> GlobalSnapshot<S, M> withKeyedState(
       String process, String name, Class<V> type, Map<String, V> values) {
-    SortedMap<String, ByteString> own = entriesOf(process);
+    SortedMap<String, ByteString> own =
+        entries.containsKey(process) ? entriesOf(process) : new TreeMap<>();
     named(own, name).clear();
     values.forEach((key, value) -> {
       KeyedEntry entry = StoredProcess.entry(name, key, codec.encodeValue(value, type));
@@ -166,6 +167,10 @@ public final class GlobalSnapshot<S, M> {
   public GlobalSnapshot<S, M> without(String leaving, String heir, BinaryOperator<S> merge) {
     if (leaving.equals(heir)) {
       throw new IllegalArgumentException(leaving + " can't be its own heir");
+    }
+    if (!states.containsKey(leaving) || !states.containsKey(heir)) {
+      throw new IllegalArgumentException(
+          "%s and %s must both be in %s".formatted(leaving, heir, states.keySet()));
     }
     SortedMap<String, ByteString> inherited = entriesOf(heir);
     for (Map.Entry<String, ByteString> entry : entriesOf(leaving).entrySet()) {
@@ -212,21 +217,26 @@ public final class GlobalSnapshot<S, M> {
    */
   public void save(Path file) throws IOException {
     SnapshotFile.Builder content = SnapshotFile.newBuilder().setSnapshot(id.toString());
-    states.forEach((process, state) -> content.addParts(encode(process, state)));
+    entries.forEach((process, keyed) -> {
+      ProcessPart.Builder part = content.addPartsBuilder().setProcess(process).setEntries(keyed);
+      S state = states.get(process);
+      if (state != null) {
+        part.setLocal(encode(process, state));
+      }
+    });
     SnapshotFiles.write(file, content.build());
   }
 
-  private ProcessPart encode(String process, S state) {
-    ProcessPart.Builder part = ProcessPart.newBuilder().setProcess(process);
+  private LocalSnapshot encode(String process, S state) {
     LocalSnapshot.Builder local =
-        part.getLocalBuilder().setState(ByteString.copyFrom(codec.encodeState(state)));
+        LocalSnapshot.newBuilder().setState(ByteString.copyFrom(codec.encodeState(state)));
     channels.forEach((channel, messages) -> {
       if (channel.to().equals(process)) {
         ChannelState.Builder saved = local.addChannelsBuilder().setFrom(channel.from());
         messages.forEach(each -> saved.addMessages(ByteString.copyFrom(codec.encodeMessage(each))));
       }
     });
-    return part.setEntries(Objects.requireNonNull(entries.get(process))).build();
+    return local.build();
   }
 
   /**
@@ -246,7 +256,10 @@ public final class GlobalSnapshot<S, M> {
     SortedMap<String, ByteString> entries = new TreeMap<>();
     try {
       for (ProcessPart part : content.getPartsList()) {
-        states.put(part.getProcess(), codec.decodeState(part.getLocal().getState().toByteArray()));
+        if (part.hasLocal()) {
+          states.put(
+              part.getProcess(), codec.decodeState(part.getLocal().getState().toByteArray()));
+        }
         entries.put(part.getProcess(), part.getEntries());
         for (ChannelState channel : part.getLocal().getChannelsList()) {
           List<M> messages = new ArrayList<>();

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -43,7 +44,7 @@ final class JsonCodec<S, M> implements Codec<S, M> {
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             // Ignoring a field that was renamed or removed would silently lose its content.
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .addHandler(new SkipDerived())
+            .addHandler(new SkipRedundant())
             .changeDefaultVisibility(all -> all.withFieldVisibility(Visibility.ANY))
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
@@ -102,8 +103,11 @@ final class JsonCodec<S, M> implements Codec<S, M> {
         : node;
   }
 
-  /** Skips what Jackson has written for a getter without a field, such as {@code isEmpty()}. */
-  private static final class SkipDerived extends DeserializationProblemHandler {
+  /**
+   * Skips an unknown field if that loses nothing: if it is null, or if Jackson has written it for a
+   * getter without a field, such as {@code isEmpty()}.
+   */
+  private static final class SkipRedundant extends DeserializationProblemHandler {
     @Override
     public boolean handleUnknownProperty(
         DeserializationContext context,
@@ -120,7 +124,7 @@ final class JsonCodec<S, M> implements Codec<S, M> {
       if (isDerived) {
         parser.skipChildren();
       }
-      return isDerived;
+      return isDerived || parser.currentToken() == JsonToken.VALUE_NULL;
     }
   }
 

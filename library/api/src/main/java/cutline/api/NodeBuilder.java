@@ -6,7 +6,7 @@ import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
 import cutline.netty.NettyNetwork;
 import cutline.quic.QuicNetwork;
-import cutline.rocksdb.RocksDbStore;
+import cutline.rocksdb.WaitingStore;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
 import cutline.runtime.UserKey;
@@ -21,6 +21,7 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   private ChannelOrder order = ChannelOrder.FIFO;
   private @Nullable String host;
   private @Nullable Path directory;
+  private boolean isInMemory;
   private @Nullable Path snapshot;
   private @Nullable Credentials credentials;
   private @Nullable Codec<S, M> codec;
@@ -95,11 +97,20 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   /**
    * Sets the directory in which the node stores its state, so that the node can resume after a
-   * restart. Without a directory, the state is kept in memory, and you must not restart this node
-   * while other nodes are running.
+   * restart. Either this setting or {@link #inMemory} is required.
    */
   public NodeBuilder<S, M, A> store(Path directory) {
-    this.directory = directory;
+    this.directory = Objects.requireNonNull(directory);
+    return this;
+  }
+
+  /**
+   * Keeps the node's state and its unacknowledged messages only in memory, for example in tests.
+   * All of it is lost when the node stops, so the node can't rejoin the others.
+   */
+  public NodeBuilder<S, M, A> inMemory() {
+    directory = null;
+    isInMemory = true;
     return this;
   }
 
@@ -138,10 +149,14 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * overtake each other, so a lost packet doesn't hold up later messages. All nodes in the system
    * need this setting. To change it later, start a new system {@link #from} a snapshot.
    *
-   * <p>UDP is available on Linux, and on macOS with Apple processors. Elsewhere, {@link #start}
-   * fails.
+   * <p>UDP needs the dependency {@code cutline-quic}. It is available on Linux, and on macOS with
+   * Apple processors. Elsewhere, {@link #start} fails.
    */
   public NodeBuilder<S, M, A> udp() {
+    if (!Dependencies.has("cutline.quic.QuicNetwork")) {
+      throw new IllegalStateException(
+          "UDP needs the dependency dev.cutline:cutline-quic (the module cutline.quic)");
+    }
     order = ChannelOrder.NON_FIFO;
     return this;
   }
@@ -181,6 +196,11 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
                       ? "a codec"
                       : "a port to listen on: add its own address to the peers"));
     }
+    if (directory == null && !isInMemory) {
+      throw new IllegalStateException(
+          name
+              + " needs a place for its state: call store(directory), or inMemory() if it may be lost");
+    }
     TreeSet<String> names = new TreeSet<>(peers.keySet());
     names.add(name);
     Topology topology = Topology.complete(names, order);
@@ -194,7 +214,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       Store store =
           directory == null
               ? new MemoryStore()
-              : RocksDbStore.open(directory, line -> Cutline.LOG.log(Level.WARNING, line));
+              : new WaitingStore(directory, line -> Cutline.LOG.log(Level.WARNING, line));
       try {
         String fullName =
             origin == null ? Origin.resume(store, system) : origin.applyOnce(store, order);
@@ -220,9 +240,16 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     try {
       return order == ChannelOrder.FIFO
           ? new TcpNetwork(1, ConnectionLimits.DEFAULT, credentials)
-          : new QuicNetwork(1, ConnectionLimits.DEFAULT, credentials);
+          : Quic.network(credentials);
     } catch (UncheckedIOException | UnsupportedOperationException e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** A separate class, so that Java looks for the optional dependency only if it is used. */
+  private static final class Quic {
+    static NettyNetwork network(@Nullable Credentials credentials) {
+      return new QuicNetwork(1, ConnectionLimits.DEFAULT, credentials);
     }
   }
 

@@ -29,7 +29,10 @@ record Origin(Path file, String system, ProcessPart part) {
     SnapshotFile content = SnapshotFiles.read(file);
     GlobalSnapshot<?, ?> snapshot = GlobalSnapshot.decode(file, content, codec);
     List<String> gone =
-        snapshot.states().keySet().stream().filter(each -> !members.contains(each)).toList();
+        content.getPartsList().stream()
+            .map(ProcessPart::getProcess)
+            .filter(each -> !members.contains(each))
+            .toList();
     if (!gone.isEmpty()) {
       throw new IOException(
           ("%s contains the state of %s, which would be lost: add it to the peers, or hand it to"
@@ -37,8 +40,7 @@ record Origin(Path file, String system, ProcessPart part) {
               .formatted(file, String.join(", ", gone)));
     }
     byte[] names = String.join("\n", members).getBytes(StandardCharsets.UTF_8);
-    String digest =
-        HexFormat.of().formatHex(SnapshotFiles.digest(content.toByteArray(), names), 0, 8);
+    String digest = HexFormat.of().formatHex(SnapshotFiles.digest(content, names), 0, 8);
     return new Origin(
         file,
         "%s%s%s (%s)".formatted(system, FROM, snapshot.id(), digest),

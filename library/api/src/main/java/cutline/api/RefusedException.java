@@ -6,12 +6,14 @@ public final class RefusedException extends RuntimeException {
   /** Why a request was refused. */
   public enum Reason {
     /**
-     * A restore or too many snapshots are running, too many messages are set aside, or a peer is
-     * still catching up.
+     * A restore or too many snapshots are running, or a channel is blocked or holds too much for a
+     * snapshot.
      */
     BUSY,
     /** The receiver hasn't acknowledged 65,536 messages, or 64 MiB. Wait until it has caught up. */
     CHANNEL_FULL,
+    /** This node's disk is full. The node continues by itself once there is room. */
+    STORE_FULL,
     /** The request needs all nodes, but some aren't connected. See {@link Cutline#awaitPeers}. */
     PEER_OFFLINE,
     /** Some nodes didn't deliver their part of a snapshot in time. */

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,9 +25,9 @@ final class Requests {
       new ConcurrentHashMap<>();
 
   /** Why the node has stopped, in a sentence; {@code null} while the node is running. */
-  private volatile @Nullable String end;
+  private final AtomicReference<@Nullable String> end = new AtomicReference<>();
 
-  private final CompletableFuture<String> ended = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
   Requests(BooleanSupplier isNodeThread) {
     this.isNodeThread = isNodeThread;
@@ -48,7 +49,7 @@ final class Requests {
       throw new IllegalStateException(
           "an application must not call its own node: use the sender instead, and never block");
     }
-    String earlier = end;
+    String earlier = end.get();
     if (earlier != null) {
       return CompletableFuture.failedFuture(new RefusedException(Reason.STOPPED, earlier));
     }
@@ -65,7 +66,7 @@ final class Requests {
                 promise.completeExceptionally(forUser(failure));
               }
             });
-    String reason = end;
+    String reason = end.get();
     if (reason != null) {
       promise.completeExceptionally(ifStopped.apply(reason));
     }
@@ -82,15 +83,23 @@ final class Requests {
         : cause;
   }
 
-  /** Returns a future with the reason that is passed to {@link #end}. */
-  CompletableFuture<String> ended() {
+  /** Returns a future that {@link #end} completes. */
+  CompletableFuture<@Nullable Void> ended() {
     return ended.copy();
   }
 
-  /** Makes all pending and later requests fail. */
-  void end(String reason) {
-    end = reason;
-    var unused = ended.completeAsync(() -> reason);
+  /** Makes all pending and later requests fail. Only the first call has an effect. */
+  void end(String reason, boolean isFailure) {
+    if (!end.compareAndSet(null, reason)) {
+      return;
+    }
+    var unused =
+        ended.completeAsync(() -> {
+          if (isFailure) {
+            throw new RefusedException(Reason.STOPPED, reason);
+          }
+          return null;
+        });
     pending.forEach((each, ifStopped) -> each.completeExceptionally(ifStopped.apply(reason)));
   }
 }

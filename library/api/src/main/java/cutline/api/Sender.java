@@ -23,9 +23,9 @@ public interface Sender<M> {
   boolean isConnected(String to);
 
   /**
-   * Returns how many messages have been sent to another node but not acknowledged yet. Later
-   * messages and snapshots may have to wait for them, so an application that sends at full speed
-   * should keep this number low.
+   * Returns how many messages have been sent to another node but not acknowledged yet, including
+   * those that are waiting for a connection. Later messages and snapshots may have to wait for
+   * them, so an application that sends at full speed should keep this number low.
    */
   int unacknowledged(String to);
 

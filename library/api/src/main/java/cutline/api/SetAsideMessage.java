@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message that has arrived but that the application hasn't accepted. Snapshots record it as in
- * flight.
+ * flight. Later messages from the same sender wait until it is retried or dropped.
  *
  * @param id identifies the message until the node restarts or is restored; never reused
  * @param from the name of the sender

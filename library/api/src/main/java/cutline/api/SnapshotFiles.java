@@ -1,14 +1,18 @@
 package cutline.api;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import cutline.runtime.files.Directories;
 import cutline.runtime.wire.SnapshotFile;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -31,14 +35,14 @@ final class SnapshotFiles {
         > MAX_BYTES - 2L * CONTENT_START) {
       throw new IOException(file + " can't be written: the snapshot is larger than 2 GiB");
     }
-    byte[] bytes = content.toByteArray();
+
     Files.createDirectories(directory);
     Path partial = Files.createTempFile(directory, ".", ".partial");
     try {
       try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
         out.write(HEADER);
-        out.write(digest(bytes));
-        out.write(bytes);
+        out.write(digest(content, new byte[0]));
+        content.writeTo(out);
         out.getFD().sync();
       }
       Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
@@ -56,22 +60,33 @@ final class SnapshotFiles {
     if (bytes.length < CONTENT_START || Arrays.mismatch(bytes, HEADER) != HEADER.length) {
       throw new IOException(file + " is not a snapshot written by GlobalSnapshot.save");
     }
-    byte[] content = Arrays.copyOfRange(bytes, CONTENT_START, bytes.length);
-    if (!Arrays.equals(digest(content), Arrays.copyOfRange(bytes, HEADER.length, CONTENT_START))) {
+    MessageDigest digest = sha256();
+    digest.update(bytes, CONTENT_START, bytes.length - CONTENT_START);
+    if (!Arrays.equals(digest.digest(), Arrays.copyOfRange(bytes, HEADER.length, CONTENT_START))) {
       throw new IOException(file + " is damaged: use another copy of the snapshot");
     }
     try {
+      CodedInputStream content =
+          UnsafeByteOperations.unsafeWrap(bytes).substring(CONTENT_START).newCodedInput();
+      content.enableAliasing(true); // A copy would double the memory that a large snapshot needs.
       return SnapshotFile.parseFrom(content);
     } catch (InvalidProtocolBufferException e) {
       throw new IOException(file + " is not a snapshot written by GlobalSnapshot.save", e);
     }
   }
 
-  static byte[] digest(byte[]... parts) {
+  /**
+   * Returns the digest of the encoded content and a suffix, without holding the encoding in memory.
+   */
+  static byte[] digest(SnapshotFile content, byte[] suffix) throws IOException {
+    MessageDigest digest = sha256();
+    content.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    return digest.digest(suffix);
+  }
+
+  private static MessageDigest sha256() {
     try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      Arrays.stream(parts).forEach(digest::update);
-      return digest.digest();
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new AssertionError("every Java platform has SHA-256", e);
     }

@@ -86,6 +86,7 @@ class CutlineTest {
 
   private NodeBuilder<Counter.State, Integer, Counter> counter() {
     return Cutline.node("A", new Counter())
+        .inMemory()
         .listen(port)
         .codec(Codec.json(Counter.State.class, Integer.class));
   }
@@ -239,6 +240,7 @@ class CutlineTest {
           });
       assertThatThrownBy(pending::join).hasCauseInstanceOf(OutcomeUnknownException.class);
       assertThatThrownBy(node.run((_, _) -> {})::join).hasCauseInstanceOf(RefusedException.class);
+      assertRefused(node.ended(), Reason.STOPPED, "planned");
     }
   }
 
@@ -261,6 +263,9 @@ class CutlineTest {
         .hasMessageContaining("Comparable needs @JsonTypeInfo");
     assertThatThrownBy(() -> Cutline.node("A", new Counter()).start())
         .hasMessage("A needs a codec");
+    var codec = Codec.json(Counter.State.class, Integer.class);
+    assertThatThrownBy(() -> Cutline.node("A", new Counter()).listen(port).codec(codec).start())
+        .hasMessageContaining("call store(directory), or inMemory()");
     assertThatThrownBy(() -> counter().peers(Map.of("B", "nowhere")))
         .hasMessage("the address of B is 'nowhere', not host:port");
     assertThatThrownBy(() -> counter().peers(Map.of("B", "192.0.2.1:7101")).start())
@@ -281,7 +286,7 @@ class CutlineTest {
   @Test
   void metricsShowTheAgeOfTheLastSnapshot() throws Exception {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    CompletableFuture<String> ended;
+    CompletableFuture<?> ended;
     try (var node = counter().start()) {
       new CutlineMetrics(node).bindTo(registry);
       assertThat(registry.get("cutline.snapshot.age").gauge().value()).isNaN();
@@ -294,7 +299,7 @@ class CutlineTest {
       assertThat(registry.get("cutline.snapshot.age").gauge().value()).isNaN();
       ended = node.ended();
     }
-    assertThat(ended.join()).endsWith(" is closed");
+    assertThat(ended.join()).isNull();
   }
 
   @Test

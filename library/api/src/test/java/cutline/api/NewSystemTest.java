@@ -72,7 +72,7 @@ class NewSystemTest {
   private NodeBuilder<Long, Long, Till> builder(String name, Till till, String members) {
     Map<String, String> peers = new TreeMap<>(addresses);
     peers.keySet().removeIf(peer -> !members.contains(peer));
-    return Cutline.node(name, till).peers(peers).codec(CODEC);
+    return Cutline.node(name, till).inMemory().peers(peers).codec(CODEC);
   }
 
   private NodeBuilder<Long, Long, Till> fresh(String name, String members) {
@@ -134,6 +134,28 @@ class NewSystemTest {
     assertThat(now.states()).isEqualTo(Map.of("A", 110L, "B", 27L, "C", 0L));
     assertThat(now.inFlight()).isEmpty();
     assertThat(now.keyedState("B", "savings", Long.class)).isEqualTo(Map.of("Ann", 1L, "Bob", 2L));
+  }
+
+  @Test
+  void aJoiningMemberCanBeGivenKeys() throws IOException {
+    stop();
+    saved.withKeyedState("C", "savings", Long.class, Map.of("Cy", 3L)).save(file);
+    GlobalSnapshot.load(file, CODEC).save(file);
+    assertThatThrownBy(() -> start(fresh("A", "AB").from(file))).hasMessageContaining("state of C");
+    var c = start(fresh("C", "ABC").from(file));
+    assertThat(c.call((_, sender) -> sender.keyedState("savings", Long.class).get("Cy")).join())
+        .isEqualTo(3);
+  }
+
+  @Test
+  void aNodeThatKnowsThatItLostItsStateConfirmsNothing() throws IOException {
+    b.close();
+    var empty = start(fresh("B", "AB"));
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() ->
+            CutlineTest.assertRefused(
+                empty.run((till, _) -> till.cash++), Reason.OUTDATED_STATE, "old copy"));
   }
 
   @Test
@@ -231,15 +253,15 @@ class NewSystemTest {
     a.run((_, sender) -> sender.send("B", 9L)).join();
     a.snapshot(TIMEOUT).join();
     var aside = b.setAside().join();
-    assertThat(aside).extracting(each -> each.from() + each.message()).containsExactly("A7", "A9");
+    assertThat(aside).extracting(each -> each.from() + each.message()).containsExactly("A7");
     String first = aside.getFirst().id();
     CutlineTest.assertRefused(b.retry(first), Reason.FAILED, "the till is closed");
-    b.run((till, _) -> till.isClosed = false).join();
-    b.retry(first).join();
+    b.drop(first).join();
     assertThatThrownBy(b.retry(first)::join).hasMessageContaining("no message with the id");
-    b.drop(aside.getLast().id()).join();
+    b.run((till, _) -> till.isClosed = false).join();
+    b.retry(b.setAside().join().getFirst().id()).join();
     var now = b.snapshot(TIMEOUT).join();
-    assertThat(now.states()).containsEntry("B", 27L);
+    assertThat(now.states()).containsEntry("B", 29L);
     assertThat(now.inFlight()).isEmpty();
     assertThat(b.restorable().join()).contains(saved.id(), now.id());
   }

@@ -38,6 +38,11 @@ final class DiskErrors {
     return new StoreException(what + ": " + reason + "; " + advice, cause);
   }
 
+  static boolean isFull(StoreException failure) {
+    String reason = String.valueOf(failure.getCause()).toLowerCase(Locale.ROOT);
+    return reason.contains("no space left") || reason.contains("quota exceeded");
+  }
+
   static StoreException damaged(String what) {
     return new StoreException(
         what

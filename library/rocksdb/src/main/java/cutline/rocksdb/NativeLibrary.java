@@ -52,7 +52,7 @@ final class NativeLibrary {
           && resource.openConnection() instanceof JarURLConnection packed) {
         RocksDB.loadLibrary(List.of(unpacked(packed, kept.get()).toString()));
       } else {
-        loadOnce(Files.createTempDirectory("cutline-rocksdb"));
+        loadOnce(Files.createTempDirectory("cutline-rocksdb").toAbsolutePath());
       }
       loaded = true;
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {

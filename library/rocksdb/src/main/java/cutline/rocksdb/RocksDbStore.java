@@ -155,6 +155,20 @@ public final class RocksDbStore implements Store {
     }
   }
 
+  /**
+   * Recovers from the files as a restart would, but without releasing the directory. If that
+   * succeeds, the returned store replaces this one, which must no longer be used or closed.
+   */
+  synchronized RocksDbStore reopen(Consumer<String> report) throws StoreException {
+    closeDatabase();
+    try {
+      Integrity.check(directory.path(), report);
+      return open(directory, unused -> {});
+    } catch (IOException | RocksDBException e) {
+      throw DiskErrors.with("cannot open the store in " + directory, e);
+    }
+  }
+
   private void requireUsable() throws StoreException {
     if (stopped != null) {
       throw new StoreException(stopped);
@@ -173,9 +187,13 @@ public final class RocksDbStore implements Store {
     if (stopped == null) {
       stopped = "the store in " + directory + " is closed";
     }
+    closeDatabase();
+    directory.close();
+  }
+
+  private void closeDatabase() {
     database.close();
     synced.close();
     settings.close();
-    directory.close();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import cutline.runtime.Store.StoreException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,5 +63,24 @@ class FaultyDiskTest {
     assertThat(failAtEveryCommit(FaultyDisk::failSync))
         .startsWith("cannot write to the store in " + temp.resolve("A") + ": ")
         .endsWith("; check the disk, and do not continue with an older copy of the data");
+  }
+
+  @Test
+  void aWaitingStoreRepeatsTheCommitOnceThereIsRoom() throws Throwable {
+    History history = new History();
+    Path directory = temp.resolve("A");
+    List<String> lines = new ArrayList<>();
+    try (WaitingStore store = new WaitingStore(directory, lines::add)) {
+      history.commit(store, 100);
+      FaultyDisk.fill(directory);
+      history.commit(store, 100);
+      assertThat(String.join("\n", lines)).containsSubsequence("is full", "has room again");
+      assertThat(store.fullReason()).isNull();
+      assertThat(error(() -> Opening.quietly(directory))).as("still locked").isNotEmpty();
+      store.stopWaiting();
+      FaultyDisk.fill(directory);
+      assertThat(error(() -> history.commit(store, 100))).contains("No space left");
+    }
+    assertThat(Opening.of(directory)).isEqualTo(new Opening(history.now(), List.of(), ""));
   }
 }

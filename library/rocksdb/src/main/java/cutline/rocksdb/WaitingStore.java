@@ -1,0 +1,112 @@
+package cutline.rocksdb;
+
+import cutline.runtime.Batch;
+import cutline.runtime.Store;
+import cutline.runtime.Store.StoreException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link RocksDbStore} that waits for room if its disk is full. Whether the failed commit took
+ * effect is unknown. But applying a batch twice has the same effect as applying it once, so this
+ * store recovers from its files and repeats the commit.
+ */
+public final class WaitingStore implements Store {
+
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+  /** Recovery writes the log's contents to a new file, so it needs some room. */
+  private static final long MIN_FREE_BYTES = 8 << 20;
+
+  private final Path directory;
+  private final Consumer<String> report;
+  private final CountDownLatch givenUp = new CountDownLatch(1);
+  private RocksDbStore store;
+  private volatile @Nullable String fullReason;
+
+  /**
+   * Opens a store, like {@link RocksDbStore#open}. {@code report} is also told when a wait starts
+   * and ends.
+   */
+  public WaitingStore(Path directory, Consumer<String> report) throws StoreException {
+    this.directory = directory;
+    this.report = report;
+    this.store = RocksDbStore.open(directory, report);
+  }
+
+  /** Returns why a commit is waiting, in a sentence; {@code null} if none is. */
+  public @Nullable String fullReason() {
+    return fullReason;
+  }
+
+  /** Makes commits fail instead of waiting, from now on. */
+  public void stopWaiting() {
+    givenUp.countDown();
+  }
+
+  @Override
+  public synchronized void commit(Batch batch) throws StoreException {
+    try {
+      store.commit(batch);
+    } catch (StoreException e) {
+      requireFull(e);
+      String reason =
+          "the disk of %s is full: work continues once you have freed some space"
+              .formatted(directory);
+      fullReason = reason;
+      report.accept(reason);
+      try {
+        do {
+          pause(e);
+        } while (directory.toFile().getUsableSpace() < MIN_FREE_BYTES || !repeat(batch));
+      } finally {
+        fullReason = null;
+      }
+      report.accept("the disk of %s has room again".formatted(directory));
+    }
+  }
+
+  private boolean repeat(Batch batch) throws StoreException {
+    try {
+      store = store.reopen(report);
+      store.commit(batch);
+      return true;
+    } catch (StoreException e) {
+      requireFull(e);
+      return false;
+    }
+  }
+
+  private static void requireFull(StoreException failure) throws StoreException {
+    if (!DiskErrors.isFull(failure)) {
+      throw failure;
+    }
+  }
+
+  private void pause(StoreException failure) throws StoreException {
+    try {
+      if (givenUp.await(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw failure;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failure;
+    }
+  }
+
+  @Override
+  public synchronized void scan(String prefix, BiConsumer<String, byte[]> visitor)
+      throws StoreException {
+    store.scan(prefix, visitor);
+  }
+
+  @Override
+  public synchronized void close() {
+    store.close();
+  }
+}
