@@ -10,7 +10,10 @@ public final class RefusedException extends RuntimeException {
      * snapshot.
      */
     BUSY,
-    /** The receiver hasn't acknowledged 65,536 messages, or 64 MiB. Wait until it has caught up. */
+    /**
+     * The receiver hasn't acknowledged 65,536 messages, or 64 MiB, or its replies have filled
+     * another channel. Try again later.
+     */
     CHANNEL_FULL,
     /** This node's disk is full. The node continues by itself once there is room. */
     STORE_FULL,

@@ -107,6 +107,7 @@ class AddedFieldTest {
     var a = newVersion("A");
     ship(a, new New(1, "fragile"));
     assertThat(ship(a, new New(2, null)).inFlight()).hasSize(2);
-    assertThat(newVersion("B").call((shelf, _) -> shelf.last).join()).isEqualTo(new New(2, null));
+    newVersion("B");
+    assertThat(a.snapshot(TIMEOUT).join().states()).containsEntry("B", new New(2, null));
   }
 }

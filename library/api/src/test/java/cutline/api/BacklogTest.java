@@ -149,6 +149,21 @@ class BacklogTest {
   }
 
   @Test
+  void restoredMessagesAreDeliveredAFewAtATime() {
+    block(900);
+    String id = a.snapshot(TIMEOUT).join().id();
+    AtomicInteger atFirstCommit = new AtomicInteger();
+    atB.handler =
+        (_, sender) -> {
+          LockSupport.parkNanos(1_000_000);
+          sender.afterCommit(() -> atFirstCommit.compareAndSet(0, atB.count.get()));
+        };
+    a.restore(id).join();
+    await().atMost(TIMEOUT).until(() -> atB.count.get() == 900);
+    assertThat(atFirstCommit).hasValueBetween(1, 50);
+  }
+
+  @Test
   void theBacklogIncludesMessagesToADeadPeer() {
     b.close();
     await().atMost(TIMEOUT).until(() -> a.connectedPeers().isEmpty());

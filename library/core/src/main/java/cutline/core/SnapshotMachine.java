@@ -154,6 +154,17 @@ public final class SnapshotMachine<M> {
     }
   }
 
+  /**
+   * Stops recording a snapshot, and tells the initiator why. Has no effect unless this process is
+   * still recording it.
+   */
+  public void abandon(SnapshotId id, String reason) {
+    Recording recording = find(id);
+    if (recording != null && !recording.isFinal()) {
+      fail(recording, reason);
+    }
+  }
+
   /** Marks a snapshot as decided. Returns the ids of the recordings that have ended as a result. */
   public List<SnapshotId> decided(SnapshotId id) {
     int initiator = topology.index(id.initiator());

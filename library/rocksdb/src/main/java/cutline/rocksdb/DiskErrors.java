@@ -7,6 +7,8 @@ import java.nio.file.NotDirectoryException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /** Turns disk errors into one-line messages that say what failed, where, and what to do. */
 final class DiskErrors {
@@ -39,6 +41,11 @@ final class DiskErrors {
   }
 
   static boolean isFull(StoreException failure) {
+    if (failure.getCause() instanceof RocksDBException e
+        && e.getStatus() != null
+        && e.getStatus().getSubCode() == Status.SubCode.NoSpace) {
+      return true;
+    }
     String reason = String.valueOf(failure.getCause()).toLowerCase(Locale.ROOT);
     return reason.contains("no space left") || reason.contains("quota exceeded");
   }

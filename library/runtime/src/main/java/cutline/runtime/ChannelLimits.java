@@ -14,5 +14,5 @@ package cutline.runtime;
 public record ChannelLimits(int inMemory, int backlog, int undelivered) {
 
   /** The limits of every process outside of tests. */
-  public static final ChannelLimits DEFAULT = new ChannelLimits(65_536, 65_536, 1_000);
+  public static final ChannelLimits DEFAULT = new ChannelLimits(80_000, 65_536, 1_000);
 }

@@ -29,6 +29,14 @@ public interface Sender<M> {
    */
   int unacknowledged(String to);
 
+  /**
+   * Like {@link #unacknowledged}, but without the messages that this process is holding back, for
+   * example to delay them.
+   */
+  default int inTransit(String to) {
+    return unacknowledged(to);
+  }
+
   /** Returns a durable map that is part of snapshots. The API's {@code Sender} has the rules. */
   <V> Map<String, V> keyedState(String name, Class<V> type);
 

@@ -91,7 +91,7 @@ class CompareScreen extends HTMLElement {
       this.#summary,
       `Of ${counted(snapshots.length, "naive sum")}, ${wrong === 0 ? "none was wrong." : `${wrong} ${wrong === 1 ? "was" : "were"} wrong, by up to ${dollars(most)}.`}`,
     );
-    if (current.id !== this.#current?.id) {
+    if (current.id !== this.#current?.id || current.consistent !== this.#current?.consistent) {
       this.#current = current;
       this.#draw(current);
     }
@@ -164,6 +164,10 @@ class CompareScreen extends HTMLElement {
     const done = snapshot.members.every((one) => one.complete !== null && one.complete <= at);
     setText(this.#left.sum, dollars(done ? snapshot.total : balances + flight));
     verdict(this.#left, done ? Number(snapshot.total) - Number(snapshot.expected) : null, snapshot.expected);
+    if (done && snapshot.consistent === false && snapshot.total === snapshot.expected) {
+      this.#left.verdict.className = "verdict bad";
+      setText(this.#left.verdict, "✗ inconsistent");
+    }
     const asked = snapshot.naive?.asked ?? [];
     const read = asked.filter((one) => one.at <= at);
     setText(this.#right.sum, dollars(read.reduce((sum, one) => sum + one.balance, 0)));

@@ -257,7 +257,7 @@ public final class Branch implements Application<BranchState, Transfer> {
     int max = Math.max(MIN_PER_CHANNEL, MAX_IN_FLIGHT / others.size());
     for (int i = 0; i < others.size(); i++) {
       String to = others.get((first + i) % others.size());
-      if (sender.isConnected(to) && sender.unacknowledged(to) < max) {
+      if (sender.isConnected(to) && sender.inTransit(to) < max) {
         return to;
       }
     }

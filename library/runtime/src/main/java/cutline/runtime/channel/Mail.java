@@ -1,5 +1,6 @@
 package cutline.runtime.channel;
 
+import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
@@ -17,9 +18,9 @@ public sealed interface Mail {
 
   record Refused(Session session, Refusal refusal) implements Mail {}
 
-  /** {@code stopReason} is from the last acknowledgement; {@code null} if none has arrived. */
+  /** {@code last} is the last acknowledgement; {@code null} if none has arrived. */
   record Arrived(
-      Session session, List<Numbered> entries, Cursor acknowledged, @Nullable String stopReason)
+      Session session, List<Numbered> entries, Cursor acknowledged, @Nullable Acknowledgement last)
       implements Mail {}
 
   record Numbered(Entry entry, long digest, int bytes) {}

@@ -2,7 +2,7 @@ package cutline.runtime.channel;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
@@ -13,12 +13,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 public final class Mailbox {
 
   /**
-   * How many events, and how many entries, a process handles in one step. A higher number would
+   * How many tasks, and how many entries, a process handles in one step. A higher number would
    * delay the commit.
    */
   public static final int BATCH = 256;
 
-  private final BlockingQueue<Mail> mail = new LinkedBlockingQueue<>();
+  private final Queue<Mail> mail = new LinkedBlockingQueue<>();
   private volatile Runnable onPost = () -> {};
   private volatile boolean closed;
 
@@ -47,10 +47,16 @@ public final class Mailbox {
     return mail.isEmpty();
   }
 
-  /** Removes and returns up to {@link #BATCH} events. */
+  /**
+   * Removes and returns the next events, with up to {@link #BATCH} tasks. The others take little
+   * time.
+   */
   public List<Mail> drain() {
     List<Mail> batch = new ArrayList<>();
-    mail.drainTo(batch, BATCH);
+    for (int left = mail.size(), tasks = 0; left > 0 && tasks < BATCH; left--) {
+      batch.add(mail.remove());
+      tasks += batch.getLast() instanceof Mail.Task ? 1 : 0;
+    }
     return batch;
   }
 }

@@ -100,6 +100,7 @@ public final class Outbox {
   private final Map<Kind, Amount> amounts = new EnumMap<>(Kind.class);
 
   long bytesInFlight;
+  private int messagesInFlight;
 
   /** The sum of the {@link Digest}s of all entries that have been acknowledged and removed. */
   private long digest;
@@ -328,7 +329,10 @@ public final class Outbox {
       }
       if (received.contains(entry.number()) && !acknowledged.contains(entry.number())) {
         count(entry, -1);
-        bytesInFlight -= transmitted.contains(entry.number()) ? entry.frame().length : 0;
+        if (transmitted.contains(entry.number())) {
+          bytesInFlight -= entry.frame().length;
+          messagesInFlight -= entry.messages();
+        }
       }
     }
     acknowledged.addAll(received);
@@ -346,6 +350,7 @@ public final class Outbox {
     transmitted = new Cursor(0);
     transmitted.addAll(acknowledged);
     bytesInFlight = 0;
+    messagesInFlight = 0;
 
     next.clear();
     earlier.clear();
@@ -386,8 +391,17 @@ public final class Outbox {
       Outgoing entry = first().remove();
       bytesInFlight += entry.frame().length;
 
+      messagesInFlight += entry.messages();
       transmitted.add(entry.number());
       into.add(entry.frame());
     }
+  }
+
+  /**
+   * Returns how many messages have been sent but not acknowledged, plus the entries that aren't
+   * durable yet.
+   */
+  public int inTransit() {
+    return messagesInFlight + fresh.size();
   }
 }

@@ -13,6 +13,10 @@ record Outgoing(long number, byte[] frame, long due, Outbox.Kind kind) {
     return new Outgoing(entry.getNumber(), frame, Long.MIN_VALUE, Outbox.Kind.of(entry));
   }
 
+  int messages() {
+    return kind == Outbox.Kind.MESSAGE ? 1 : 0;
+  }
+
   Outgoing notBefore(long time) {
     return time <= due ? this : new Outgoing(number, frame, time, kind);
   }

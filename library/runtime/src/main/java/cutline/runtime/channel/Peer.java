@@ -7,6 +7,7 @@ import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.saved.SavedPeer;
+import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ public final class Peer {
   public final int index;
   public final String name;
   public final Outbox outbox;
+  public final Pressure pressure;
   public final Link link;
   public final boolean comesInOrder;
 
@@ -65,16 +67,12 @@ public final class Peer {
 
   private final List<byte[]> signals = new ArrayList<>();
 
-  /**
-   * Why the peer accepts no more messages, according to its last acknowledgement; empty if it does.
-   */
-  private String stopReason = "";
-
   public Peer(Topology topology, int self, int index, ChannelLimits limits) {
     this.index = index;
     this.name = topology.name(index);
     this.outbox = new Outbox(name, order(topology, self, index), limits);
     this.comesInOrder = order(topology, index, self) == ChannelOrder.FIFO;
+    this.pressure = new Pressure(outbox, topology.size());
     this.link = new Link(self < index);
   }
 
@@ -213,14 +211,6 @@ public final class Peer {
     }
   }
 
-  public String stopReason() {
-    return stopReason;
-  }
-
-  public void setStopReason(String reason) {
-    stopReason = reason;
-  }
-
   long nextTransmission() {
     return !signals.isEmpty() ? Long.MIN_VALUE : Math.min(acknowledgeBy, outbox.nextDue());
   }
@@ -236,8 +226,9 @@ public final class Peer {
     }
     List<byte[]> frames = new ArrayList<>();
     if (isOwedAcknowledgement()) {
-      frames.add(Session.acknowledgement(received, ownStopReason));
-      acknowledgeBy = Long.MAX_VALUE;
+      int distance = pressure.distanceToReport(now);
+      frames.add(Session.acknowledgement(received, ownStopReason, distance));
+      acknowledgeBy = distance > 0 ? now + Pressure.REPEAT_INTERVAL : Long.MAX_VALUE;
       owedMarkers = 0;
     }
     frames.addAll(signals);
@@ -272,7 +263,7 @@ public final class Peer {
     changed |= !current.equals(incarnation);
     incarnation = current;
     signals.clear();
-    stopReason = "";
+    pressure.reported(Acknowledgement.getDefaultInstance(), 0);
     outbox.resume(heard);
   }
 

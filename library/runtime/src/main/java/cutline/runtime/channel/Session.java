@@ -3,7 +3,6 @@ package cutline.runtime.channel;
 import cutline.runtime.Connection;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
-import cutline.runtime.Untrusted;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
@@ -30,7 +29,7 @@ public final class Session implements Transport.Receiver {
   private boolean refused;
   private List<Mail.Numbered> entries = new ArrayList<>();
   private Cursor acknowledged = new Cursor(0);
-  private @Nullable String stopReason;
+  private @Nullable Acknowledgement last;
 
   /** The peer that this process has connected to; {@code null} if the peer made the connection. */
   public final @Nullable String dialled;
@@ -86,7 +85,7 @@ public final class Session implements Transport.Receiver {
       case ACKNOWLEDGEMENT -> {
         requireGreeted();
         Acknowledgement more = parsed.getAcknowledgement();
-        stopReason = more.getStopReason().isEmpty() ? "" : Untrusted.line(more.getStopReason());
+        last = more;
         acknowledged.addAll(Cursor.of(more.getReceived(), more.getReceivedAbove()));
       }
       case CLIENT ->
@@ -103,13 +102,13 @@ public final class Session implements Transport.Receiver {
 
   @Override
   public void batchEnd() {
-    if (entries.isEmpty() && stopReason == null) {
+    if (entries.isEmpty() && last == null) {
       return;
     }
 
     unhandled.add(weight(entries));
-    mailbox.post(new Mail.Arrived(this, entries, acknowledged, stopReason));
-    stopReason = null;
+    mailbox.post(new Mail.Arrived(this, entries, acknowledged, last));
+    last = null;
     entries = new ArrayList<>();
     acknowledged = new Cursor(0);
   }
@@ -144,13 +143,14 @@ public final class Session implements Transport.Receiver {
     connection.send(frames);
   }
 
-  public static byte[] acknowledgement(Cursor received, String stopReason) {
+  public static byte[] acknowledgement(Cursor received, String stopReason, int distance) {
     return Frame.newBuilder()
         .setAcknowledgement(
             Acknowledgement.newBuilder()
                 .setReceived(received.upTo())
                 .setReceivedAbove(received.above())
-                .setStopReason(stopReason))
+                .setStopReason(stopReason)
+                .setFullChannelDistance(distance))
         .build()
         .toByteArray();
   }

@@ -71,7 +71,7 @@ final class Epoch<S, M> {
     snapshots.calls().at(now);
     if (!begun) {
       begun = true;
-      snapshots.begin();
+      snapshots.begin(isOutOfTime);
       events.reportStart();
     }
   }
@@ -124,7 +124,7 @@ final class Epoch<S, M> {
       peer = handshakes.agreed(session);
     }
     if (peer != null) {
-      acknowledged(peer, arrived);
+      acknowledged(peer, arrived, now);
     }
     for (Mail.Numbered numbered : arrived.entries()) {
       if (peer == null || !peer.link.isConnected()) {
@@ -142,21 +142,24 @@ final class Epoch<S, M> {
     inboxes.work();
   }
 
-  private void acknowledged(Peer peer, Mail.Arrived arrived) {
+  private void acknowledged(Peer peer, Mail.Arrived arrived, long now) {
     if (peer.outbox.isOutOfOrder(arrived.acknowledged())) {
       reject(peer, "it acknowledged entries with gaps, although the channel is FIFO");
     } else if (!peer.outbox.canAcknowledge(arrived.acknowledged())) {
       reject(peer, "it acknowledged entries that were not sent");
-    } else if (arrived.stopReason() != null) {
+    } else if (arrived.last() != null) {
       peer.outbox.acknowledge(arrived.acknowledged());
-      peer.setStopReason(arrived.stopReason());
+      peer.pressure.reported(arrived.last(), now);
     }
   }
 
   /** See {@link Peer#signal}. */
   private static boolean isSignal(Entry entry) {
     return entry.getNumber() == 0
-        && (entry.hasRestorePrepare() || entry.hasRestoreVote() || entry.hasRestoreAbort());
+        && (entry.hasRestorePrepare()
+            || entry.hasRestoreVote()
+            || entry.hasRestoreAbort()
+            || entry.hasReport());
   }
 
   private void handle(Peer peer, Mail.Numbered numbered) {

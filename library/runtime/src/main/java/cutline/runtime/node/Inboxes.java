@@ -65,11 +65,19 @@ final class Inboxes {
 
   /** Handles entries until none is ready, or the step has done enough. */
   void work() {
-    while (budget > 0 && (undelivered.deliverNext() || takeTurn())) {
-      if (--budget % STRIDE == 0 && isOutOfTime.getAsBoolean()) {
+    while (budget > 0 && handleNext()) {
+      budget--;
+      if (budget % STRIDE == 0 && isOutOfTime.getAsBoolean()) {
         budget = 0;
       }
     }
+  }
+
+  /** Alternates between messages that have waited in the store and those in the inboxes. */
+  private boolean handleNext() {
+    return budget % 2 == 0
+        ? undelivered.deliverNext() || takeTurn()
+        : takeTurn() || undelivered.deliverNext();
   }
 
   private boolean takeTurn() {
@@ -97,7 +105,7 @@ final class Inboxes {
   }
 
   private boolean isReady(Inbox inbox) {
-    return !undelivered.isFull(inbox.peer().name)
+    return undelivered.accepts(inbox.peer().name)
         || !inbox.entries().element().entry().hasMessage();
   }
 }

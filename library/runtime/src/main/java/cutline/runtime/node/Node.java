@@ -179,7 +179,7 @@ public final class Node<S, M> {
     release();
     Restores.State.Decided decision = epoch.restores.decision();
     if (decision != null) {
-      startEpoch(decision);
+      startEpoch(decision, isOutOfTime);
     }
   }
 
@@ -245,7 +245,7 @@ public final class Node<S, M> {
   }
 
   /** Restores this process to its part of a snapshot, with empty logs. */
-  private void startEpoch(Restores.State.Decided decision) {
+  private void startEpoch(Restores.State.Decided decision, BooleanSupplier isOutOfTime) {
     Restores.Attempt attempt = decision.attempt();
     Epoch<S, M> before = epoch;
     try {
@@ -271,7 +271,7 @@ public final class Node<S, M> {
     }
     context.afterCommit(() -> context.listener().restored(attempt.snapshot()));
     // Delivers the messages that were in flight, commits the result, and dials the peers.
-    step(now, List.of());
+    step(now, List.of(), isOutOfTime);
   }
 
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */

@@ -251,6 +251,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   @Override
+  public int inTransit(String to) {
+    return calls().inTransit(to);
+  }
+
+  @Override
   public int unacknowledged(String to) {
     return calls().unacknowledged(to);
   }

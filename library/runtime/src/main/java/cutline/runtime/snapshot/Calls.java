@@ -49,10 +49,10 @@ public final class Calls<S, M> {
   private long now;
 
   /**
-   * Whether the application is handling a message. Messages that it sends meanwhile count as
-   * replies, which are never refused.
+   * The sender of the message that the application is handling, if any. Messages that it sends
+   * meanwhile count as replies, which are never refused.
    */
-  private boolean delivers;
+  private @Nullable String deliveringFrom;
 
   // The fields below are needed to undo the current call.
   private @Nullable S state;
@@ -99,7 +99,7 @@ public final class Calls<S, M> {
    * the call and returns the exception.
    */
   public @Nullable Exception deliver(Arrival<M> arrival) {
-    delivers = true;
+    deliveringFrom = arrival.from();
     try {
       return attempt(() -> {
         String from = arrival.from();
@@ -115,7 +115,7 @@ public final class Calls<S, M> {
         application.deliver(from, message, context.sender());
       });
     } finally {
-      delivers = false;
+      deliveringFrom = null;
     }
   }
 
@@ -228,8 +228,10 @@ public final class Calls<S, M> {
   public void send(String to, M message) {
     Peer peer = receiver(to);
     // A reply is never refused, because the message that it answers has already been accepted.
-    if (!delivers) {
+    if (deliveringFrom == null) {
       requireCanSend(peer);
+    } else if (peer.pressure.distance(now) > 0 && !deliveringFrom.equals(context.name())) {
+      peers.get(deliveringFrom).pressure.leadsTo(peer.pressure);
     }
     byte[] encoded = Wire.requireFit(context.codec().encodeMessage(message));
     List<SnapshotId> carried = machine.messageSent(peer.index);
@@ -248,16 +250,22 @@ public final class Calls<S, M> {
     if (peers.restoring() != null) {
       throw new RefusedException(Kind.BUSY, Restores.inProgress(peers.restoring()));
     }
-    if (!peer.outbox.hasRoomForMessage()) {
-      throw new RefusedException(
-          Kind.CHANNEL_FULL,
-          "channel %s is full: %s has not acknowledged %d messages%s"
-              .formatted(
-                  new Channel(context.name(), peer.name),
-                  peer.name,
-                  peer.outbox.count(Outbox.Kind.MESSAGE),
-                  peer.stopReason().isEmpty() ? "" : "; " + peer.stopReason()));
+    if (peer.pressure.distance(now) > 0) {
+      throw new RefusedException(Kind.CHANNEL_FULL, whyFull(peer));
     }
+  }
+
+  private String whyFull(Peer peer) {
+    if (peer.outbox.hasRoomForMessage()) {
+      return "messages to %s lead to more messages on a channel that is full".formatted(peer.name);
+    }
+    String stopReason = peer.pressure.stopReason();
+    return "channel %s is full: %s has not acknowledged %d messages%s"
+        .formatted(
+            new Channel(context.name(), peer.name),
+            peer.name,
+            peer.outbox.count(Outbox.Kind.MESSAGE),
+            stopReason.isEmpty() ? "" : "; " + stopReason);
   }
 
   private Peer receiver(String to) {
@@ -266,6 +274,10 @@ public final class Calls<S, M> {
       throw new IllegalArgumentException("there is no channel " + new Channel(context.name(), to));
     }
     return peer;
+  }
+
+  public int inTransit(String to) {
+    return receiver(to).outbox.inTransit();
   }
 
   public int unacknowledged(String to) {

@@ -220,8 +220,8 @@ public final class Initiator<S, M> {
       return noReportFrom(offline);
     }
     for (Peer peer : late) {
-      if (!peer.stopReason().isEmpty()) {
-        return peer.stopReason();
+      if (!peer.pressure.stopReason().isEmpty()) {
+        return peer.pressure.stopReason();
       }
     }
     String overload = snapshots.overloadReason();

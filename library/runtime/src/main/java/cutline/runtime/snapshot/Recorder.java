@@ -44,6 +44,9 @@ public final class Recorder<S, M> {
    */
   private static final int KEPT = 16;
 
+  /** A part and its report keep several copies of each message in memory. */
+  private static final long MAX_MESSAGE_BYTES = 64 * 1024 * 1024;
+
   private final Context<S, M> context;
   private final Journal journal;
 
@@ -65,6 +68,7 @@ public final class Recorder<S, M> {
     /** The encoded state. Empty once it has been reported. */
     byte[] encodedState = {};
 
+    long messageBytes;
     int chunks;
     boolean isComplete;
     boolean isDecided;
@@ -92,6 +96,7 @@ public final class Recorder<S, M> {
     }
 
     void add(String from, @Nullable M message, ByteString bytes) {
+      messageBytes += bytes.size();
       if (message == null) {
         hasUnreadable = true;
       } else {
@@ -154,6 +159,11 @@ public final class Recorder<S, M> {
     unsaved
         .computeIfAbsent(id, unused -> SavedInFlight.newBuilder())
         .addMessages(SavedMessage.newBuilder().setFrom(arrival.from()).setMessage(arrival.bytes()));
+  }
+
+  boolean isTooLarge(SnapshotId id) {
+    Part<S, M> part = parts.get(id);
+    return part != null && part.messageBytes > MAX_MESSAGE_BYTES;
   }
 
   /** Returns what has been recorded so far for an undecided snapshot. */

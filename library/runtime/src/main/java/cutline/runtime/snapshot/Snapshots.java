@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,8 +94,8 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
    * Delivers the messages that were set aside earlier or restored with a snapshot. Must be called
    * before anything else happens.
    */
-  public void begin() {
-    undelivered.replay();
+  public void begin(BooleanSupplier isOutOfTime) {
+    undelivered.replay(isOutOfTime);
   }
 
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> carried) {
@@ -106,6 +107,11 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     machine.messageArrived(peer.index, carried, arrival);
     if (undelivered.count(peer.name) == waiting) {
       events.received(arrival);
+    }
+    for (SnapshotId id : arrival.inFlight()) {
+      if (recorder.isTooLarge(id)) {
+        machine.abandon(id, "more than 64 MiB of messages are in flight to " + context.name());
+      }
     }
     events.endReceipt();
   }
@@ -216,8 +222,12 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     if (id.initiator().equals(context.name())) {
       ownReports.addAll(parts);
     } else {
-      Outbox outbox = peers.get(id.initiator()).outbox;
-      parts.forEach(part -> outbox.append(Entry.newBuilder().setReport(part)));
+      Peer initiator = peers.get(id.initiator());
+      parts.forEach(part -> initiator.outbox.append(Entry.newBuilder().setReport(part)));
+      if (report.hasFailed() && !initiator.outbox.hasRoomForMessage()) {
+        // Otherwise, the initiator would record the whole backlog before it learns of the failure.
+        initiator.signal(Entry.newBuilder().setReport(parts.getFirst()));
+      }
     }
   }
 

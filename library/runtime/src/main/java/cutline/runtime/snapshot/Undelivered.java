@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,10 +73,7 @@ public final class Undelivered<M> {
       }
       block(from, failure);
     }
-    queues
-        .computeIfAbsent(from, unused -> new ArrayDeque<>())
-        .add(new Held<>(++lastPlace, arrival));
-    save(lastPlace, arrival);
+    enqueue(arrival);
     if (count(from) == context.config().channels().undelivered() && isBlocked(from)) {
       context.warn(new Warning(Warning.Kind.SET_ASIDE, stopReason(from)));
     }
@@ -118,6 +116,13 @@ public final class Undelivered<M> {
 
   public boolean isBlocked(String peer) {
     return blocked.containsKey(peer);
+  }
+
+  /**
+   * A channel that is no longer blocked must deliver its waiting messages before it accepts more.
+   */
+  public boolean accepts(String peer) {
+    return !queues.containsKey(peer) || (isBlocked(peer) && !isFull(peer));
   }
 
   public boolean isFull(String peer) {
@@ -170,18 +175,31 @@ public final class Undelivered<M> {
         });
   }
 
-  /** Tries again to deliver all messages. Called when the process has started or been restored. */
-  public void replay() {
+  /**
+   * Tries again to deliver all messages, after a start or a restore. Once the step is out of time,
+   * leaves the rest to {@link #deliverNext}, unless the process is observed: the state in {@code
+   * ProcessEvent.Resumed} must include these messages.
+   */
+  public void replay(BooleanSupplier isOutOfTime) {
     if (!loaded.isEmpty()) {
       journal.deletePrefix(REPLAY);
     }
     for (Arrival<M> arrival : loaded) {
       Arrival<M> decoded = decoded(arrival);
-      if (offer(decoded)) {
+      if (!events.hasListeners() && isOutOfTime.getAsBoolean()) {
+        enqueue(decoded);
+      } else if (offer(decoded)) {
         reportReceipt(decoded);
       }
     }
     loaded.clear();
+  }
+
+  private void enqueue(Arrival<M> arrival) {
+    queues
+        .computeIfAbsent(arrival.from(), unused -> new ArrayDeque<>())
+        .add(new Held<>(++lastPlace, arrival));
+    save(lastPlace, arrival);
   }
 
   private @Nullable Exception deliverFirst(String from) {

@@ -18,6 +18,7 @@ import cutline.runtime.ChannelLimits;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Report;
@@ -399,6 +400,9 @@ class FailingApplicationTest {
     assertThat(a.access().unacknowledgedMessages("B")).as("in memory").hasSize(2);
     assertThat(a.pay("B", 1)).as("refusal of new work").isPresent();
     assertThat(a.initiate("request", TIMEOUT).toString()).contains("A→B has a backlog of 100");
+    assertThat(first.heard().getLast().getAcknowledgement().getFullChannelDistance()).isOne();
+    PlayedPeer.connected(a, "C").says(marker(1, new SnapshotId("B", 1, 1), 0));
+    assertThat(first.entries().getLast().getReport().getData().toStringUtf8()).contains("backlog");
     first.says(acknowledgement(2));
 
     NodeUnderTest again = a.restarted(tiny);
@@ -406,6 +410,39 @@ class FailingApplicationTest {
     PlayedPeer b = PlayedPeer.accepts(again, "B");
     b.says(PlayedPeer.hello(b.greeting().setSent(100).setReceived(4)));
     IntStream.rangeClosed(5, 100).forEach(number -> b.says(acknowledgement(number)));
-    assertThat(b.numbers()).isEqualTo(LongStream.rangeClosed(5, 100).boxed().toList());
+    assertThat(b.numbers()).isEqualTo(LongStream.rangeClosed(5, 101).boxed().toList());
+  }
+
+  @Test
+  void backPressureTravelsUpstreamAndEnds() {
+    NodeUnderTest a =
+        node(new FragileStore(), (purse, _, _, sender) -> purse.pay("C", 1, 0, sender));
+    PlayedPeer b = PlayedPeer.connected(a, "B");
+    PlayedPeer c = PlayedPeer.connected(a, "C");
+    c.says(
+        Frame.newBuilder()
+            .setAcknowledgement(Acknowledgement.newBuilder().setFullChannelDistance(1))
+            .build());
+    assertThat(a.pay("C", 1)).as("refusal").isPresent();
+    b.says(coins(1, 1, 1));
+    assertThat(messages(c)).hasSize(1);
+    assertThat(b.heard().getLast().getAcknowledgement().getFullChannelDistance()).isEqualTo(2);
+    a.after(Duration.ofMinutes(1));
+    assertThat(b.heard().getLast().getAcknowledgement().getFullChannelDistance()).isZero();
+    assertThat(a.pay("C", 1)).isEmpty();
+  }
+
+  @Test
+  void aRecordingIsLimitedInBytes() {
+    NodeUnderTest a = NodeUnderTest.named("A");
+    PlayedPeer b = PlayedPeer.connected(a, "B");
+    a.initiate("request", TIMEOUT);
+    for (int number = 1; number <= 1_200; number++) {
+      byte[] large = new PurseCodec(0).encodeMessage(new Coins(number, 1, 60_000));
+      b.says(
+          PlayedPeer.entry(
+              Entry.newBuilder().setNumber(number).setMessage(ByteString.copyFrom(large))));
+    }
+    assertThat(a.told.decisionsOn("request").getFirst().reason()).contains("64 MiB");
   }
 }

@@ -342,8 +342,7 @@ final class World {
       return;
     }
     host.pending.add(
-        new Mail.Arrived(
-            arrived.session(), List.of(), arrived.acknowledged(), arrived.stopReason()));
+        new Mail.Arrived(arrived.session(), List.of(), arrived.acknowledged(), arrived.last()));
     arrived
         .entries()
         .forEach(entry ->

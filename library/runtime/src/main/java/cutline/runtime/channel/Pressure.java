@@ -1,0 +1,70 @@
+package cutline.runtime.channel;
+
+import cutline.runtime.Untrusted;
+import cutline.runtime.wire.Acknowledgement;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Back pressure on the channel to one peer. Replies are never refused, so a full channel can't slow
+ * down the process that fills it. Instead, that process tells its own senders, which tell theirs,
+ * and all of them refuse new work.
+ */
+public final class Pressure {
+
+  /** How often a process repeats that a channel is full, in nanoseconds. */
+  static final long REPEAT_INTERVAL = Duration.ofMillis(100).toNanos();
+
+  /** Reports expire, because on a non-FIFO channel, an old one may arrive last. */
+  private static final long LIFETIME = Duration.ofSeconds(5).toNanos();
+
+  private final Outbox outbox;
+  private final int processes;
+  private Acknowledgement report = Acknowledgement.getDefaultInstance();
+  private long expiry;
+
+  /** The channel under pressure that the peer's messages have last led to; {@code null} if none. */
+  private @Nullable Pressure downstream;
+
+  Pressure(Outbox outbox, int processes) {
+    this.outbox = outbox;
+    this.processes = processes;
+  }
+
+  public void reported(Acknowledgement last, long now) {
+    report = last;
+    expiry = now + LIFETIME;
+  }
+
+  /** Returns why the peer accepts no more messages; empty if it does. */
+  public String stopReason() {
+    return Untrusted.line(report.getStopReason());
+  }
+
+  /**
+   * Returns 1 if this channel is full, 2 if the peer's replies fill a channel, and so on; 0 if
+   * there is no pressure. A report that goes around a cycle dies out, because its distance keeps
+   * growing.
+   */
+  public int distance(long now) {
+    if (!outbox.hasRoomForMessage()) {
+      return 1;
+    }
+    int reported = report.getFullChannelDistance();
+    return reported > 0 && reported < processes && now < expiry ? reported + 1 : 0;
+  }
+
+  /** Notes that a message from the peer has caused a reply on a channel under pressure. */
+  public void leadsTo(Pressure channel) {
+    downstream = channel;
+  }
+
+  /** Returns the distance to report to the peer. */
+  int distanceToReport(long now) {
+    int distance = downstream == null ? 0 : downstream.distance(now);
+    if (distance == 0) {
+      downstream = null;
+    }
+    return distance;
+  }
+}
