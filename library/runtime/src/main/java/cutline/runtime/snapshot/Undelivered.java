@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.Arrival;
@@ -49,7 +51,7 @@ public final class Undelivered<M> {
   private final List<Arrival<M>> loaded = new ArrayList<>();
 
   /** The undelivered messages, by sender and oldest first. No queue is empty. */
-  private final Map<String, Deque<Held<M>>> queues = new TreeMap<>();
+  private final SequencedMap<String, Deque<Held<M>>> queues = new LinkedHashMap<>();
 
   /** For each blocked channel, why the first message in its queue is set aside. */
   private final Map<String, String> blocked = new TreeMap<>();
@@ -103,6 +105,7 @@ public final class Undelivered<M> {
     }
     String from =
         queues.keySet().stream().filter(each -> !isBlocked(each)).findFirst().orElseThrow();
+    queues.putLast(from, queue(from)); // Channels take turns.
     Exception failure = deliverFirst(from);
     if (failure != null) {
       block(from, failure);
