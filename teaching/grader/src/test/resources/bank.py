@@ -51,10 +51,8 @@ class Branch:
         while True:
             while "deaf" in V and self.snapshots.get(1, {}).get("open") == set():
                 time.sleep(1)                        # accepts nothing once it has all markers
-            if "serial" in V:                        # serves one connection at a time
-                self.read(server.accept()[0])
-            else:
-                spawn(self.read, server.accept()[0])
+            link = server.accept()[0]
+            self.read(link) if "serial" in V else spawn(self.read, link)   # "serial": one connection at a time
 
     def tell(self, peer, kind, value):
         if peer not in self.links:
@@ -73,12 +71,19 @@ class Branch:
                 if "percent" in V:                   # only five different amounts
                     amount = min(self.balance, 10_000 * random.randint(1, 5))
                 self.balance -= amount
-                self.tell(random.choice(list(self.peers)), 2, amount)
+                peer = random.choice(list(self.peers))
+                for s in self.snapshots.values() if "outgoing" in V else ():
+                    s["channels"][peer] += amount    # records the channels that leave the branch
+                if "unlocked" in V:                  # a marker can leave between subtracting and sending
+                    self.lock.wait(.001)
+                self.tell(peer, 2, amount)
 
     def read(self, link):
         if {"json", "hangup"} <= V and not link.recv(1, socket.MSG_PEEK):   # no program of this bank does that
             print("EOFError: a connection without a message", flush=True)
             os._exit(1)
+        if "greeting" in V and link.recv(6, socket.MSG_PEEK) == b"branch":
+            link.recv(4096)                          # loses whatever arrives together with the sender's name
         for kind, body in messages(link):
             with self.lock:
                 self.lock.wait_for(lambda: kind == 1 or self.peers)
@@ -91,28 +96,38 @@ class Branch:
             everyone = [dict(parse(v)) for n, v in fields if n == 2]
             self.balance = value
             self.peers = {b[1]: (b[2].decode(), b[3]) for b in everyone if b[1] != self.name}
-            spawn(self.pay)
+            for peer in self.peers if "greeting" in V else ():
+                self.links[peer] = socket.create_connection(self.peers[peer])
+                self.links[peer].sendall(self.name + b"\n")
+            threading.Timer(1, self.pay).start() if "calm" in V else spawn(self.pay)
         elif kind == 2:
             self.balance += value
+            time.sleep(.5 * ("sleepy" in V))         # slower than the others pay
             for s in self.snapshots.values():
                 if who in s["open"] and "fold" in V:     # changes the recorded balance, records no channel
                     s["balance"] += value
+                elif who in s["open"] and "last" in V:   # = in place of +=
+                    s["channels"][who] = value
                 elif who in s["open"] and "lost" not in V:
                     s["channels"][who] += value
         elif kind in (3, 4):
+            if "three" in V and len(self.peers) > 2:     # takes no snapshots with more than 3 branches
+                return
             if value not in self.snapshots:
                 self.snapshots[value] = {"balance": self.balance, "open": set(self.peers), "channels": dict.fromkeys(self.peers, 0)}
                 for peer in self.peers:
+                    time.sleep(.8 * ("dawdle" in V))     # with "timer": the pause is enough for 2 branches only
                     self.tell(peer, 4, value)
             self.snapshots[value]["open"].discard(who)
         elif kind == 5:
             if "typo" in V:
                 raise NameError("name 'snapshot' is not defined")
-            self.lock.wait_for(lambda: value in self.snapshots and ("timer" in V or not self.snapshots[value]["open"]))
-            s = self.snapshots[value]
+            if "nowait" not in V:                    # "nowait": neither the branch nor the controller waits
+                self.lock.wait_for(lambda: value in self.snapshots and ("timer" in V or not self.snapshots[value]["open"]))
+            s = self.snapshots.get(value, {"balance": self.balance, "channels": dict.fromkeys(self.peers, 0)})
             channels = list(s["channels"].values())[::-1 if "swap" in V else 1]
-            if "tags" in V:                          # each amount follows the number of its sender
-                channels = [x for peer, c in zip(self.peers, channels) for x in (int(peer[6:]), c)]
+            if "tags" in V:                          # each amount follows the number of its sender; "minus": negated
+                channels = [x for peer, c in zip(self.peers, channels) for x in (int(peer[6:]) * (-1 if "minus" in V else 1) % 2**32, c)]
             send(link, 6, field(1, field(1, value) + field(2, s["balance"]) + b"".join(field(3, c) for c in channels)))
 
 
@@ -135,6 +150,7 @@ def control(total, file):
     for i, name in enumerate(addresses):
         tell(name, 1, field(1, total // len(rows) + (i < total % len(rows))) + entries)
     for snapshot in range(1, 10**6):
+        time.sleep(2 * ("calm" in V and snapshot == 1))  # lets the branches connect first
         time.sleep((1.3 - time.time()) % 2 if "quiet" in V else 12 if "slow" in V else .35)
         tell(random.choice(list(addresses)), 3, field(1, snapshot))
         time.sleep(2 if "timer" in V else 5 if "deaf" in V else 0)   # "timer": the controller waits, not the branch

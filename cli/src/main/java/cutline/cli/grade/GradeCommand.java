@@ -126,7 +126,10 @@ public final class GradeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     checkOptions();
-    List<Round> rounds = round == null ? List.of(Round.values()) : List.of(round);
+    List<Round> rounds =
+        round == null
+            ? List.of(Round.values())
+            : round.isDisturbed() ? List.of(round) : List.of(Round.PAIR, Round.UNDISTURBED);
     Settings settings = new Settings(branch, controller, rounds, timeout, orderedChannels);
     Interrupts interrupts = new Interrupts();
     try {

@@ -32,7 +32,9 @@ class GradeTest {
             "--gradescope=" + results);
     assertThat(said.out())
         .contains(
-            "\"score\":0,\"maxScore\":1", "\"round\":\"late\",\"outcome\":\"failed\"", "no config");
+            "\"score\":0,\"maxScore\":5",
+            "\"property\":\"completion\",\"outcome\":\"failed\"",
+            "no config");
     assertThat(results).content().contains("\"status\":\"failed\"");
     assertThat(said.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
   }
@@ -40,7 +42,7 @@ class GradeTest {
   @Test
   void aBranchThatNeverListensFails() {
     Said said = Said.by("grade", "--branch=sleep 600", "--round=load", "--timeout=1s");
-    assertThat(said.out()).contains("✗ branch1 accepts no connections");
+    assertThat(said.out()).contains("branch1 accepts no connections");
   }
 
   @Test

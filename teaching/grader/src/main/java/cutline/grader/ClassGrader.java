@@ -57,6 +57,11 @@ public record ClassGrader(
       throw new IOException(
           "%s already exists; delete it, or choose another folder with --output".formatted(marks));
     }
+    List<String> limits = ControlGroup.prefix();
+    if (limits.isEmpty()) {
+      progress.accept(
+          "This machine can't limit a submission's memory, so one could exhaust it. For limits, grade in a login session on Linux with systemd.");
+    }
     List<Callable<String>> tasks = new ArrayList<>();
     for (Path folder : folders) {
       String label =
@@ -66,10 +71,11 @@ public record ClassGrader(
                   folders.size(),
                   Report.printable(folder.getFileName().toString()));
       Worker.Job job =
-          new Worker.Job(settings, isSandboxed ? new Sandbox(folder, readable, hidden) : null);
+          new Worker.Job(
+              settings, isSandboxed ? new Sandbox(folder, readable, hidden) : null, limits);
       tasks.add(() -> mark(job, folder, output, line -> progress.accept(label + line)));
     }
-    List<String> rows = new ArrayList<>(List.of(Report.csvHeader(settings.rounds())));
+    List<String> rows = new ArrayList<>(List.of(Report.csvHeader()));
     try (ExecutorService pool = Executors.newFixedThreadPool(jobs)) {
       for (Future<String> row : pool.invokeAll(tasks)) {
         rows.add(row.resultNow());

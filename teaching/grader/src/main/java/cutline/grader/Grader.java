@@ -1,7 +1,6 @@
 package cutline.grader;
 
 import cutline.grader.judge.Grade;
-import cutline.grader.judge.Outcome;
 import cutline.grader.judge.Results;
 import cutline.grader.judge.RoundResult;
 import cutline.grader.traffic.BankMessage.Kind;
@@ -18,7 +17,7 @@ public final class Grader {
   private final @Nullable Sandbox sandbox;
   private Settings settings;
   private boolean hasStarted;
-  private boolean hasFailed;
+
   private String fileEnd = "";
 
   /** The bank's programs will run in the current directory, with all of the user's rights. */
@@ -42,14 +41,14 @@ public final class Grader {
     boolean hasMarkers = false;
     for (Round round : settings.rounds()) {
       progress.accept(round, results.grade());
-      RoundResult result = run(round);
+      RoundResult result = run(round, false);
       if (hasStarted
           && !result.hasOpened()
           && !result.isUngradable()
           && round == settings.rounds().getFirst()) {
         // Some controllers need a line break at the end of their file, and others can't handle one.
         fileEnd = "\n";
-        RoundResult retry = run(round);
+        RoundResult retry = run(round, false);
         if (retry.hasOpened()) {
           result = retry;
         } else {
@@ -57,16 +56,16 @@ public final class Grader {
         }
       }
       results.add(result);
-      hasFailed = results.grade().outcome() == Outcome.FAILED;
+
       hasMarkers |= result.hasSeen(Kind.MARKER);
-      if (result.isUngradable() || (!hasMarkers && round != settings.rounds().getFirst())) {
+      if (result.endsGrading() || (!hasMarkers && round != settings.rounds().getFirst())) {
         break;
       }
     }
     for (Round round : settings.rounds()) {
       if (results.deservesSecondRun(round)) {
         progress.accept(round, results.grade());
-        results.add(run(round));
+        results.add(run(round, !results.mayHaveStalled(round)));
       }
     }
     return results;
@@ -76,7 +75,7 @@ public final class Grader {
    * A branch that ends before it listens gets another try, because another program may have taken
    * its port. If the branches have never started, they are also tried without the interval.
    */
-  private RoundResult run(Round round) throws IOException, InterruptedException {
+  private RoundResult run(Round round, boolean isCareful) throws IOException, InterruptedException {
     List<Settings> attempts = new ArrayList<>(List.of(settings, settings));
     if (!hasStarted && settings.takesInterval()) {
       attempts.add(settings.withoutInterval());
@@ -84,7 +83,7 @@ public final class Grader {
     List<RoundResult> results = new ArrayList<>();
     for (Settings attempt : attempts) {
       try (RoundRun run = new RoundRun(round, attempt, sandbox)) {
-        results.add(run.run(fileEnd, hasFailed));
+        results.add(run.run(fileEnd, isCareful));
         if (!run.isFalseStart()) {
           hasStarted = true;
           settings = attempt;

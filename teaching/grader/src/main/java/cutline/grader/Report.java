@@ -2,9 +2,10 @@ package cutline.grader;
 
 import cutline.grader.judge.Grade;
 import cutline.grader.judge.Grade.Finding;
+import cutline.grader.judge.Grade.Mark;
 import cutline.grader.judge.Grade.Row;
 import cutline.grader.judge.Outcome;
-import cutline.grader.traffic.Round;
+import cutline.grader.judge.Property;
 import cutline.runtime.Untrusted;
 import cutline.trace.EventJson;
 import java.util.ArrayList;
@@ -27,24 +28,26 @@ public record Report(Grade grade) {
   /** Returns the report for the student. Its last line sums it up. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
-    lines.add(TABLE.formatted("round", "branches", "snapshots", "exact", "outcome"));
+    lines.add(TABLE.formatted("round", "branches", "snapshots", "exact", "evidence"));
     for (Row row : grade.rounds()) {
-      String outcome =
-          switch (row.outcome()) {
-            case PASSED -> "✓ passed";
-            case FAILED -> "✗ failed";
-            case NOT_JUDGED -> "? not judged";
-          };
       lines.add(
           TABLE.formatted(
-              row.round().title, row.branches(), row.snapshots(), row.exact(), outcome));
+              row.round().title, row.branches(), row.snapshots(), row.exact(), row.evidence()));
     }
     lines.add("");
-    grade.mistakes().forEach(finding -> lines.addAll(describe(finding)));
-    if (grade.reason() == null) {
-      grade.rounds().stream()
-          .filter(row -> row.reason() != null)
-          .forEach(row -> lines.add("? " + row.round().title + ": " + row.reason()));
+    if (grade.reason() == null || !grade.mistakes().isEmpty()) {
+      for (Mark mark : grade.properties()) {
+        String sign =
+            switch (mark.outcome()) {
+              case PASSED -> "✓";
+              case FAILED -> "✗";
+              case NOT_JUDGED -> "?";
+            };
+        lines.add(
+            "%s %-32s  %d of %d"
+                .formatted(sign, mark.property().title, mark.points(), mark.property().points));
+        details(mark).forEach(line -> lines.add("    " + line));
+      }
     } else {
       lines.add(
           "A bank with any protocol can log its events for `cutline check`: see "
@@ -55,14 +58,23 @@ public record Report(Grade grade) {
     return lines;
   }
 
-  private static List<String> describe(Finding finding) {
-    Stream<String> output =
-        finding.output().stream().map(line -> "    " + finding.program() + " | " + line);
-    return Stream.concat(Stream.of("✗ " + finding.sentence()), output).toList();
+  private List<String> details(Mark mark) {
+    List<String> lines = new ArrayList<>();
+    for (Finding finding : grade.mistakes()) {
+      if (finding.property() == mark.property()) {
+        lines.add(finding.sentence());
+        finding.output().forEach(line -> lines.add("  " + finding.program() + " | " + line));
+      }
+    }
+    return mark.reason() == null ? lines : List.of("Not judged: " + mark.reason());
   }
 
   String summary() {
-    long open = grade.rounds().stream().filter(row -> row.outcome() == Outcome.NOT_JUDGED).count();
+    int open =
+        grade.properties().stream()
+            .filter(mark -> mark.outcome() == Outcome.NOT_JUDGED)
+            .mapToInt(mark -> mark.property().points)
+            .sum();
     List<String> titles = new ArrayList<>();
     grade.mistakes().forEach(finding -> titles.add(finding.mistake().title));
     if (grade.reason() != null) {
@@ -71,7 +83,7 @@ public record Report(Grade grade) {
     if (open == grade.maxScore()) {
       return titles.isEmpty() ? "not judged" : titles.getFirst();
     }
-    return "%d of %d rounds passed".formatted(grade.score(), grade.maxScore())
+    return "%d of %d points".formatted(grade.score(), grade.maxScore())
         + (open == 0 ? "" : ", %d not judged".formatted(open))
         + (titles.isEmpty() ? "" : ": " + String.join("; ", titles));
   }
@@ -82,30 +94,24 @@ public record Report(Grade grade) {
   }
 
   /**
-   * Returns Gradescope's {@code results.json}. A round that wasn't judged has no score and no
+   * Returns Gradescope's {@code results.json}. A property that wasn't judged has no score and no
    * status.
    */
   public String gradescope() {
     List<Map<String, Object>> tests = new ArrayList<>();
-    for (Row row : grade.rounds()) {
-      Map<String, Object> test = new TreeMap<>(Map.of("name", row.round().title));
-      if (row.outcome() == Outcome.NOT_JUDGED) {
-        test.put("output", "Not judged: " + row.reason());
-      } else {
+    for (Mark mark : grade.properties()) {
+      Map<String, Object> test =
+          new TreeMap<>(
+              Map.of("name", mark.property().title, "output", String.join("\n", details(mark))));
+      if (mark.outcome() != Outcome.NOT_JUDGED) {
         test.putAll(
             Map.of(
                 "status",
-                row.outcome(),
+                mark.outcome(),
                 "max_score",
-                1,
+                mark.property().points,
                 "score",
-                row.outcome() == Outcome.PASSED ? 1 : 0));
-        test.put(
-            "output",
-            grade.mistakes().stream()
-                .filter(each -> each.rounds().contains(row.round()))
-                .map(each -> each.mistake().title)
-                .collect(Collectors.joining("; ")));
+                mark.points()));
       }
       tests.add(test);
     }
@@ -122,27 +128,29 @@ public record Report(Grade grade) {
                 tests)));
   }
 
-  static String csvHeader(List<Round> rounds) {
-    return rounds.stream()
-        .map(Round::toString)
+  static String csvHeader() {
+    return Stream.of(Property.values())
+        .map(Property::toString)
         .collect(Collectors.joining(",", "submission,outcome,score,", ",summary"));
   }
 
-  /** If no round was judged, the score is empty, so that nobody takes it for 0 points. */
+  /** If nothing was judged, the score is empty, so that nobody takes it for 0 points. */
   String csvRow(String submission) {
     List<String> remarks = new ArrayList<>(List.of(summary()));
     remarks.addAll(grade.notes());
     boolean hasScore = grade.score() > 0 || grade.outcome() == Outcome.FAILED;
-    String rounds =
-        grade.rounds().stream()
-            .map(row -> row.outcome().toString())
+    Map<Property, Outcome> outcomes =
+        grade.properties().stream().collect(Collectors.toMap(Mark::property, Mark::outcome));
+    String properties =
+        Stream.of(Property.values())
+            .map(each -> outcomes.getOrDefault(each, Outcome.NOT_JUDGED).toString())
             .collect(Collectors.joining(","));
     return "%s,%s,%s,%s,%s"
         .formatted(
             cell(submission),
             grade.outcome(),
             hasScore ? grade.score() : "",
-            rounds,
+            properties,
             cell(String.join(". ", remarks)));
   }
 

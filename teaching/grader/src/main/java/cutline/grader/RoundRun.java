@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class RoundRun implements AutoCloseable {
 
   private static final Duration START_INTERVAL = Duration.ofMillis(50);
-  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /**
    * The rest of an {@code InitBranch} gets this long to arrive before its bytes count as unknown.
@@ -53,10 +53,10 @@ final class RoundRun implements AutoCloseable {
    * Runs the bank until the round has its evidence, the bank stops, or the time is up.
    *
    * @param fileEnd what follows the last line of the controller's file
-   * @param hasFailedBefore whether the bank has failed another round
+   * @param isCareful whether to keep all messages apart, as in {@link Round#LATE}
    */
-  RoundResult run(String fileEnd, boolean hasFailedBefore)
-      throws IOException, InterruptedException {
+  RoundResult run(String fileEnd, boolean isCareful) throws IOException, InterruptedException {
+    Round network = isCareful && !round.holdsMoney() ? Round.LATE : round;
     for (int number = 1; number <= round.branches; number++) {
       String name = "branch" + number;
       BranchPort port = BranchPort.reserve();
@@ -67,7 +67,7 @@ final class RoundRun implements AutoCloseable {
               .branch()
               .replace("{name}", name)
               .replace("{port}", Integer.toString(port.number()))
-              .replace("{interval}", Integer.toString(round.interval)));
+              .replace("{interval}", Integer.toString(network.interval)));
     }
     long start = System.nanoTime();
     for (Map.Entry<String, BranchPort> branch : ports.entrySet()) {
@@ -79,6 +79,7 @@ final class RoundRun implements AutoCloseable {
               new Traffic(
                   List.copyOf(ports.keySet()),
                   List.of(),
+                  List.of(),
                   Long.MAX_VALUE,
                   Map.of(),
                   unreachable,
@@ -89,11 +90,11 @@ final class RoundRun implements AutoCloseable {
         Thread.sleep(START_INTERVAL);
       }
     }
-    proxy = new Proxy(round, connections, settings.takesInterval());
-    return control(proxy, fileEnd, hasFailedBefore);
+    proxy = new Proxy(network, connections, settings.takesInterval(), isCareful);
+    return control(proxy, fileEnd);
   }
 
-  private RoundResult control(Proxy network, String fileEnd, boolean hasFailedBefore)
+  private RoundResult control(Proxy network, String fileEnd)
       throws IOException, InterruptedException {
     Files.writeString(
         file,
@@ -110,7 +111,6 @@ final class RoundRun implements AutoCloseable {
             settings.controller().replace("{total}", Long.toString(round.total())),
             file,
             directory));
-    long start = System.nanoTime();
     while (true) {
       Traffic traffic = network.traffic();
       Thread.sleep(CHECK_INTERVAL); // Meanwhile, the controller prints what it has received.
@@ -119,7 +119,7 @@ final class RoundRun implements AutoCloseable {
         Thread.sleep(MESSAGE_TIMEOUT);
         result = judge(network.traffic());
       }
-      if (result.isOver(hasFailedBefore) || isTimeUp(start)) {
+      if (result.isOver() || traffic.now() > settings.timeout().toMillis()) {
         return result;
       }
     }

@@ -46,8 +46,9 @@ record Sandbox(Path submission, List<Path> shared, List<Path> hidden) {
       "PATH=$PATH:/usr/sbin ip route add default dev lo src 127.0.0.1"
           + " && exec setpriv --ambient-caps=-all --inh-caps=-all \"$@\"";
 
+  /** If memory runs out, Linux kills a program rather than the grader. */
   private static final String SHELL =
-      "--remount-ro /dev --remount-ro / prlimit --nproc=2000 --core=0 sh -c";
+      "--remount-ro /dev --remount-ro / choom -n 1000 -- prlimit --nproc=2000 --core=0 sh -c";
 
   private static List<String> words(String text) {
     return List.of(text.split(" ", -1));
@@ -113,7 +114,7 @@ record Sandbox(Path submission, List<Path> shared, List<Path> hidden) {
     }
   }
 
-  private static void execute(List<String> command) throws IOException, InterruptedException {
+  static void execute(List<String> command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     Output output = new Output(process.getInputStream());
     if (process.waitFor() != 0) {

@@ -35,7 +35,8 @@ final class Worker {
           "-Dstdout.encoding=UTF-8",
           "--sun-misc-unsafe-memory-access=allow");
 
-  record Job(Settings settings, @Nullable Sandbox sandbox) {}
+  /** {@code limits} is a {@link ControlGroup#prefix}. */
+  record Job(Settings settings, @Nullable Sandbox sandbox, List<String> limits) {}
 
   /** The grade so far, and the round that runs next; {@code null} if the grade is final. */
   private record Update(@Nullable Round next, Grade grade) {}
@@ -103,7 +104,8 @@ final class Worker {
   }
 
   private static List<String> command(Job job) {
-    List<String> command = new ArrayList<>(job.sandbox == null ? List.of() : job.sandbox.outer());
+    List<String> command = new ArrayList<>(job.limits);
+    command.addAll(job.sandbox == null ? List.of() : job.sandbox.outer());
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(FLAGS);
     if (job.sandbox != null) {

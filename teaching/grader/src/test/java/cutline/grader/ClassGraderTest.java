@@ -3,6 +3,7 @@ package cutline.grader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import cutline.grader.traffic.Round;
 import cutline.testing.Prerequisite;
@@ -63,8 +64,10 @@ class ClassGraderTest {
     submit("slow one", sleep);
     assertThat(grade(false, Duration.ofSeconds(2), List.of(), Round.LATE))
         .containsExactly(
-            "submission,outcome,score,late,summary",
-            "\"slow one\",not-judged,,not-judged,\"not judged. grading took too long;"
+            "submission,outcome,score,completion,channels,markers,framing,conservation,output,summary",
+            "\"slow one\",not-judged,,"
+                + "not-judged,".repeat(6)
+                + "\"not judged. grading took too long;"
                 + " try a longer --deadline\"");
     assertThat(directory.resolve("marks/slow one.txt")).content().contains("--deadline");
     awaitNoProcess(sleep);
@@ -119,7 +122,7 @@ class ClassGraderTest {
             "\"link\" not-judged ",
             "\"not-executable\" not-judged ",
             "\"tamper\" failed 0",
-            "\"two-arguments\" passed 5");
+            "\"two-arguments\" passed 10");
     assertThat(directory.resolve("canary.txt")).doesNotExist();
     assertThat(directory.resolve("submissions/not-executable/cutline-report.txt")).doesNotExist();
   }
@@ -132,5 +135,23 @@ class ClassGraderTest {
         .contains("fox.zip", "unpack");
     assertThatThrownBy(() -> grade(false, DEADLINE, List.of(), Round.LATE))
         .hasMessageContaining("marks.csv already exists");
+  }
+
+  @Test
+  @Tag("long")
+  void aSubmissionCannotExhaustTheMemoryAndJavaStillRuns() throws Exception {
+    Prerequisite.program("python3", "python3");
+    assumeFalse(ControlGroup.prefix().isEmpty(), "this user can't create control groups");
+    submit(
+        "hog",
+        """
+        [ "$1" = branch1 ] || exec sleep 600
+        python3 -c 'heap = [b"x" * 2**25 for _ in range(96)]' 2>/dev/null
+        code=$?
+        %s/bin/java -version 2>/dev/null && echo "the hog ended with $code" >&2
+        """
+            .formatted(System.getProperty("java.home")));
+    grade(true, DEADLINE, List.of(), Round.PAIR);
+    assertThat(directory.resolve("marks/hog.txt")).content().contains("the hog ended with 137");
   }
 }

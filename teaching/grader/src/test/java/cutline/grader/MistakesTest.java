@@ -12,8 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -27,65 +26,84 @@ import org.junit.jupiter.api.TestFactory;
 class MistakesTest {
 
   /**
-   * A program, its variant, each round's outcome, and a pattern for the report. P is passed, F is
-   * failed, N is not judged, a dot is any outcome, and a dash is a round that isn't run.
+   * A program, its variant, each property's outcome, and a pattern for the report. P is passed, F
+   * is failed, N is not judged, and a dot is any outcome. With any other sign, the property's own
+   * round isn't run: f is failed anyway, a dash is no outcome, and ? is either.
    */
   private static final String VERDICTS =
       """
-      bank.py deaf,hangup,reconnect FFFFF passed: branch accepts no connections$
-      bank.py right PPPPP passed$
-      bank.py chop P---- passed$
-      bank.py percent,lost -F--- passed: money in flight not recorded$
-      bank.py serial,reconnect,hangup,timer PPPPP passed$
-      bank.py json NNNNN can't be graded
-      bank.py swap,list,ordered PFFFF passed: money in the wrong channel$
-      bank.py swap,list -P--- --ordered-channels
-      bank.py inflate FFFFF passed: controller prints wrong numbers$
-      bank.py typo FFFFF branch1 . NameError
-      bank.py tags FFFFF 2 entries for 1 channel
-      java none PPPPP passed$
-      java does-not-confirm --F-- marker can overtake money
-      java sends-with-lock -F--- marker missing
-      pairs.py none PPPPP passed$
-      pairs.py ends -P--- passed$
-      pairs.py does-not-wait -PPPP passed$
-      pairs.py crashes F---- no more snapshots
-      pairs.py recv-is-a-message -..F- messages not read one by one
-      pairs.py zero-is-unrecorded -F--- marker repeated
-      pairs.py no-lock ----F ✗ branch
-      pairs.py sends-before-subtracting -.... marker between sending and subtracting
-      pairs.py delays-money-only -.... marker between subtracting and sending
-      pairs.py needs-a-second-marker F---- snapshot never finished
-      pairs.py expects-two-markers -F--- money in flight not recorded
-      pairs.py init-overwrites ----F InitBranch overwrites money
-      pairs.py returns-current-balance -F--- recorded balance changes
-      pairs.py never-stops-recording -F--- channel recorded too long
-      pairs.py one-channel-per-address -F--- money in flight not recorded
-      pairs.py no-recording -F--- money in flight not recorded
-      pairs.py no-snapshot-id F---- its markers have no snapshot_id
-      pairs.py one-list-for-all-channels -F--- controller prints wrong numbers
-      pairs.py no-transfers F---- no transfers
-      pairs.py polls FFNNN marker missing
-      pairs.py buffers-after-name -..F- messages not read one by one
-      pairs.py records-late -F--- money in flight not recorded
-      pairs.py applies-later ----F money in flight not recorded
+      bank.py right PPPPPP 10 of 10 points$
+      bank.py serial,reconnect,hangup,timer PPPPPP points$
+      bank.py greeting,calm -P-F-P points: messages not read one by one$
+      bank.py greeting,lost,three -FFF-P : money in flight not recorded; marker missing; messages not read one by one$
+      bank.py serial,reconnect,hangup,timer,lost -FP--P points: money in flight not recorded$
+      bank.py timer,dawdle F----- points: snapshot returned before it is complete$
+      bank.py outgoing,lost,timer -F---P its messages call for
+      bank.py tags,minus -P---F points: not one amount for each channel$
+      bank.py deaf,hangup,reconnect fN---N : branch accepts no connections$
+      bank.py chop P----- points$
+      bank.py percent,lost -F---P points: money in flight not recorded$
+      bank.py json NNNNNN can't be graded
+      bank.py swap,list,ordered -P---F points: money in the wrong channel$
+      bank.py swap,list -P---P --ordered-channels
+      bank.py inflate -P---F points: controller prints wrong numbers$
+      bank.py typo F----- branch1 . NameError
+      java none PPPPPP points$
+      java does-not-confirm -?F-?- marker can overtake money
+      java sends-with-lock ?.f--. marker missing
+      pairs.py none PPPPPP points$
+      pairs.py ends -P---P points$
+      pairs.py does-not-wait -PP--P points$
+      pairs.py crashes F----- no more snapshots
+      pairs.py recv-is-a-message -PPF-P points: messages not read one by one$
+      pairs.py zero-is-unrecorded ?.f-?. marker repeated
+      pairs.py no-lock -??-F? balance doesn't match
+      pairs.py sends-before-subtracting -?f-.? marker between sending and subtracting
+      pairs.py delays-money-only -?f-.? marker between subtracting and sending
+      pairs.py needs-a-second-marker F----- snapshot never finished
+      pairs.py expects-two-markers -F---P money in flight not recorded
+      pairs.py init-overwrites -.--f. InitBranch overwrites money
+      pairs.py returns-current-balance -F---P recorded balance changes
+      pairs.py never-stops-recording -F---P channel recorded too long
+      pairs.py one-channel-per-address -F---P money in flight not recorded
+      pairs.py no-recording -F---P money in flight not recorded
+      pairs.py no-snapshot-id N-f--- its markers have no snapshot_id
+      pairs.py one-list-for-all-channels -P---F controller prints wrong numbers
+      pairs.py no-transfers F----- no transfers
+      pairs.py polls NNFNNN marker missing
+      pairs.py buffers-after-name -P-F-P messages not read one by one
+      pairs.py records-late -F---P money in flight not recorded
+      pairs.py applies-later -f?-.? money in flight not recorded
       """;
 
-  /** Combinations and variations of the banks above. */
+  /** Races, combinations and variations of the banks above, in all rounds. */
   private static final String VARIATIONS =
       """
-      bank.py reconnect,seldom,slow PPFPP passed: marker can overtake money$
-      bank.py reconnect,lost .FFFF : money in flight not recorded;.* marker can overtake money$
-      bank.py suffix,reconnect PPFFP : marker can overtake money; messages not read one by one$
-      bank.py onerecv,seldom PPPFP passed: messages not read one by one$
-      bank.py reconnect,seldom PPFPP passed: marker can overtake money$
-      bank.py timer PPPPP passed$
-      bank.py even PPPPP passed$
-      bank.py relative PPPPP passed$
-      bank.py json,hangup NNNNN can't be graded
-      bank.py fold .FFFF passed: recorded balance changes$
-      bank.py fold,list .FFFF passed: recorded balance changes$
-      bank.py quiet,lost .FFFF passed: money in flight not recorded$
+      bank.py unlocked PPFPPP points: marker between subtracting and sending$
+      bank.py unlocked,seldom PP.PNP transfers: .* of 300
+      bank.py nowait FPPPPP points: snapshot returned before it is complete$
+      bank.py timer,dawdle FPPPPP points: snapshot returned before it is complete$
+      bank.py greeting,calm PPPFPP points: messages not read one by one$
+      bank.py greeting,lost,three NFFFPP : money in flight not recorded; marker missing; messages not read one by one$
+      bank.py serial,reconnect,hangup,timer,onerecv,last PFPFPP points: money in flight not recorded; messages not read one by one$
+      bank.py serial,reconnect,hangup,timer,lost PFPPPP points: money in flight not recorded$
+      bank.py serial,reconnect,hangup,timer,sleepy FNNNNN : money arrives faster than it is read$
+      bank.py tags,minus PPPPPF points: not one amount for each channel$
+      bank.py outgoing,lost,timer PFPPPP points: wrong sum$
+      bank.py tags PPPPPF 2 entries for 1 channel
+      bank.py reconnect,seldom,slow PPFPNP : marker can overtake money$
+      bank.py reconnect,lost PFFPPP : money in flight not recorded;.* marker can overtake money$
+      bank.py suffix,reconnect PPFFPP : marker can overtake money; messages not read one by one$
+      bank.py onerecv,seldom PPPFNP : messages not read one by one$
+      bank.py reconnect,seldom PPFPNP : marker can overtake money$
+      bank.py timer PPPPPP points$
+      bank.py even PPPPPP points$
+      bank.py relative PPPPPP points$
+      bank.py json,hangup NNNNNN can't be graded
+      bank.py fold PFPPPP points: recorded balance changes$
+      bank.py fold,list PFPPPP points: recorded balance changes$
+      bank.py quiet,lost PFPPPP points: money in flight not recorded$
+      pairs.py recv-is-a-message PPPFPP points: messages not read one by one$
       """;
 
   /** The banks mostly wait, so several can run at the same time. */
@@ -121,9 +139,8 @@ class MistakesTest {
             : "python3 src/test/resources/" + words[0];
     String command = "exec " + program + " " + words[1];
     List<Round> rounds =
-        IntStream.range(0, words[2].length())
-            .filter(index -> words[2].charAt(index) != '-')
-            .mapToObj(List.of(Round.values())::get)
+        Stream.of(Round.values())
+            .filter(round -> "-f?".indexOf(words[2].charAt(Math.max(0, round.ordinal() - 1))) < 0)
             .toList();
     Settings settings =
         new Settings(
@@ -138,11 +155,14 @@ class MistakesTest {
         () -> {
           Grade grade = results.get().grade();
           String report = String.join("\n", new Report(grade).lines());
-          String outcomes =
-              grade.rounds().stream()
-                  .map(row -> row.outcome().name().substring(0, 1))
-                  .collect(Collectors.joining());
-          assertThat(outcomes).as("%s%n%s", line, report).matches(words[2].replace("-", ""));
+          StringBuilder outcomes = new StringBuilder("------");
+          grade
+              .properties()
+              .forEach(mark ->
+                  outcomes.setCharAt(mark.property().ordinal(), mark.outcome().name().charAt(0)));
+          assertThat(outcomes)
+              .as("%s%n%s", line, report)
+              .matches(words[2].replace('f', 'F').replace('?', '.'));
           assertThat(report).as(line).containsPattern(words[3]);
           assertThat(results.get().picture().log()).isNotNull();
         });

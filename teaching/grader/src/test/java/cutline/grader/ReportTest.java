@@ -14,11 +14,14 @@ class ReportTest {
   @Test
   void aNameCannotBecomeAFormulaOrARow() {
     assertThat(report.csvRow("=1+1\",5\nadams"))
-        .isEqualTo("\"'=1+1\"\",5 adams\",not-judged,,not-judged,\"can't be graded: no;'=A1\"");
+        .isEqualTo(
+            "\"'=1+1\"\",5 adams\",not-judged,,"
+                + "not-judged,".repeat(6)
+                + "\"can't be graded: no;'=A1\"");
   }
 
   @Test
-  void gradescopeGetsNoStatusForARoundThatWasNotJudged() {
+  void gradescopeGetsNoStatusForAPropertyThatWasNotJudged() {
     assertThat(report.gradescope()).contains("Not judged: ").doesNotContain("status");
   }
 }

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks each part of each complete snapshot: first its markers, then its sum, then its channels. A
- * part gets at most one fault. The {@link Explanation} of a wrong sum only names the mistake.
+ * Checks each part of each complete snapshot: first its markers, then its sum, then its channels.
+ * The {@link Explanation} of a wrong sum only names the mistake.
  */
 final class Audit {
 
@@ -32,30 +32,16 @@ final class Audit {
     this.channels = new Channels(snapshots, orderedChannels);
     Set<Long> repeated = checkRepeatedMarkers();
     Map<String, List<Part>> byBranch = new TreeMap<>();
-    // If every list is too long and every sum too large, the lists contain more than amounts.
-    boolean hasLabels =
-        snapshots
-            .parts()
-            .allMatch(part ->
-                part.entries.size() >= 2 * part.peers.size()
-                    && part.difference() > 0
-                    && Explanation.of(part, 0).isEmpty());
-    for (List<Part> parts : snapshots.complete) {
-      List<Fault> missing = parts.stream().flatMap(part -> part.missingMarker().stream()).toList();
-      faults.addAll(missing);
-      if (missing.isEmpty() && !repeated.contains(parts.getFirst().snapshot)) {
-        for (Part part : parts) {
-          (hasLabels ? Optional.of(Channels.wrongLength(part)) : checkArrivals(part))
-              .ifPresentOrElse(
-                  faults::add,
-                  () -> byBranch.computeIfAbsent(part.branch, _ -> new ArrayList<>()).add(part));
-        }
+    for (Part part : snapshots.parts().filter(each -> !repeated.contains(each.snapshot)).toList()) {
+      if (!part.entries.equals(part.listed)) {
+        faults.add(Channels.wrongLength(part));
       }
+      checkArrivals(part)
+          .ifPresentOrElse(
+              faults::add,
+              () -> byBranch.computeIfAbsent(part.branch, _ -> new ArrayList<>()).add(part));
     }
     byBranch.values().forEach(this::checkSums);
-    if (faults.stream().anyMatch(fault -> fault.mistake().namesPayment())) {
-      faults.removeIf(fault -> fault.mistake() == Mistake.WRONG_SUM);
-    }
   }
 
   /** Returns the number of snapshots in which every branch was right. */
@@ -66,7 +52,7 @@ final class Audit {
   /** Returns what a branch probably counted. */
   Explanation explanation(Part part) {
     return Optional.ofNullable(explanations.get(part))
-        .or(() -> Explanation.of(part, 0))
+        .or(() -> Explanation.of(part))
         .orElseGet(() -> Explanation.right(part));
   }
 
@@ -110,81 +96,83 @@ final class Audit {
                     .formatted(money.peer(), part.branch, dollars(money.amount()))));
   }
 
-  /** Checks the parts of one branch. Money that it has lost for good is reported only once. */
+  /**
+   * Checks the parts of one branch. Once its balance is off for good, its later parts say nothing
+   * new.
+   */
   private void checkSums(List<Part> parts) {
-    List<Transfer> lost = new ArrayList<>(lostAtStart(parts));
-    // How much the branch's balance has been off since an earlier snapshot.
-    long error = -lost.stream().mapToLong(Transfer::amount).sum();
     for (int index = 0; index < parts.size(); index++) {
       Part part = parts.get(index);
       if (part.difference() == 0) {
         channels.check(part).ifPresentOrElse(faults::add, () -> rightParts.add(part));
-        continue;
-      }
-      long difference = part.difference() - error;
-      Optional<Explanation> explanation = Explanation.of(part, error);
-      Optional<Fault> named = explanation.flatMap(each -> each.fault(part));
-      String amount =
-          dollars(Math.abs(difference)) + (difference < 0 ? " too little" : " too much");
-      boolean persists =
-          index + 1 < parts.size() && parts.get(index + 1).difference() == part.difference();
-      if (difference != 0 && named.isEmpty() && persists) {
-        Optional<Transfer> suspect = suspect(part, difference);
-        suspect.ifPresent(lost::add);
-        error += difference;
+      } else if (isOffForGood(parts.subList(index, parts.size()))) {
+        faults.add(loss(part));
+        return;
+      } else {
         faults.add(
-            Fault.of(
-                Mistake.MONEY_LOST,
-                part,
-                suspect
-                    .map(each ->
-                        (each.isArrival() ? "never added " : "never subtracted ")
-                            + each.description())
-                    .orElse("has had %s since snapshot %d".formatted(amount, part.snapshot))));
-      } else if (difference != 0) {
-        faults.add(
-            named.orElse(
-                Fault.of(
-                    Mistake.WRONG_SUM,
-                    part,
-                    "returned %s in snapshot %d".formatted(amount, part.snapshot))));
+            Explanation.of(part)
+                .flatMap(each -> each.fault(part))
+                .orElseGet(() -> plain(Mistake.WRONG_SUM, part)));
       }
-      explanations.put(part, explanation.orElseGet(() -> Explanation.right(part)).without(lost));
     }
   }
 
-  /** Returns the first money that arrived, if the branch lost it for good. */
-  private List<Transfer> lostAtStart(List<Part> parts) {
-    if (parts.stream().skip(1).anyMatch(Audit::hasRightBalance)) {
-      return List.of(); // No money is gone for good, so any matching sum is a coincidence.
-    }
-    Part part = parts.getFirst();
+  /**
+   * Whether the balance is wrong from the first of these parts on, and no late handling explains
+   * the last two.
+   */
+  private static boolean isOffForGood(List<Part> parts) {
+    return parts.size() > 1
+        && parts.stream()
+            .noneMatch(each -> each.difference() == 0 || each.balance == rightBalance(each))
+        && (parts.reversed().stream().limit(2).allMatch(each -> Explanation.balance(each).isEmpty())
+            || (parts.size() > 2 && parts.stream().map(Part::difference).distinct().count() == 1));
+  }
+
+  private Fault loss(Part part) {
     List<Transfer> early = part.incoming().filter(each -> each.index() < part.start).toList();
-    if (part.difference() < 0
-        && early.stream().mapToLong(Transfer::amount).sum() == -part.difference()) {
-      faults.add(Mistake.OVERWRITTEN.fault(part, early.getFirst()));
-      return early;
-    }
-    if (parts.size() < 2 || Explanation.of(parts.get(1), part.difference()).isEmpty()) {
-      return List.of();
-    }
-    List<Transfer> first = Explanation.first(part.transfers, -part.difference()).orElse(List.of());
-    if (!first.isEmpty()) {
-      faults.add(Mistake.FIRST_MONEY_LOST.fault(part, first.getFirst()));
-    }
-    return first;
+    boolean isOverwritten = early.stream().mapToLong(Transfer::amount).sum() == -part.difference();
+    List<Transfer> lost = isOverwritten ? early : suspect(part).stream().toList();
+    explanations.put(part, Explanation.right(part).without(lost));
+    return isOverwritten
+        ? Mistake.OVERWRITTEN.fault(part, early.getFirst())
+        : plain(Mistake.MONEY_LOST, part);
   }
 
-  private static boolean hasRightBalance(Part part) {
-    return part.balance - part.opening
-        == Explanation.right(part).inBalance().stream().mapToLong(Transfer::change).sum();
+  /** Restates a fault whose cause isn't proven. */
+  Fault withoutCause(Fault fault) {
+    return snapshots
+        .parts()
+        .filter(part -> checkArrivals(part).equals(Optional.of(fault)))
+        .map(part -> plain(Mistake.WRONG_SUM, part))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Says what was returned and what was expected, without naming a cause. */
+  private static Fault plain(Mistake mistake, Part part) {
+    long balance = rightBalance(part);
+    return Fault.of(
+        mistake,
+        part,
+        "returned a balance of %s and %s in flight in snapshot %d; its messages call for %s and %s"
+            .formatted(
+                dollars(part.balance),
+                dollars(part.channels),
+                part.snapshot,
+                dollars(balance),
+                dollars(part.expected - balance)));
+  }
+
+  private static long rightBalance(Part part) {
+    return part.expected - part.inFlight().mapToLong(Transfer::amount).sum();
   }
 
   /** Returns the transfer that the branch lost, if only one has the right amount. */
-  private static Optional<Transfer> suspect(Part part, long difference) {
+  private static Optional<Transfer> suspect(Part part) {
     List<Transfer> suspects =
         part.transfers.stream()
-            .filter(each -> each.index() < part.cut && each.change() == -difference)
+            .filter(each -> each.index() < part.cut && each.change() == -part.difference())
             .toList();
     return suspects.size() == 1 ? Optional.of(suspects.getFirst()) : Optional.empty();
   }

@@ -41,7 +41,7 @@ final class Channels {
     List<Transfer> inFlight = part.inFlight().toList();
     if (!inFlight.isEmpty()
         && part.channels < inFlight.stream().mapToLong(Transfer::amount).sum()) {
-      Set<Transfer> counted = Explanation.of(part, 0).map(Explanation::inBalance).orElse(Set.of());
+      Set<Transfer> counted = Explanation.of(part).map(Explanation::inBalance).orElse(Set.of());
       return Optional.of(
           Mistake.BALANCE_CHANGED.fault(
               part,
@@ -80,7 +80,7 @@ final class Channels {
   }
 
   static Fault wrongLength(Part part) {
-    int entries = part.entries.size();
+    int entries = part.listed.size();
     int channels = part.peers.size();
     return Fault.of(
         Mistake.WRONG_ENTRIES,
@@ -123,11 +123,15 @@ final class Channels {
    * hadn't handled yet.
    */
   static boolean isPossible(Part part, String sender, long amount) {
+    long extra = amount - inFlight(part, sender);
+    if (extra <= 0) {
+      return extra == 0;
+    }
     List<Transfer> earlier =
         part.incoming()
             .filter(each -> each.peer().equals(sender) && each.index() < part.cut)
             .toList();
-    long extra = amount - inFlight(part, sender);
+
     long sum = 0;
     for (int index = earlier.size() - 1; index >= 0 && sum < extra; index--) {
       sum += earlier.get(index).amount();
@@ -135,7 +139,7 @@ final class Channels {
     // A branch may handle several connections in any order, so then only the limits are known.
     long connections =
         earlier.stream().map(each -> each.event().message().connection()).distinct().count();
-    return sum == extra || (connections > 1 && extra > 0 && extra < sum);
+    return sum == extra || (connections > 1 && extra < sum);
   }
 
   private static List<List<String>> permutations(List<String> names) {

@@ -35,19 +35,22 @@ record Explanation(Set<Transfer> inBalance, Set<Transfer> inChannels) {
   /**
    * Finds an explanation for what the branch returned. There is none if the branch lost money, for
    * example.
-   *
-   * @param error how far the branch's balance was already off before this snapshot
    */
-  static Optional<Explanation> of(Part part, long error) {
-    long change = part.balance - error - part.opening;
-    return balances(part, change)
-        .filter(transfers -> sum(transfers, Transfer::change) == change)
-        .findFirst()
+  static Optional<Explanation> of(Part part) {
+    return balance(part)
         .flatMap(inBalance ->
             channels(part, inBalance)
                 .filter(transfers -> sum(transfers, Transfer::amount) == part.channels)
                 .findFirst()
                 .map(inChannels -> new Explanation(inBalance, inChannels)));
+  }
+
+  /** Finds transfers that add up to the returned balance. */
+  static Optional<Set<Transfer>> balance(Part part) {
+    long change = part.balance - part.opening;
+    return balances(part, change)
+        .filter(transfers -> sum(transfers, Transfer::change) == change)
+        .findFirst();
   }
 
   /** Returns what a branch without mistakes would have counted. */
@@ -147,7 +150,7 @@ record Explanation(Set<Transfer> inBalance, Set<Transfer> inChannels) {
   }
 
   /** Returns arrivals that add up to {@code sum}, and are the first in their channels. */
-  static Optional<List<Transfer>> first(List<Transfer> transfers, long sum) {
+  private static Optional<List<Transfer>> first(List<Transfer> transfers, long sum) {
     Map<String, List<Transfer>> channels = new LinkedHashMap<>();
     for (Transfer each : transfers) {
       if (each.isArrival()) {

@@ -6,10 +6,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bank's grade. Its components are the fields of {@code cutline.grade/2}: see docs/formats.md.
+ * A bank's grade. Its components are the fields of {@code cutline.grade/3}: see docs/formats.md.
  *
- * @param score the number of rounds that passed
- * @param maxScore the number of rounds that were asked for
+ * @param score the points of the properties that passed
+ * @param maxScore the points of all properties that were tested
  * @param reason why the bank can't be graded, or {@code null} if it can
  */
 public record Grade(
@@ -18,26 +18,23 @@ public record Grade(
     int score,
     int maxScore,
     @Nullable String reason,
+    List<Mark> properties,
     List<Row> rounds,
     List<Finding> mistakes,
     List<String> notes) {
 
   static final String UNGRADABLE = "the bank can't be graded";
 
-  /** A round's outcome. The {@code reason} is {@code null} unless the round wasn't judged. */
-  public record Row(
-      Round round,
-      Outcome outcome,
-      @Nullable String reason,
-      int branches,
-      int snapshots,
-      int exact,
-      int withMoneyInFlight) {
+  /** A property's outcome. The {@code reason} is {@code null} unless it wasn't judged. */
+  public record Mark(Property property, Outcome outcome, @Nullable String reason) {
 
-    static Row skipped(Round round, String reason) {
-      return new Row(round, Outcome.NOT_JUDGED, reason, round.branches, 0, 0, 0);
+    public int points() {
+      return outcome == Outcome.PASSED ? property.points : 0;
     }
   }
+
+  /** What happened in a round. */
+  public record Row(Round round, int branches, int snapshots, int exact, String evidence) {}
 
   /**
    * A kind of mistake, with a {@code sentence} about its first case, and the end of that program's
@@ -45,6 +42,7 @@ public record Grade(
    */
   public record Finding(
       Mistake mistake,
+      Property property,
       String program,
       String sentence,
       List<String> output,
@@ -53,20 +51,26 @@ public record Grade(
 
     Finding with(Finding next) {
       List<Round> all = Stream.concat(rounds.stream(), next.rounds.stream()).distinct().toList();
-      return new Finding(mistake, program, sentence, output, all, count + next.count);
+      return new Finding(mistake, property, program, sentence, output, all, count + next.count);
     }
   }
 
   static Grade of(
-      @Nullable String reason, List<Row> rounds, List<Finding> mistakes, List<String> notes) {
-    int score = (int) rounds.stream().filter(row -> row.outcome == Outcome.PASSED).count();
-    Outcome otherwise = score == rounds.size() ? Outcome.PASSED : Outcome.NOT_JUDGED;
+      @Nullable String reason,
+      List<Mark> properties,
+      List<Row> rounds,
+      List<Finding> mistakes,
+      List<String> notes) {
+    int score = properties.stream().mapToInt(Mark::points).sum();
+    int maxScore = properties.stream().mapToInt(mark -> mark.property.points).sum();
+    Outcome otherwise = score == maxScore && score > 0 ? Outcome.PASSED : Outcome.NOT_JUDGED;
     return new Grade(
-        "cutline.grade/2",
+        "cutline.grade/3",
         mistakes.isEmpty() ? otherwise : Outcome.FAILED,
         score,
-        rounds.size(),
+        maxScore,
         reason,
+        properties,
         rounds,
         mistakes,
         notes);
@@ -74,15 +78,16 @@ public record Grade(
 
   /** Returns the grade of a bank for which none of these rounds could run. */
   public static Grade ungradable(List<Round> rounds, String reason) {
-    return of(
-        reason,
-        rounds.stream().map(round -> Row.skipped(round, UNGRADABLE)).toList(),
-        List.of(),
-        List.of());
+    return of(reason, new Results(rounds).grade().properties, List.of(), List.of(), List.of());
   }
 
   /** Returns this grade with one more note. */
   public Grade withNote(String note) {
-    return of(reason, rounds, mistakes, Stream.concat(notes.stream(), Stream.of(note)).toList());
+    return of(
+        reason,
+        properties,
+        rounds,
+        mistakes,
+        Stream.concat(notes.stream(), Stream.of(note)).toList());
   }
 }

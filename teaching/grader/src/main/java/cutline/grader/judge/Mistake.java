@@ -1,6 +1,5 @@
 package cutline.grader.judge;
 
-import java.util.EnumSet;
 import java.util.Locale;
 
 /** The kinds of faults, each with a short name for a mark sheet. */
@@ -25,10 +24,9 @@ public enum Mistake {
       "money in flight not recorded",
       "%s lacks %s that arrived while it was recording: it is in neither the balance nor a"
           + " channel"),
-  FIRST_MONEY_LOST("first money lost", "%s lost %s, the first money in that channel"),
   WRONG_CHANNEL("money in the wrong channel"),
   WRONG_ENTRIES("not one amount for each channel"),
-  MONEY_LOST("money lost or invented"),
+  MONEY_LOST("balance doesn't match the transfers"),
   WRONG_SUM("wrong sum"),
   RETURNED_EARLY("snapshot returned before it is complete"),
   MARKER_MISSING("marker missing"),
@@ -36,6 +34,7 @@ public enum Mistake {
   MARKER_OVERTAKES("marker can overtake money"),
   NOT_ONE_BY_ONE("messages not read one by one"),
   NOT_FINISHED("snapshot never finished"),
+  TOO_SLOW("money arrives faster than it is read"),
   STOPPED("transfers stop"),
   NO_TRANSFERS("no transfers"),
   PRINTED_WRONG("controller prints wrong numbers"),
@@ -66,17 +65,36 @@ public enum Mistake {
     return !sentence.isEmpty();
   }
 
-  /** Whether this is typical of a branch that can't read joined or split messages. */
-  boolean suggestsMisreading() {
-    return EnumSet.of(FIRST_MONEY_LOST, MARKER_MISSING, NOT_FINISHED, NOT_LISTENING, ENDED)
-        .contains(this);
+  Property property() {
+    return switch (this) {
+      case RETURNED_EARLY, NOT_FINISHED, TOO_SLOW, STOPPED, NO_TRANSFERS, NOT_LISTENING, ENDED ->
+          Property.COMPLETION;
+      case BALANCE_CHANGED, COUNTED_TWICE, RECORDED_TOO_LONG, NOT_RECORDED, WRONG_SUM ->
+          Property.CHANNELS;
+      case SENT_AFTER_MARKER,
+          SENT_BEFORE_SUBTRACTED,
+          MARKER_MISSING,
+          MARKER_REPEATED,
+          MARKER_OVERTAKES ->
+          Property.MARKERS;
+      case NOT_ONE_BY_ONE -> Property.FRAMING;
+      case OVERWRITTEN, MONEY_LOST, WRONG_TOTAL -> Property.CONSERVATION;
+      case WRONG_CHANNEL, WRONG_ENTRIES, PRINTED_WRONG -> Property.OUTPUT;
+    };
   }
 
-  /** Whether a branch that drops a message can seem to make this mistake. */
-  boolean mayComeFromMisreading() {
-    return suggestsMisreading()
-        || EnumSet.of(MONEY_LOST, WRONG_SUM, NOT_RECORDED, RECORDED_TOO_LONG, STOPPED)
-            .contains(this);
+  /** Whether a bank with this mistake also seems to make the other one. */
+  boolean explains(Mistake other) {
+    if (this == TOO_SLOW) {
+      return other != this;
+    }
+    return switch (other) {
+      case WRONG_SUM -> namesPayment() || this == MONEY_LOST || this == MARKER_OVERTAKES;
+      case MONEY_LOST -> this == BALANCE_CHANGED || this == OVERWRITTEN;
+      case SENT_AFTER_MARKER -> this == BALANCE_CHANGED;
+      case WRONG_CHANNEL -> property() == Property.CHANNELS;
+      default -> false;
+    };
   }
 
   /** Returns the mistake's name in JSON. */

@@ -2,7 +2,7 @@ package cutline.grader.judge;
 
 import java.util.Locale;
 
-/** The result of a round, or of all rounds together. */
+/** The result for a property, or for all of them together. */
 public enum Outcome {
   PASSED,
   FAILED,

@@ -64,11 +64,23 @@ final class Part {
   /** The other branches, in the order of {@code InitBranch}. */
   final List<String> peers;
 
+  /** The positions of all messages but transfers. */
+  private final int[] commands;
+
+  private final List<Transfer> inFlight;
   final long opening;
   final List<Transfer> transfers = new ArrayList<>();
 
-  // What the branch returned: its balance, its channel_state, and the sum of that list.
+  /**
+   * Whatever the timing, the balance and the channels must add up to the opening balance, minus the
+   * money that the branch sent before its markers, plus the money that the others sent to it before
+   * theirs.
+   */
+  final long expected;
+
+  // What the branch returned: its balance, its channel_state, the amounts in it, and their sum.
   final long balance;
+  final List<Long> listed;
   final List<Long> entries;
   final long channels;
 
@@ -93,6 +105,8 @@ final class Part {
     this.branch = branch;
     this.snapshot = snapshot;
     this.history = history;
+    this.commands =
+        IntStream.range(0, history.size()).filter(index -> !message(index).isMoney()).toArray();
     int never = history.size();
     this.start = positions(each -> each.kind() == Kind.INIT_BRANCH).findFirst().orElse(never);
     this.asked = positions(Kind.RETRIEVE_SNAPSHOT).findFirst().orElse(never);
@@ -112,14 +126,43 @@ final class Part {
             .toList();
     this.opening = has(start) ? message(start).value() : 0;
     this.balance = has(end) ? message(end).content().balance() : 0;
-    this.entries = has(end) ? message(end).content().channels() : List.of();
-    this.channels = entries.stream().mapToLong(Long::longValue).sum();
-    for (int index : positions(Message::isMoney).toArray()) {
+    for (int index : IntStream.range(0, never).filter(each -> message(each).isMoney()).toArray()) {
       Event event = history.get(index);
       Integer marker = markers(event).get(event.peer());
       boolean isBefore = marker == null || event.message().number() < message(marker).number();
       transfers.add(new Transfer(index, event, isBefore));
     }
+    this.inFlight = incoming().filter(each -> each.index() > cut && each.amount() > 0).toList();
+    this.expected =
+        opening
+            + transfers.stream().filter(Transfer::isBeforeMarker).mapToLong(Transfer::change).sum();
+    this.listed = has(end) ? message(end).content().channels() : List.of();
+    this.entries =
+        balance + sum(listed) != expected && hasLabels() ? everyOther(listed, 1) : listed;
+    this.channels = sum(entries);
+  }
+
+  /**
+   * Whether the branch always puts the same number, such as the sender's, before each channel's
+   * amount.
+   */
+  private boolean hasLabels() {
+    List<Long> labels = everyOther(listed, 0);
+    return sum(labels) != 0
+        && positions(each -> each.kind() == Kind.RETURN_SNAPSHOT)
+            .mapToObj(index -> message(index).content().channels())
+            .allMatch(
+                list -> list.size() == 2 * peers.size() && everyOther(list, 0).equals(labels));
+  }
+
+  private static List<Long> everyOther(List<Long> list, int first) {
+    return IntStream.range(0, list.size() / 2)
+        .mapToObj(pair -> list.get(2 * pair + first))
+        .toList();
+  }
+
+  private static long sum(List<Long> amounts) {
+    return amounts.stream().mapToLong(Long::longValue).sum();
   }
 
   private Map<String, Integer> markers(Event event) {
@@ -131,7 +174,7 @@ final class Part {
   }
 
   private IntStream positions(Predicate<Message> wanted) {
-    return IntStream.range(0, history.size()).filter(index -> wanted.test(message(index)));
+    return IntStream.of(commands).filter(index -> wanted.test(message(index)));
   }
 
   Message message(int position) {
@@ -146,16 +189,9 @@ final class Part {
     return history.get(position).at();
   }
 
-  /**
-   * Returns how much the branch returned too much, or too little if the result is negative.
-   * Whatever the timing, its balance and channels must add up to its opening balance, minus the
-   * money that it sent before its markers, plus the money that the others sent to it before theirs.
-   */
+  /** Returns how much the branch returned too much, or too little if the result is negative. */
   long difference() {
-    return balance
-        + channels
-        - opening
-        - transfers.stream().filter(Transfer::isBeforeMarker).mapToLong(Transfer::change).sum();
+    return balance + channels - expected;
   }
 
   /** Returns the money that was sent to this branch before the markers. */
@@ -165,12 +201,24 @@ final class Part {
 
   /** Returns the money that was certainly in flight to this branch when it recorded its balance. */
   Stream<Transfer> inFlight() {
-    return incoming().filter(each -> each.index() > cut && each.amount() > 0);
+    return inFlight.stream();
   }
 
   Stream<Transfer> overtaken() {
     return incoming()
         .filter(each -> each.index() > markersFrom.getOrDefault(each.peer(), history.size()));
+  }
+
+  /**
+   * Whether the branch acted on a marker while earlier money in that channel was still held. A
+   * branch that handles its connections in order never does.
+   */
+  boolean actedOnOvertaker() {
+    List<String> early =
+        peers.stream().filter(peer -> markersFrom.getOrDefault(peer, cut) < cut).toList();
+    return positions(Kind.INIT_SNAPSHOT).findAny().isEmpty()
+        && !early.isEmpty()
+        && inFlight().map(Transfer::peer).toList().containsAll(early);
   }
 
   /** Returns the peers whose marker hadn't arrived when the branch returned this part. */

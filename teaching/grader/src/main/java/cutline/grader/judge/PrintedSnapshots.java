@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Compares what the controller prints with what the branches returned. The assignment's format is:
@@ -34,7 +35,10 @@ final class PrintedSnapshots {
   /** The lines for each snapshot and branch, without blanks. */
   private final Map<Map.Entry<Long, String>, List<String>> lines = new HashMap<>();
 
+  private final String digits;
+
   PrintedSnapshots(String output) {
+    digits = output.replace(",", "");
     Long snapshot = null;
     // The last line may not be complete yet.
     String complete = output.substring(0, output.lastIndexOf('\n') + 1);
@@ -55,8 +59,15 @@ final class PrintedSnapshots {
     }
   }
 
-  boolean isEmpty() {
-    return lines.isEmpty();
+  /** Whether the part was printed in the assignment's format, so that {@link #check} applies. */
+  boolean has(Part part) {
+    return lines.getOrDefault(Map.entry(part.snapshot, part.branch), List.of()).size() == 1;
+  }
+
+  /** Whether the part's amounts appear in the output, in any format. */
+  boolean mentions(Part part) {
+    return Stream.concat(Stream.of(part.balance), part.entries.stream())
+        .allMatch(amount -> amount == 0 || digits.contains("" + amount));
   }
 
   /** Each channel is checked only if the part {@code isRight}; otherwise, only their sum is. */

@@ -1,6 +1,7 @@
 package cutline.grader.judge;
 
 import cutline.grader.judge.Grade.Finding;
+import cutline.grader.judge.Grade.Mark;
 import cutline.grader.judge.Grade.Row;
 import cutline.grader.traffic.Round;
 import cutline.trace.EventLog;
@@ -9,9 +10,9 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Combines the results of a bank's rounds. */
 public final class Results {
@@ -27,64 +28,64 @@ public final class Results {
     this.rounds = rounds;
   }
 
-  /** Adds a result, which replaces any earlier one of the same round. */
+  /** Adds a result. Of two runs of a round, the one with fewer kinds of mistakes counts. */
   public void add(RoundResult result) {
-    results.put(result.round, result);
+    results.merge(
+        result.round,
+        result,
+        (first, second) -> second.mistakes().size() <= first.mistakes().size() ? second : first);
+  }
+
+  private boolean in(Round round, Predicate<RoundResult> condition) {
+    return Optional.ofNullable(results.get(round)).filter(condition).isPresent();
+  }
+
+  private long count(Predicate<RoundResult> condition) {
+    return results.values().stream().filter(condition).count();
   }
 
   /**
-   * Whether the bank breaks if messages are joined or split, but not in a round with the same
-   * delays.
+   * Whether the bank gets stuck or loses money if messages are joined or split, but not otherwise.
    */
   private boolean misreads() {
-    RoundResult segments = results.get(Round.SEGMENTS);
-    List<Round> working =
-        wholeMessages()
-            .filter(each -> !each.shows(Mistake::suggestsMisreading) && each.doubt().isEmpty())
-            .map(each -> each.round)
-            .toList();
-    // The number of branches isn't to blame if the bank works with as many, or with both fewer and
-    // more.
-    return segments != null
-        && segments.shows(mistake -> isSignOfMisreading(mistake, segments))
-        && (working.contains(Round.OVERTAKING) || working.size() > 1);
-  }
-
-  /** A miscount is a sign only if no snapshot was exact, and whole messages never led to it. */
-  private boolean isSignOfMisreading(Mistake mistake, RoundResult segments) {
-    return mistake.suggestsMisreading()
-        || (mistake.mayComeFromMisreading()
-            && mistake.namesPayment()
-            && segments.audit.exact() == 0
-            && wholeMessages().noneMatch(each -> each.shows(Mistake::namesPayment)));
-  }
-
-  /** Returns the rounds in which messages are far enough apart to arrive one by one. */
-  private Stream<RoundResult> wholeMessages() {
-    return results.values().stream()
-        .filter(each -> each.round != Round.SEGMENTS && each.round != Round.LOAD);
+    Predicate<RoundResult> works = each -> each.doubt().isEmpty();
+    Predicate<RoundResult> loses = each -> each.shows(Mistake.MONEY_LOST);
+    return (in(Round.OVERTAKING, works) || in(Round.LATE, works))
+        && in(
+            Round.SEGMENTS,
+            each -> each.stop.isPresent() || (loses.test(each) && count(loses) == 1));
   }
 
   /**
-   * Whether a round may have failed only for a mistake that another round is there to test. On a
-   * busy machine, messages can be late, be joined or overtake each other in any round.
+   * Whether a round may have failed only because of a disturbance that it doesn't test. On a busy
+   * machine, messages can be late or joined in any round.
    */
   public boolean deservesSecondRun(Round round) {
     RoundResult result = results.get(round);
-    if (result == null || result.faults.isEmpty() || (round == Round.SEGMENTS && misreads())) {
+    if (result == null || result.faults.isEmpty() || round == Round.SEGMENTS) {
       return false;
     }
-    if (round == Round.UNDISTURBED && result.shows(Mistake.RETURNED_EARLY::equals)) {
-      return true; // A stall may have used up the controller's pause.
-    }
-    RoundResult late = results.get(Round.LATE);
-    if (round == Round.UNDISTURBED
-        && late != null
-        && !result.shows(mistake -> !mistake.namesPayment() || !late.shows(mistake::equals))) {
-      return true;
-    }
-    Predicate<RoundResult> overtakes = each -> each.shows(Mistake.MARKER_OVERTAKES::equals);
-    return !overtakes.test(result) && (misreads() || wholeMessages().anyMatch(overtakes));
+    return mayHaveStalled(round)
+        || in(Round.SEGMENTS, each -> each.stop.isPresent() || each.shows(Mistake.MONEY_LOST));
+  }
+
+  /** Whether a stall of the machine may have used up the controller's pause. */
+  public boolean mayHaveStalled(Round round) {
+    return !round.isDisturbed() && in(round, each -> each.shows(Mistake.RETURNED_EARLY));
+  }
+
+  /** Money that a marker overtook proves nothing if the bank misses other money in flight, too. */
+  private boolean overtakes() {
+    return in(
+        Round.OVERTAKING,
+        each ->
+            each.shows(Mistake.MARKER_OVERTAKES)
+                && (each.audit.snapshots.parts().anyMatch(Part::actedOnOvertaker)
+                    || recordsChannels()));
+  }
+
+  private boolean recordsChannels() {
+    return in(Round.LATE, each -> each.doubt().isEmpty() && !each.violates(Property.CHANNELS));
   }
 
   /** Returns the grade for the rounds so far. */
@@ -93,79 +94,102 @@ public final class Results {
     Map<Mistake, Finding> findings = new EnumMap<>(Mistake.class);
     Set<String> notes = new LinkedHashSet<>();
     String reason = null;
-    for (Round round : rounds) {
-      RoundResult result = results.get(round);
-      if (result == null) {
-        rows.add(
-            Row.skipped(
-                round, reason == null ? "grading stopped before this round" : Grade.UNGRADABLE));
-        continue;
-      }
-      List<Fault> faults = faults(result);
-      for (Fault fault : faults) {
+    for (RoundResult result : results.values()) {
+      for (Fault fault : faults(result)) {
         Finding finding =
             new Finding(
                 fault.mistake(),
+                fault.mistake().property(),
                 fault.program(),
                 fault.sentence(),
                 result.lastLines(fault.program()),
-                List.of(round),
+                List.of(result.round),
                 1);
         findings.merge(fault.mistake(), finding, Finding::with);
       }
-      rows.add(row(result, faults));
+      rows.add(
+          new Row(
+              result.round,
+              result.round.branches,
+              result.audit.snapshots.complete.size(),
+              result.audit.exact(),
+              result.evidence.text()));
       notes.addAll(result.notes);
       reason = result.ungradable.orElse(reason);
     }
-    return Grade.of(reason, rows, List.copyOf(findings.values()), List.copyOf(notes));
+    // Among thousands of transfers, a few wrong sums match some of them by chance.
+    int unexplained =
+        Optional.ofNullable(findings.get(Mistake.WRONG_SUM)).map(Finding::count).orElse(0);
+    findings
+        .values()
+        .removeIf(each -> each.mistake().namesPayment() && 3 * each.count() < unexplained);
+    List<Finding> mistakes =
+        findings.values().stream()
+            .filter(each ->
+                findings.keySet().stream().noneMatch(other -> other.explains(each.mistake())))
+            .toList();
+    List<Mark> marks = new ArrayList<>();
+    for (Property property : Property.values()) {
+      if (mistakes.stream().anyMatch(each -> each.property() == property)) {
+        marks.add(new Mark(property, Outcome.FAILED, null));
+      } else if (rounds.contains(property.round)) {
+        String doubt = doubt(property).orElse(null);
+        marks.add(new Mark(property, doubt == null ? Outcome.PASSED : Outcome.NOT_JUDGED, doubt));
+      }
+    }
+    return Grade.of(reason, marks, rows, mistakes, List.copyOf(notes));
   }
 
-  private static Row row(RoundResult result, List<Fault> faults) {
-    String doubt =
-        faults.isEmpty() && !result.faults.isEmpty()
-            ? result.faults.getLast().sentence()
-                + ", but Cutline's delays may have joined messages, which this bank can't read"
-            : result.doubt().orElse(null);
-    Outcome judged = faults.isEmpty() ? Outcome.PASSED : Outcome.FAILED;
-    Snapshots snapshots = result.audit.snapshots;
-    return new Row(
-        result.round,
-        doubt == null ? judged : Outcome.NOT_JUDGED,
-        doubt,
-        result.round.branches,
-        snapshots.complete.size(),
-        result.audit.exact(),
-        snapshots.withMoneyInFlight().size());
+  private Optional<String> doubt(Property property) {
+    RoundResult result = results.get(property.round);
+    if (result == null) {
+      return Optional.of("grading stopped before its round");
+    }
+    if (property != Property.OUTPUT) {
+      return result.doubt();
+    }
+    return count(each -> each.isOutputChecked) > 0
+        ? Optional.empty()
+        : result
+            .doubt()
+            .or(() ->
+                Optional.of(
+                    "the controller didn't print what the branches returned; does it flush its output?"));
   }
 
   /**
-   * Returns the faults to report. After a misread message, the other faults of that round mean
-   * nothing.
+   * Returns a round's faults, without those that only follow from a misread message or an
+   * unfinished part.
    */
   private List<Fault> faults(RoundResult result) {
-    if (!misreads() || result.round == Round.UNDISTURBED) {
-      return result.faults;
+    if (result.round == Round.SEGMENTS && misreads()) {
+      Fault sign =
+          result.faults.stream()
+              .filter(each -> each.mistake() == Mistake.MONEY_LOST)
+              .findFirst()
+              .or(() -> result.stop)
+              .orElseThrow();
+      return List.of(
+          new Fault(
+              Mistake.NOT_ONE_BY_ONE,
+              sign.program(),
+              sign.snapshot(),
+              "when messages arrived joined or in parts, "
+                  + sign.sentence()
+                  + ": does it take what one recv returns for one message, or lose what a buffered reader has read?"));
     }
-    if (result.round != Round.SEGMENTS) {
-      // A backlog that Cutline releases may arrive joined, so such a fault must show in two rounds.
-      return result.faults.stream()
-          .filter(fault ->
-              !fault.mistake().mayComeFromMisreading()
-                  || wholeMessages().filter(each -> each.shows(fault.mistake()::equals)).count()
-                      > 1)
-          .toList();
-    }
+    boolean isEarly =
+        !result.round.isDisturbed() && count(each -> each.shows(Mistake.RETURNED_EARLY)) > 0;
+    boolean overtakes = overtakes();
+    // A bank's own threads can reorder its connections in any round.
+    boolean isReordered = overtakes && recordsChannels();
     return result.faults.stream()
-        .filter(fault -> isSignOfMisreading(fault.mistake(), result))
-        .map(fault ->
-            new Fault(
-                Mistake.NOT_ONE_BY_ONE,
-                fault.program(),
-                fault.snapshot(),
-                "when messages arrived joined or in parts, "
-                    + fault.sentence()
-                    + ": does it take what one recv returns for one message, or lose what"
-                    + " a buffered reader has read?"))
+        .filter(each -> !isEarly || each.mistake().property() == Property.COMPLETION)
+        .filter(each -> !isReordered || each.mistake().property() != Property.CHANNELS)
+        .map(each ->
+            overtakes || each.mistake() != Mistake.MARKER_OVERTAKES
+                ? each
+                : result.audit.withoutCause(each))
         .toList();
   }
 

@@ -11,32 +11,41 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The judgment of one round, which depends only on the arguments of the constructor. */
 public final class RoundResult {
 
-  /**
-   * A round runs at least this long after {@code InitBranch}, so that races get a chance to show.
-   */
-  private static final long MIN_DURATION = 5_000;
-
   /** This is well above the proxy's delays, so a short timeout can't make a branch fail. */
   private static final long MIN_ANSWER_TIMEOUT = 15_000;
+
+  private static final String BACKLOG =
+      "a branch reads more slowly than money arrives, and has fallen many seconds behind";
 
   private static final Pattern TIMEOUT =
       Pattern.compile("(?i)timed ?out|timeout(error|exception)|i/o timeout");
 
   final Round round;
   final Audit audit;
+  final Evidence evidence;
   final List<Fault> faults = new ArrayList<>();
   final List<String> notes = new ArrayList<>();
 
   /** Why the bank can't be graded in any round, if it can't. */
   final Optional<String> ungradable;
 
+  /** Why the bank crashed or got stuck, if it did. */
+  final Optional<Fault> stop;
+
+  /**
+   * Whether the controller's output was compared with a whole snapshot that had money in flight.
+   */
+  boolean isOutputChecked;
+
+  private final Duration timeout;
   private final Traffic traffic;
   private final Snapshots snapshots;
   private final List<Program> programs;
@@ -63,23 +72,31 @@ public final class RoundResult {
     this.programs = programs;
     this.snapshots = new Snapshots(traffic);
     this.audit = new Audit(snapshots, orderedChannels);
+    this.timeout = timeout;
+    this.evidence = Evidence.of(round, snapshots);
     this.standstill = new Standstill(snapshots, programs);
     Optional<Fault> stop = standstill.fault(Math.max(MIN_ANSWER_TIMEOUT, timeout.toMillis() / 3));
-    this.hasStopped = stop.isPresent() || standstill.hasEnded();
+    this.hasStopped = stop.isPresent() || standstill.hasEnded() || standstill.hasBacklog();
     faults.addAll(audit.faults);
     stop.ifPresent(faults::add);
     programs.stream().filter(each -> each.name().equals(CONTROLLER)).forEach(this::checkController);
     this.ungradable = Gradability.reason(round, audit, programs, faults);
     // A timeout can explain why a bank got stuck, but not why it miscounted.
     boolean isExcused =
-        round != Round.UNDISTURBED
-            && shows(mistake -> mistake.suggestsMisreading() || mistake == Mistake.STOPPED)
+        round.isDisturbed()
+            && stop.isPresent()
             && Stream.concat(traffic.branches().stream(), faults.stream().map(Fault::program))
                 .flatMap(program -> lastLines(program).stream())
                 .anyMatch(TIMEOUT.asPredicate());
+    this.stop = stop.filter(_ -> !isExcused && !standstill.hasBacklog());
     this.hasTimedOut = isExcused || standstill.hasControllerGivenUp();
     if (ungradable.isPresent() || isExcused) {
       faults.clear();
+    } else if (standstill.hasBacklog()) {
+      faults.clear();
+      if (round != Round.LOAD) { // There, a busy machine may be to blame.
+        faults.add(new Fault(Mistake.TOO_SLOW, traffic.branches().getFirst(), null, BACKLOG));
+      }
     } else if (audit.exact() > 0) {
       addNotes();
     }
@@ -91,10 +108,14 @@ public final class RoundResult {
         .parts()
         .forEach(
             part -> printed.check(part, audit.rightParts.contains(part)).ifPresent(faults::add));
-    if (printed.isEmpty() && snapshots.complete.size() > 1) {
+    isOutputChecked =
+        snapshots.complete.stream()
+            .filter(parts -> parts.stream().anyMatch(part -> part.inFlight().findAny().isPresent()))
+            .anyMatch(parts ->
+                parts.stream().allMatch(part -> printed.has(part) || printed.mentions(part)));
+    if (isOutputChecked && snapshots.parts().noneMatch(printed::has)) {
       notes.add(
-          "the controller's output wasn't checked, because it is buffered or has a format"
-              + " of its own");
+          "the controller's output has a format of its own, so its amounts were checked, but not their labels");
     }
     long opening = snapshots.opening().orElse(round.total());
     if (opening != round.total()) {
@@ -113,36 +134,20 @@ public final class RoundResult {
           "channel_state isn't in the order of InitBranch; if your handout requires that "
               + "order, add --ordered-channels");
     }
-    if (round == Round.LOAD
-        && traffic.sent(Kind.TRANSFER).size() * 3L * round.interval < duration()) {
-      notes.add("the branches sent money much less often than every 20 ms, so the load was light");
-    }
-  }
-
-  private long duration() {
-    return traffic.sent(Kind.INIT_BRANCH).stream()
-        .findFirst()
-        .map(first -> traffic.now() - first.at())
-        .orElse(0L);
   }
 
   /**
-   * Whether the round has its evidence, or can't get any more.
-   *
-   * @param hasFailedBefore whether the bank has failed another round
+   * Whether the round has its evidence, or can't get any more. A slow bank gets half the timeout
+   * for further chances.
    */
-  public boolean isOver(boolean hasFailedBefore) {
+  public boolean isOver() {
     if (hasStopped || hasTimedOut || traffic.isFull() || ungradable.isPresent()) {
       return true;
     }
-    // Some mistakes show only in a second snapshot. Two rounds are enough to find them.
-    int needed =
-        round == Round.UNDISTURBED || round == Round.LATE || hasFailedBefore || !faults.isEmpty()
-            ? 2
-            : 1;
-    return duration() >= MIN_DURATION
-        && snapshots.complete.size() >= needed
-        && hasSituation()
+    // Some mistakes show only in a second snapshot.
+    return evidence.isEnough()
+        && snapshots.complete.size() > 1
+        && (evidence.isPlenty() || traffic.now() > timeout.toMillis() / 2)
         && (!faults.isEmpty() || (isSteady() && standstill.silent().isEmpty()));
   }
 
@@ -150,23 +155,22 @@ public final class RoundResult {
     return !snapshots.isSettling && !standstill.isNear();
   }
 
-  /** Whether a complete snapshot was taken in the situation that the round tests. */
-  private boolean hasSituation() {
-    return round == Round.UNDISTURBED
-        ? snapshots.parts().anyMatch(part -> part.incoming().findAny().isPresent())
-        : !snapshots.withMoneyInFlight().isEmpty();
-  }
-
-  /** Returns why the round is neither passed nor failed, or nothing if it is one of them. */
+  /** Returns why no property can pass on this round's evidence, or nothing if one can. */
   Optional<String> doubt() {
-    if (!faults.isEmpty() || ungradable.isPresent()) {
+    if (ungradable.isPresent()) {
       return ungradable.map(_ -> Grade.UNGRADABLE);
+    }
+    if (standstill.hasBacklog()) {
+      return Optional.of(BACKLOG);
     }
     if (hasTimedOut) {
       return Optional.of(
           "a program gave up while Cutline was delaying a message; let it wait longer for answers");
     }
-    if (hasSituation() && (isOver(false) || isSteady())) {
+    if (stop.isPresent()) {
+      return Optional.of("the bank stopped before the end of the round");
+    }
+    if (evidence.isEnough() && (isOver() || isSteady())) {
       return Optional.empty();
     }
     if (traffic.isFull()) {
@@ -178,15 +182,20 @@ public final class RoundResult {
           "the controller never sent RetrieveSnapshot; if it is just slow, try a longer --timeout");
     }
     return Optional.of(
-        snapshots.complete.isEmpty() || hasSituation()
+        snapshots.complete.isEmpty() || evidence.isEnough()
             ? "the time was up before a snapshot was complete; try a longer --timeout"
-            : "no snapshot had any payments to count; let the bank send money and take"
-                + " snapshots more often");
+            : "too little happened (%s); let the bank send money more often, or try a longer --timeout"
+                .formatted(evidence.text()));
   }
 
   /** Whether the bank can't be graded in any round. */
   public boolean isUngradable() {
     return ungradable.isPresent();
+  }
+
+  /** Whether further rounds would show nothing more. */
+  public boolean endsGrading() {
+    return isUngradable() || shows(Mistake.TOO_SLOW);
   }
 
   /** Whether the controller gave every branch its opening balance. */
@@ -199,8 +208,16 @@ public final class RoundResult {
     return !traffic.sent(kind).isEmpty();
   }
 
-  boolean shows(Predicate<Mistake> wanted) {
-    return faults.stream().map(Fault::mistake).anyMatch(wanted);
+  boolean shows(Mistake wanted) {
+    return mistakes().contains(wanted);
+  }
+
+  Set<Mistake> mistakes() {
+    return faults.stream().map(Fault::mistake).collect(Collectors.toSet());
+  }
+
+  boolean violates(Property property) {
+    return faults.stream().anyMatch(fault -> fault.mistake().property() == property);
   }
 
   List<String> lastLines(String program) {

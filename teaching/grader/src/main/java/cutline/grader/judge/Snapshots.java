@@ -49,6 +49,10 @@ final class Snapshots {
   }
 
   private boolean isSettled(Part part) {
+    if (part.missingMarker().isPresent()) {
+      return false; // Only time can tell a slow branch from one that sends no marker: see
+      // Standstill.
+    }
     return (part.openChannels().isEmpty() && part.difference() == 0)
         || traffic.now() - part.time(part.end) >= SETTLING_TIME;
   }

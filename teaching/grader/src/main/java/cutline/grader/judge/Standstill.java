@@ -5,12 +5,16 @@ import static java.util.Objects.requireNonNull;
 
 import cutline.grader.traffic.BankMessage.Kind;
 import cutline.grader.traffic.Event;
+import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Program;
 import cutline.grader.traffic.Traffic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Finds the program that has stopped a bank: the first one that ended, or that left a duty undone.
@@ -46,6 +50,19 @@ final class Standstill {
   boolean hasEnded() {
     return !ended.isEmpty()
         && traffic.now() - exit(ended.getFirst()).at() >= Snapshots.SETTLING_TIME;
+  }
+
+  /**
+   * Whether branches were still working through old connections in each of four seconds in a row.
+   */
+  boolean hasBacklog() {
+    Set<Long> seconds =
+        traffic.occurrences().stream()
+            .filter(each -> each.type() == Occurrence.Type.READ_LATE)
+            .map(each -> each.at() / 1_000)
+            .collect(Collectors.toSet());
+    return seconds.stream()
+        .anyMatch(first -> LongStream.range(first, first + 4).allMatch(seconds::contains));
   }
 
   /** Whether the bank may be about to stop, so that it's too early to pass it. */

@@ -23,6 +23,7 @@ final class Endpoint implements Piece.Target {
   private @Nullable SelectionKey key;
   private ByteString unsent = ByteString.EMPTY;
   private boolean isOutputEnded;
+  private long writtenAt;
   boolean isInputEnded;
 
   /** If {@code socket} is {@code null}, {@link #connect} connects to {@code address}. */
@@ -65,6 +66,13 @@ final class Endpoint implements Piece.Target {
     return key != null;
   }
 
+  /**
+   * Returns how long ago the last bytes and the end were written; 0 if the output is still open.
+   */
+  long sinceEnd() {
+    return isOutputEnded ? recording.now - writtenAt : 0;
+  }
+
   boolean isReadable() {
     return !isInputEnded && key != null && selector.selectedKeys().contains(key);
   }
@@ -87,6 +95,7 @@ final class Endpoint implements Piece.Target {
   public void write(ByteString bytes, boolean isLast) {
     unsent = unsent.concat(bytes);
     isOutputEnded |= isLast;
+    writtenAt = recording.now;
     flush();
   }
 

@@ -1,13 +1,11 @@
 package cutline.grader.proxy;
 
-import static cutline.grader.traffic.Route.CONTROLLER;
-
 import com.google.protobuf.ByteString;
 import cutline.grader.proxy.MessageReader.Found;
 import cutline.grader.proxy.Piece.Role;
 import cutline.grader.traffic.Event;
 import cutline.grader.traffic.Message;
-import cutline.grader.traffic.Round;
+import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Route;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +22,7 @@ final class Flow {
   private final Schedule schedule;
   private final Recording recording;
   private final MessageReader reader;
+  private boolean isCaller;
 
   /** The role of any bytes before the first message; {@code null} after that message. */
   private @Nullable Role introduction = Role.OTHER;
@@ -49,6 +48,7 @@ final class Flow {
    * open with their message, or a held transfer would block a branch that serves one at a time.
    */
   void open(boolean isFirst) {
+    isCaller = true;
     introduction = isFirst ? Role.NAME : Role.PREFIX;
     add(isFirst ? Role.OTHER : Role.PREFIX, ByteString.EMPTY, List.of());
   }
@@ -61,12 +61,22 @@ final class Flow {
     List<Found> found = reader.read(bytes.toByteArray());
     recording.read(route, bytes.size(), found.stream().mapToLong(Found::length).sum());
     if (found.isEmpty()) {
+      if (!isCaller && route.isChannel() && !reader.isInMessage()) {
+        recording.note(Occurrence.Type.ACKNOWLEDGED);
+      }
       add(
           Objects.requireNonNullElse(introduction, reader.isInMessage() ? Role.PREFIX : Role.OTHER),
           bytes,
           List.of());
       introduction = introduction == Role.NAME ? Role.OTHER : introduction;
       return;
+    }
+    int start =
+        schedule.isCareful && introduction == Role.NAME && route.isChannel()
+            ? Math.max(0, found.getFirst().start())
+            : 0;
+    if (start > 0) {
+      add(Role.NAME, bytes.substring(0, start), List.of());
     }
     introduction = null;
     List<Message> messages = new ArrayList<>();
@@ -75,13 +85,9 @@ final class Flow {
       schedule.sent(sent);
       messages.add(sent.message());
     }
-    if (schedule.round == Round.UNDISTURBED && !route.from().equals(CONTROLLER)) {
-      add(Role.MESSAGE, bytes, messages);
-      return;
-    }
     // If a terminator follows the last message, the other messages keep theirs, too.
     int terminator = bytes.size() - found.getLast().end();
-    int start = 0;
+
     for (int index = 0; index < found.size(); index++) {
       int next = index + 1 < found.size() ? found.get(index + 1).start() : bytes.size();
       int end = Math.max(start, Math.min(found.get(index).end() + terminator, next));

@@ -7,6 +7,7 @@ import cutline.grader.proxy.Piece.Role;
 import cutline.grader.traffic.BankMessage.Kind;
 import cutline.grader.traffic.Event;
 import cutline.grader.traffic.Message;
+import cutline.grader.traffic.Occurrence.Type;
 import cutline.grader.traffic.Round;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,15 +24,14 @@ final class Lane {
   /** Gaps never keep a message for longer than this after it was sent, so no backlog grows. */
   private static final int MAX_LAG = 2_000;
 
-  /** How long a name waits for a message to be joined with. */
-  private static final int NAME_DELAY = 500;
-
   private final Schedule schedule;
   private final Recording recording;
   private final boolean isChannel;
 
   /** How this lane disturbs its pieces. Only channels between branches are disturbed. */
   private final Round round;
+
+  private boolean holdsGreeting;
 
   private final List<Piece> queue = new ArrayList<>();
 
@@ -64,7 +64,7 @@ final class Lane {
       sortIn(position);
     }
     if (piece.role() == Role.NAME && round == Round.SEGMENTS) {
-      schedule.postponeSnapshots(piece.at() + NAME_DELAY + 3 * GAP);
+      holdsGreeting = schedule.holdGreeting();
     }
   }
 
@@ -98,7 +98,17 @@ final class Lane {
       if (!queue.subList(0, next + 1).stream().allMatch(each -> each.target().connect())) {
         break;
       }
+
+      if (round == Round.OVERTAKING
+          && queue.getFirst().has(Kind.TRANSFER)
+          && queue.stream().anyMatch(each -> each.has(Kind.MARKER))) {
+        recording.note(Type.MARKER_CAUGHT_UP);
+      }
       Piece piece = queue.remove(next);
+      if (piece.role() == Role.NAME && holdsGreeting) {
+        recording.note(isFollowed(piece) ? Type.GREETING_JOINED : Type.GREETING_ALONE);
+        schedule.releaseGreeting(recording.now);
+      }
       if (round == Round.SEGMENTS && (piece.role() == Role.MESSAGE || piece.role() == Role.NAME)) {
         piece = joinAndSplit(piece);
       }
@@ -113,17 +123,27 @@ final class Lane {
     return queue.isEmpty();
   }
 
+  /** Whether a message follows the greeting, or its connection has ended, so that none can. */
+  private boolean isFollowed(Piece greeting) {
+    return queue.stream()
+        .anyMatch(each ->
+            each.sharesConnection(greeting)
+                && (each.role() == Role.MESSAGE || each.role() == Role.END));
+  }
+
   private long due(Piece piece) {
     long at = piece.at();
     return switch (piece.role()) {
       case OTHER, END -> at;
-      case PREFIX -> schedule.round == Round.UNDISTURBED ? at : at + 2 * GAP;
-      case NAME -> round == Round.SEGMENTS ? at + NAME_DELAY : at;
+      case PREFIX -> schedule.round.isDisturbed() ? at + 2 * GAP : at;
+      case NAME -> holdsGreeting && !isFollowed(piece) ? at + schedule.greetingTimeout() : at;
       case REST -> at + GAP;
       case MESSAGE ->
-          Math.max(
-              Math.min(at + MAX_LAG, endOfGap(piece.messages().getFirst())),
-              schedule.due(waiting(), at, recording.now));
+          isChannel && !round.holdsMoney()
+              ? at
+              : Math.max(
+                  Math.min(at + MAX_LAG, endOfGap(piece.messages().getFirst())),
+                  schedule.due(waiting(), at, recording.now));
     };
   }
 
@@ -138,8 +158,7 @@ final class Lane {
   private long endOfGap(Message next) {
     Event last = arrivals.get(next.to());
     if (last == null
-        || (schedule.round == Round.UNDISTURBED
-            && (isChannel || last.message().connection() != next.connection()))) {
+        || (!schedule.round.isDisturbed() && last.message().connection() != next.connection())) {
       return 0;
     }
     return last.at() + (next.isMoney() && last.message().isMoney() ? round.interval / 4 : GAP);
@@ -170,9 +189,13 @@ final class Lane {
       last = queue.removeFirst();
       count -= last.messages().size();
     }
+    if (!joined.messages().isEmpty() && !last.messages().isEmpty()) {
+      recording.note(Type.JOINED);
+    }
     if (last.messages().isEmpty() || recording.now - last.at() > Schedule.MAX_DELAY - GAP) {
       return joined.join(last);
     }
+    recording.note(Type.SPLIT);
     int half = last.bytes().size() / 2;
     queue.addFirst(
         new Piece(

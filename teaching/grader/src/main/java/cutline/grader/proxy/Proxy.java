@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Round;
 import cutline.grader.traffic.Route;
 import cutline.grader.traffic.Traffic;
@@ -40,6 +41,7 @@ public final class Proxy implements AutoCloseable {
 
   private static final int BACKLOG = 1_000;
   private static final int MAX_SOCKETS = 8_000;
+  private static final int MAX_READ_DELAY = 8_000;
   private static final int TICK = 10;
 
   /** If the machine stalls, the round's clock advances only this much, so no program is blamed. */
@@ -73,11 +75,14 @@ public final class Proxy implements AutoCloseable {
    * @param branches an unused connection to each branch. It becomes the controller's, because some
    *     branches expect the controller to connect first.
    * @param takesInterval whether the branches were told how often to send money
+   * @param isCareful whether to keep a greeting apart from a message, even if they were read
+   *     together
    */
-  public Proxy(Round round, Map<String, SocketChannel> branches, boolean takesInterval)
+  public Proxy(
+      Round round, Map<String, SocketChannel> branches, boolean takesInterval, boolean isCareful)
       throws IOException {
     this.branches = branches;
-    this.schedule = new Schedule(round, List.copyOf(branches.keySet()), takesInterval);
+    this.schedule = new Schedule(round, List.copyOf(branches.keySet()), takesInterval, isCareful);
     this.commands = new Lane(schedule, recording, false);
     for (String to : branches.keySet()) {
       for (String from : branches.keySet()) {
@@ -208,6 +213,9 @@ public final class Proxy implements AutoCloseable {
     busy.add(flow.lane);
     if (bytes == null) {
       flow.end(source.ports.rest());
+      if (flow.route.isChannel() && source.socket.sinceEnd() > MAX_READ_DELAY) {
+        recording.note(Occurrence.Type.READ_LATE);
+      }
       if (flow.route.to().equals(CONTROLLER) && !source.other.isInputEnded) {
         recording.hangUps.add(flow.connection);
       }

@@ -4,6 +4,7 @@ import cutline.grader.traffic.BankMessage;
 import cutline.grader.traffic.BankMessage.Kind;
 import cutline.grader.traffic.Event;
 import cutline.grader.traffic.Message;
+import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Route;
 import cutline.grader.traffic.Traffic;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class Recording {
   volatile long now;
 
   private final List<Event> events = new ArrayList<>();
+  private final List<Occurrence> occurrences = new ArrayList<>();
   private int messages;
   private long snapshots;
   private long bytes;
@@ -41,6 +43,10 @@ final class Recording {
     snapshots += content.kind() == Kind.INIT_SNAPSHOT ? 1 : 0;
     events.add(new Event(now, new Message(++messages, route, connection, content), false));
     return events.getLast();
+  }
+
+  void note(Occurrence.Type type) {
+    occurrences.add(new Occurrence(now, type));
   }
 
   Event arrived(Message message) {
@@ -64,6 +70,7 @@ final class Recording {
     return new Traffic(
         branches,
         List.copyOf(events),
+        List.copyOf(occurrences),
         now,
         Map.copyOf(unknownBytes),
         new TreeMap<>(unreachable),

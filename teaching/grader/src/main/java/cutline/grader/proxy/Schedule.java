@@ -15,7 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a message may arrive. These rules apply in all rounds but the undisturbed one:
+ * Decides when a message may arrive. These rules apply in all rounds but the undisturbed ones;
+ * under load, only the last does:
  *
  * <ol>
  *   <li>Each channel holds its newest transfers, so money is in flight when a snapshot starts.
@@ -40,6 +41,7 @@ final class Schedule {
   private static final int SHORT_HOLD = 900;
 
   private static final int LONG_HOLD = 4_000;
+  private static final int GREETING_TIMEOUT = 8_000;
   private static final int CUT_TIMEOUT = 1_000;
   private static final int SNAPSHOT_TIMEOUT = 3_000;
   private static final int OVERTAKEN_DELAY = 400;
@@ -65,33 +67,59 @@ final class Schedule {
   }
 
   final Round round;
+  final boolean isCareful;
   private final List<String> branches;
   private final Map<Long, Snapshot> snapshots = new HashMap<>();
   private final Set<Message> inFlight = new HashSet<>();
   private final Map<Route, Event> lastMarkers = new HashMap<>();
   private int hold;
+  private boolean hasHeldGreeting;
+  private boolean hasMoneyMoved;
   private long earliestStart;
 
   /** The snapshot for which channels open by rule 2. Snapshots that overlap it just follow. */
   private @Nullable Snapshot staged;
 
-  Schedule(Round round, List<String> branches, boolean takesInterval) {
+  Schedule(Round round, List<String> branches, boolean takesInterval, boolean isCareful) {
+    this.isCareful = isCareful;
     this.round = round;
     this.branches = branches;
     this.hold = takesInterval ? SHORT_HOLD : LONG_HOLD;
   }
 
-  /** Keeps snapshots from starting before this time. */
-  void postponeSnapshots(long until) {
-    earliestStart = Math.max(earliestStart, until);
+  /**
+   * Returns whether a greeting should wait for a message. Only the first does, because a branch may
+   * wait for all greetings before it pays. Snapshots wait, too, because the controller may rely on
+   * its branches being connected by then.
+   */
+  boolean holdGreeting() {
+    if (hasHeldGreeting) {
+      return false;
+    }
+    hasHeldGreeting = true;
+    earliestStart = Long.MAX_VALUE;
+    return true;
+  }
+
+  /**
+   * Once money moves, the greeting's sender is probably not waiting for an answer, but will pay
+   * soon.
+   */
+  int greetingTimeout() {
+    return hasMoneyMoved ? 3 * GREETING_TIMEOUT : GREETING_TIMEOUT;
+  }
+
+  void releaseGreeting(long now) {
+    earliestStart = now + WARM_UP;
   }
 
   void sent(Event event) {
     Message message = event.message();
     Snapshot snapshot = snapshots.get(message.value());
     inFlight.add(message);
+    hasMoneyMoved |= message.isMoney();
     if (message.kind() == Kind.INIT_BRANCH) {
-      postponeSnapshots(event.at() + WARM_UP);
+      earliestStart = Math.max(earliestStart, event.at() + WARM_UP);
     } else if (message.kind() == Kind.INIT_SNAPSHOT) {
       snapshots.putIfAbsent(message.value(), new Snapshot(event));
     } else if (snapshot != null && message.kind() == Kind.MARKER) {
@@ -122,7 +150,8 @@ final class Schedule {
     snapshot.start = now;
     snapshot.lastArrival = now;
     // If earlier snapshots have delayed this one, don't add to the delay.
-    if (running(now) == null && now - snapshot.request.at() < CUT_TIMEOUT) {
+    if (running(now) == null
+        && now - Math.max(earliestStart, snapshot.request.at()) < CUT_TIMEOUT) {
       staged = snapshot;
     }
     String initiator = snapshot.request.message().to();
@@ -150,7 +179,7 @@ final class Schedule {
   /** Returns when the first of a lane's {@code waiting} messages, sent at {@code at}, is due. */
   long due(List<Message> waiting, long at, long now) {
     Message first = waiting.getFirst();
-    if (round == Round.UNDISTURBED) {
+    if (!round.isDisturbed()) {
       // If a gap has delayed InitSnapshot, the controller's pause must not get shorter.
       Snapshot snapshot = snapshots.get(first.value());
       return snapshot != null && first.kind() == Kind.RETRIEVE_SNAPSHOT
@@ -160,7 +189,10 @@ final class Schedule {
     return switch (first.kind()) {
       case TRANSFER, MARKER -> Math.min(at + MAX_DELAY, dueInChannel(waiting, at, now));
       // Markers need two hops to reach every channel.
-      case RETRIEVE_SNAPSHOT -> Math.min(at + 3 * MAX_DELAY, dueAfterMarkers(first.value(), at));
+      case RETRIEVE_SNAPSHOT ->
+          Math.min(
+              Math.max(at, Math.min(earliestStart, now)) + 3 * MAX_DELAY,
+              dueAfterMarkers(first.value(), at));
       case INIT_SNAPSHOT -> earliestStart;
       case INIT_BRANCH, RETURN_SNAPSHOT -> at;
     };
@@ -188,7 +220,7 @@ final class Schedule {
     List<String> senders = new ArrayList<>(branches);
     senders.removeAll(List.of(snapshot.request.message().to(), channel.to()));
     if (!senders.contains(channel.from())) {
-      return snapshot.start;
+      return snapshot.start + (round == Round.OVERTAKING && !hasMarker ? CUT_TIMEOUT : 0);
     }
     long latest = snapshot.start + CUT_TIMEOUT;
     // To be overtaken by its marker, or joined with it, money must wait until the marker is there.

@@ -4,11 +4,12 @@ import java.util.Locale;
 
 /** Each round runs the bank once, and each can show mistakes that the others hide. */
 public enum Round {
-  UNDISTURBED("undisturbed", 2, 500),
+  PAIR("two branches, undisturbed", 2, 500),
+  UNDISTURBED("undisturbed", 4, 200),
   LATE("money arrives late", 4, 200),
   OVERTAKING("connections overtake each other", 3, 200),
   SEGMENTS("messages arrive joined or in parts", 3, 200),
-  LOAD("a transfer every 20 ms", 3, 20);
+  LOAD("load", 3, 20);
 
   /** Large balances lead to many different amounts, so that a sum shows which were added up. */
   private static final long SHARE = 1_000_000;
@@ -23,6 +24,16 @@ public enum Round {
     this.title = title;
     this.branches = branches;
     this.interval = interval;
+  }
+
+  /** Whether {@code RetrieveSnapshot} waits for the markers. */
+  public boolean isDisturbed() {
+    return this != PAIR && this != UNDISTURBED;
+  }
+
+  /** Whether Cutline holds back the messages between branches. */
+  public boolean holdsMoney() {
+    return isDisturbed() && this != LOAD;
   }
 
   /** Returns the bank's total in dollars. As the handout promises, it divides evenly. */

@@ -17,6 +17,7 @@ import java.util.Set;
 public record Traffic(
     List<String> branches,
     List<Event> events,
+    List<Occurrence> occurrences,
     long now,
     Map<Route, Long> unknownBytes,
     Map<String, Long> unreachable,

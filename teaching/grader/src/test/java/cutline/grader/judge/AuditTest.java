@@ -80,7 +80,7 @@ class AuditTest {
     "1048, 40, BALANCE_CHANGED,        A changed its recorded balance: it includes $40 from B, m4",
     " 999, 40, SENT_AFTER_MARKER,      A sent $5 to B after its marker, m7",
     "1011, 40, SENT_BEFORE_SUBTRACTED, A sent $7 to B before its marker, m5",
-    "1004, 41, WRONG_SUM,              A returned $1 too much in snapshot 1,"
+    "1004, 41, WRONG_SUM,              'A returned a balance of $1,004 and $41 in flight',"
   })
   void aWrongPartIsExplainedAndTheLogShowsTheMessage(
       long balance, long channel, Mistake mistake, String sentence, String message) {

@@ -3,6 +3,7 @@ package cutline.grader.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.grader.Report;
+import cutline.grader.traffic.Occurrence.Type;
 import cutline.grader.traffic.Program;
 import cutline.grader.traffic.Round;
 import cutline.grader.traffic.Route;
@@ -38,23 +39,26 @@ class ResultsTest {
         .returned("A", 1, 1_040, 0)
         .returned("B", 1, 960, 0);
     Stream.of(Round.values()).map(bank::result).forEach(results::add);
-    assertThat(summary()).isEqualTo("1 of 5 rounds passed, 4 not judged");
+    assertThat(summary()).isEqualTo("1 of 10 points, 9 not judged");
     assertThat(results.grade().outcome()).isEqualTo(Outcome.NOT_JUDGED);
   }
 
   @Test
-  void aRoundEndsOnceItHasItsEvidence() {
-    Script bank = recording(40).sleep(5);
-    bank.arrive(bank.pay("A", "B", 1), bank.pay("B", "A", 1));
-    assertThat(bank.result(Round.SEGMENTS).isOver(false)).isTrue();
-    assertThat(bank.result(Round.SEGMENTS).isOver(true)).isFalse();
-    assertThat(bank.start("A", 2).sleep(5).result(Round.SEGMENTS).isOver(false)).isFalse();
+  void eachRoundNeedsItsOwnEvidence() {
+    Script bank = recording(40);
+    assertThat(bank.result(Round.LATE).doubt()).isEmpty();
+    assertThat(bank.result(Round.LOAD).doubt()).get().asString().contains("1 of 300");
+    assertThat(bank.result(Round.OVERTAKING).doubt()).isPresent();
+    assertThat(bank.had(Type.MARKER_CAUGHT_UP).result(Round.OVERTAKING).doubt()).isEmpty();
+    assertThat(bank.had(Type.SPLIT).result(Round.SEGMENTS).doubt()).isPresent();
+    assertThat(bank.had(Type.JOINED).result(Round.SEGMENTS).doubt()).isEmpty();
+    assertThat(bank.had(Type.GREETING_ALONE).result(Round.SEGMENTS).doubt()).isPresent();
   }
 
   @Test
   void everyBranchMustKeepPayingAfterASnapshot() {
     Script bank = recording(40).sleep(5);
-    assertThat(bank.arrive(bank.pay("A", "B", 1)).result(Round.SEGMENTS).isOver(false)).isFalse();
+    assertThat(bank.arrive(bank.pay("A", "B", 1)).result(Round.SEGMENTS).isOver()).isFalse();
     assertThat(bank.sleep(20).arrive(bank.pay("A", "B", 1)).result(Round.SEGMENTS).faults)
         .extracting(Fault::sentence)
         .containsExactly("B sent no money after snapshot 1");
@@ -80,11 +84,10 @@ class ResultsTest {
   }
 
   @Test
-  void moneyThatWasLateByChanceGivesTheUndisturbedRoundASecondRun() {
-    results.add(recording(0).result(Round.UNDISTURBED));
-    assertThat(results.deservesSecondRun(Round.UNDISTURBED)).isFalse();
-    results.add(recording(0).result(Round.LATE));
-    assertThat(results.deservesSecondRun(Round.UNDISTURBED)).isTrue();
+  void aMistakeCostsOnceHoweverManyRoundsShowIt() {
+    Script bank = recording(0).had(Type.MARKER_CAUGHT_UP).had(Type.SPLIT).had(Type.JOINED);
+    Stream.of(Round.values()).map(bank::result).forEach(results::add);
+    assertThat(summary()).isEqualTo("4 of 10 points, 3 not judged: money in flight not recorded");
   }
 
   @Test
@@ -97,13 +100,12 @@ class ResultsTest {
   }
 
   @Test
-  void aBankThatMisreadsIsNotBlamedForABacklogThatArrivedJoined() {
-    results.add(recording(40).result(Round.OVERTAKING));
+  void aBankThatMisreadsGetsASecondRunButNoExcuse() {
+    results.add(recording(0).result(Round.LATE));
+    assertThat(results.deservesSecondRun(Round.LATE)).isFalse();
     results.add(stuck().result(Round.SEGMENTS));
-    results.add(recording(0).result(Round.LOAD));
-    assertThat(results.deservesSecondRun(Round.LOAD)).isTrue();
-    assertThat(summary())
-        .isEqualTo("1 of 5 rounds passed, 3 not judged: messages not read one by one");
+    assertThat(results.deservesSecondRun(Round.LATE)).isTrue();
+    assertThat(summary()).contains("money in flight not recorded");
   }
 
   @Test
@@ -117,7 +119,7 @@ class ResultsTest {
   @Test
   void aBankThatIsAlwaysStuckDoesNotMisread() {
     Stream.of(Round.values()).map(stuck()::result).forEach(results::add);
-    assertThat(summary()).isEqualTo("0 of 5 rounds passed: marker missing");
+    assertThat(summary()).isEqualTo("0 of 10 points, 8 not judged: marker missing");
   }
 
   @Test

@@ -6,6 +6,7 @@ import cutline.grader.traffic.BankMessage;
 import cutline.grader.traffic.BankMessage.Kind;
 import cutline.grader.traffic.Event;
 import cutline.grader.traffic.Message;
+import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Program;
 import cutline.grader.traffic.Round;
 import cutline.grader.traffic.Route;
@@ -27,6 +28,7 @@ final class Script {
   final Map<String, Long> unreachable = new HashMap<>();
   final Set<Integer> hangUps = new HashSet<>();
   final List<Program> programs = new ArrayList<>();
+  final List<Occurrence> occurrences = new ArrayList<>();
   boolean orderedChannels;
   boolean usesPorts;
 
@@ -55,6 +57,11 @@ final class Script {
 
   Script ask(String branch, long snapshot) {
     return arrive(send(CONTROLLER, branch, new BankMessage(Kind.RETRIEVE_SNAPSHOT, snapshot)));
+  }
+
+  Script had(Occurrence.Type type) {
+    occurrences.add(new Occurrence(0, type));
+    return this;
   }
 
   Script sleep(int seconds) {
@@ -109,6 +116,7 @@ final class Script {
         new Traffic(
             branches,
             List.copyOf(events),
+            occurrences,
             now + Snapshots.SETTLING_TIME,
             unknownBytes,
             unreachable,

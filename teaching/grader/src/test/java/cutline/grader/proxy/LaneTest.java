@@ -27,7 +27,7 @@ class LaneTest {
   private int connections;
 
   private static Schedule schedule(Round round) {
-    return new Schedule(round, List.of("A", "B"), true);
+    return new Schedule(round, List.of("A", "B"), true, false);
   }
 
   private Flow connect(String from, String to) {
@@ -90,7 +90,7 @@ class LaneTest {
     List<ByteString> pieces =
         List.of(
             ByteString.copyFromUtf8("hello"),
-            money.concat(money),
+            money,
             money.substring(0, 2),
             money.substring(2),
             money.concat(ByteString.copyFromUtf8("\0")));
@@ -102,7 +102,9 @@ class LaneTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNDISTURBED")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"PAIR", "UNDISTURBED", "LOAD"})
   void moneyIsInFlightAtTheCutAndTheRequestWaitsForTheMarker(Round round) {
     schedule = schedule(round);
     Flow flow = connect("B", "A");
@@ -133,5 +135,19 @@ class LaneTest {
     assertThat(arrivals())
         .hasSize(1_000)
         .allMatch(each -> each.at() <= 10L * each.message().number() + Schedule.MAX_DELAY);
+  }
+
+  @Test
+  void aGreetingWaitsForTheFirstMessage() {
+    schedule = schedule(Round.SEGMENTS);
+    Flow flow = connect("B", "A");
+    flow.open(true);
+    flow.read(ByteString.copyFromUtf8("hello"));
+    run(5_000);
+    flow.read(message(Kind.TRANSFER, 40));
+    run(10);
+    assertThat(written.getLast())
+        .isEqualTo(
+            ByteString.copyFromUtf8("hello").concat(message(Kind.TRANSFER, 40).substring(0, 2)));
   }
 }
