@@ -67,7 +67,7 @@ public final class GradeCommand implements Callable<Integer> {
   @Option(
       names = "--round",
       paramLabel = "ROUND",
-      description = "Run only this round: ${COMPLETION-CANDIDATES}.")
+      description = "Run only this round, and any that it needs: ${COMPLETION-CANDIDATES}.")
   private @Nullable Round round;
 
   @Option(
@@ -127,9 +127,12 @@ public final class GradeCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     checkOptions();
     List<Round> rounds =
-        round == null
-            ? List.of(Round.values())
-            : round.isDisturbed() ? List.of(round) : List.of(Round.PAIR, Round.UNDISTURBED);
+        switch (round) {
+          case null -> List.of(Round.values());
+          case PAIR, UNDISTURBED -> List.of(Round.PAIR, Round.UNDISTURBED);
+          case SEGMENTS -> List.of(Round.LATE, Round.SEGMENTS);
+          default -> List.of(round);
+        };
     Settings settings = new Settings(branch, controller, rounds, timeout, orderedChannels);
     Interrupts interrupts = new Interrupts();
     try {

@@ -35,7 +35,9 @@ final class ControlGroup {
   private static final String VERSION_2 =
       """
       [ "$(id -u)" = 0 ] && manager=system || manager=user
-      exec systemd-run --$manager --scope --quiet --collect -p MemoryMax=%1$d -p MemorySwapMax=0 -p TasksMax=%2$d \\
+      # Since version 253, systemd would stop the whole group if one program runs out of memory.
+      [ "$(systemd-run --version | sed -n "s/^systemd \\([0-9]*\\).*/\\1/p")" -lt 253 ] && oom= || oom=-pOOMPolicy=continue
+      exec systemd-run --$manager --scope --quiet --collect $oom -p MemoryMax=%1$d -p MemorySwapMax=0 -p TasksMax=%2$d \\
         sh -c 'sed -n "s|^0::\\(.*\\)|/sys/fs/cgroup\\1/memory.max|p" /proc/self/cgroup | xargs grep -qx %1$d && exec "$@"' sh "$@"
       """
           .formatted(MAX_MEMORY, MAX_THREADS);

@@ -55,6 +55,10 @@ public final class Grader {
           fileEnd = "";
         }
       }
+      if (result.isUngradable() && result.hasOpened()) {
+        // A bank that got stuck by bad luck also lacks some kinds of messages.
+        result = run(round, false);
+      }
       results.add(result);
 
       hasMarkers |= result.hasSeen(Kind.MARKER);
@@ -65,7 +69,7 @@ public final class Grader {
     for (Round round : settings.rounds()) {
       if (results.deservesSecondRun(round)) {
         progress.accept(round, results.grade());
-        results.add(run(round, !results.mayHaveStalled(round)));
+        results.add(run(round, results.needsCare(round)));
       }
     }
     return results;

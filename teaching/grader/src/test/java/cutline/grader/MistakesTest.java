@@ -92,7 +92,7 @@ class MistakesTest {
       bank.py outgoing,lost,timer PFPPPP points: wrong sum$
       bank.py tags PPPPPF 2 entries for 1 channel
       bank.py reconnect,seldom,slow PPFPNP : marker can overtake money$
-      bank.py reconnect,lost PFFPPP : money in flight not recorded;.* marker can overtake money$
+      bank.py reconnect,lost PFFPPP money in flight not recorded;.* marker can overtake money$
       bank.py suffix,reconnect PPFFPP : marker can overtake money; messages not read one by one$
       bank.py onerecv,seldom PPPFNP : messages not read one by one$
       bank.py reconnect,seldom PPFPNP : marker can overtake money$

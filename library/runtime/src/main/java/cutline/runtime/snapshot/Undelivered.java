@@ -1,7 +1,5 @@
 package cutline.runtime.snapshot;
 
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.Arrival;
@@ -20,9 +18,11 @@ import cutline.runtime.saved.SavedMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

@@ -85,12 +85,11 @@ public enum Mistake {
 
   /** Whether a bank with this mistake also seems to make the other one. */
   boolean explains(Mistake other) {
-    if (this == TOO_SLOW) {
-      return other != this;
-    }
+
     return switch (other) {
       case WRONG_SUM -> namesPayment() || this == MONEY_LOST || this == MARKER_OVERTAKES;
       case MONEY_LOST -> this == BALANCE_CHANGED || this == OVERWRITTEN;
+      case RETURNED_EARLY -> this == TOO_SLOW;
       case SENT_AFTER_MARKER -> this == BALANCE_CHANGED;
       case WRONG_CHANNEL -> property() == Property.CHANNELS;
       default -> false;

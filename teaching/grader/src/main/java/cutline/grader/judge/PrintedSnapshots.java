@@ -59,9 +59,15 @@ final class PrintedSnapshots {
     }
   }
 
-  /** Whether the part was printed in the assignment's format, so that {@link #check} applies. */
+  /**
+   * Whether {@link #check} sees all of the part's money, because it is printed in the assignment's
+   * format.
+   */
   boolean has(Part part) {
-    return lines.getOrDefault(Map.entry(part.snapshot, part.branch), List.of()).size() == 1;
+    List<String> found = lines.getOrDefault(Map.entry(part.snapshot, part.branch), List.of());
+    return found.size() == 1
+        && part.inFlight()
+            .allMatch(each -> found.getFirst().contains(each.peer() + "->" + part.branch));
   }
 
   /** Whether the part's amounts appear in the output, in any format. */

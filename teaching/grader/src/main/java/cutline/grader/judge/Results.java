@@ -28,12 +28,23 @@ public final class Results {
     this.rounds = rounds;
   }
 
-  /** Adds a result. Of two runs of a round, the one with fewer kinds of mistakes counts. */
+  /**
+   * Adds a result. A second run replaces the first only if it has its evidence, and no more kinds
+   * of mistakes.
+   */
   public void add(RoundResult result) {
-    results.merge(
-        result.round,
-        result,
-        (first, second) -> second.mistakes().size() <= first.mistakes().size() ? second : first);
+    RoundResult first = results.putIfAbsent(result.round, result);
+    if (first != null
+        && result.doubt().isEmpty()
+        && result.mistakes().size() <= first.mistakes().size()) {
+      // No disturbance explains a race between a branch's payment and its own marker.
+      first.faults.stream()
+          .filter(each ->
+              each.mistake().namesPayment() && each.mistake().property() == Property.MARKERS)
+          .forEach(each ->
+              result.faults.add(new Fault(each.mistake(), each.program(), null, each.sentence())));
+      results.put(result.round, result);
+    }
   }
 
   private boolean in(Round round, Predicate<RoundResult> condition) {
@@ -45,15 +56,22 @@ public final class Results {
   }
 
   /**
-   * Whether the bank gets stuck or loses money if messages are joined or split, but not otherwise.
+   * Returns the fault that shows that the bank breaks if messages are joined or split, but not
+   * otherwise.
    */
-  private boolean misreads() {
-    Predicate<RoundResult> works = each -> each.doubt().isEmpty();
-    Predicate<RoundResult> loses = each -> each.shows(Mistake.MONEY_LOST);
-    return (in(Round.OVERTAKING, works) || in(Round.LATE, works))
-        && in(
-            Round.SEGMENTS,
-            each -> each.stop.isPresent() || (loses.test(each) && count(loses) == 1));
+  private Optional<Fault> misreading(RoundResult segments) {
+    Predicate<RoundResult> works = each -> each.doubt().isEmpty() && each.stop.isEmpty();
+    if (!in(Round.OVERTAKING, works) && !in(Round.LATE, works)) {
+      return Optional.empty();
+    }
+    return segments.stop.or(() ->
+        segments.faults.stream()
+            .filter(fault ->
+                fault.mistake() == Mistake.MONEY_LOST
+                    ? count(each -> each.shows(Mistake.MONEY_LOST)) == 1
+                    : fault.mistake().property() == Property.CHANNELS
+                        && count(each -> !each.faults.isEmpty()) == 1)
+            .findFirst());
   }
 
   /**
@@ -66,11 +84,18 @@ public final class Results {
       return false;
     }
     return mayHaveStalled(round)
-        || in(Round.SEGMENTS, each -> each.stop.isPresent() || each.shows(Mistake.MONEY_LOST));
+        || (!round.isDisturbed() && result.violates(Property.CHANNELS) && recordsChannels())
+        || needsCare(round);
+  }
+
+  /** Whether a round's second run must keep all messages apart. */
+  public boolean needsCare(Round round) {
+    return !mayHaveStalled(round)
+        && in(Round.SEGMENTS, each -> each.stop.isPresent() || each.shows(Mistake.MONEY_LOST));
   }
 
   /** Whether a stall of the machine may have used up the controller's pause. */
-  public boolean mayHaveStalled(Round round) {
+  private boolean mayHaveStalled(Round round) {
     return !round.isDisturbed() && in(round, each -> each.shows(Mistake.RETURNED_EARLY));
   }
 
@@ -122,7 +147,7 @@ public final class Results {
         Optional.ofNullable(findings.get(Mistake.WRONG_SUM)).map(Finding::count).orElse(0);
     findings
         .values()
-        .removeIf(each -> each.mistake().namesPayment() && 3 * each.count() < unexplained);
+        .removeIf(each -> each.property() == Property.CHANNELS && 3 * each.count() < unexplained);
     List<Finding> mistakes =
         findings.values().stream()
             .filter(each ->
@@ -146,7 +171,19 @@ public final class Results {
       return Optional.of("grading stopped before its round");
     }
     if (property != Property.OUTPUT) {
-      return result.doubt();
+      boolean isHidden =
+          switch (property) {
+            case CHANNELS ->
+                result.audit.rightParts.stream().flatMap(Part::inFlight).findAny().isEmpty();
+            case FRAMING -> result.shows(Mistake.MONEY_LOST);
+            case CONSERVATION ->
+                result.audit.rightParts.isEmpty() && result.shows(Mistake.MARKER_REPEATED);
+            default -> false;
+          };
+      return result
+          .doubt()
+          .or(() ->
+              Optional.of("another mistake kept Cutline from checking this").filter(_ -> isHidden));
     }
     return count(each -> each.isOutputChecked) > 0
         ? Optional.empty()
@@ -162,13 +199,8 @@ public final class Results {
    * unfinished part.
    */
   private List<Fault> faults(RoundResult result) {
-    if (result.round == Round.SEGMENTS && misreads()) {
-      Fault sign =
-          result.faults.stream()
-              .filter(each -> each.mistake() == Mistake.MONEY_LOST)
-              .findFirst()
-              .or(() -> result.stop)
-              .orElseThrow();
+    Fault sign = result.round == Round.SEGMENTS ? misreading(result).orElse(null) : null;
+    if (sign != null) {
       return List.of(
           new Fault(
               Mistake.NOT_ONE_BY_ONE,
@@ -179,7 +211,9 @@ public final class Results {
                   + ": does it take what one recv returns for one message, or lose what a buffered reader has read?"));
     }
     boolean isEarly =
-        !result.round.isDisturbed() && count(each -> each.shows(Mistake.RETURNED_EARLY)) > 0;
+        !result.round.isDisturbed()
+            && count(each -> each.shows(Mistake.RETURNED_EARLY) || each.shows(Mistake.TOO_SLOW))
+                > 0;
     boolean overtakes = overtakes();
     // A bank's own threads can reorder its connections in any round.
     boolean isReordered = overtakes && recordsChannels();

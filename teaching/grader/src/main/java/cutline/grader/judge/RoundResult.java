@@ -113,7 +113,11 @@ public final class RoundResult {
             .filter(parts -> parts.stream().anyMatch(part -> part.inFlight().findAny().isPresent()))
             .anyMatch(parts ->
                 parts.stream().allMatch(part -> printed.has(part) || printed.mentions(part)));
-    if (isOutputChecked && snapshots.parts().noneMatch(printed::has)) {
+    if (isOutputChecked
+        && snapshots
+            .parts()
+            .filter(part -> part.inFlight().findAny().isPresent())
+            .noneMatch(printed::has)) {
       notes.add(
           "the controller's output has a format of its own, so its amounts were checked, but not their labels");
     }
@@ -167,7 +171,9 @@ public final class RoundResult {
       return Optional.of(
           "a program gave up while Cutline was delaying a message; let it wait longer for answers");
     }
-    if (stop.isPresent()) {
+    // What was checked before a stop still counts, unless the round is there to find a stop.
+    if (stop.isPresent()
+        && (!evidence.isEnough() || !round.isDisturbed() || round == Round.SEGMENTS)) {
       return Optional.of("the bank stopped before the end of the round");
     }
     if (evidence.isEnough() && (isOver() || isSteady())) {
@@ -177,7 +183,7 @@ public final class RoundResult {
       return Optional.of(
           "the bank sent more than Cutline can record; let it pause between messages");
     }
-    if (!hasSeen(Kind.RETRIEVE_SNAPSHOT)) {
+    if (snapshots.complete.isEmpty() && !hasSeen(Kind.RETRIEVE_SNAPSHOT)) {
       return Optional.of(
           "the controller never sent RetrieveSnapshot; if it is just slow, try a longer --timeout");
     }

@@ -61,8 +61,9 @@ final class Flow {
     List<Found> found = reader.read(bytes.toByteArray());
     recording.read(route, bytes.size(), found.stream().mapToLong(Found::length).sum());
     if (found.isEmpty()) {
-      if (!isCaller && route.isChannel() && !reader.isInMessage()) {
+      if (!isCaller && route.isChannel() && (isNew() || !reader.isInMessage())) {
         recording.note(Occurrence.Type.ACKNOWLEDGED);
+        schedule.isAcknowledged = true;
       }
       add(
           Objects.requireNonNullElse(introduction, reader.isInMessage() ? Role.PREFIX : Role.OTHER),

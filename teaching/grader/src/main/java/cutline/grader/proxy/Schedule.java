@@ -72,6 +72,8 @@ final class Schedule {
   private final Map<Long, Snapshot> snapshots = new HashMap<>();
   private final Set<Message> inFlight = new HashSet<>();
   private final Map<Route, Event> lastMarkers = new HashMap<>();
+  private final Map<Route, Long> lastArrivals = new HashMap<>();
+  boolean isAcknowledged;
   private int hold;
   private boolean hasHeldGreeting;
   private boolean hasMoneyMoved;
@@ -134,6 +136,7 @@ final class Schedule {
   void arrived(Event event) {
     Message message = event.message();
     inFlight.remove(message);
+    lastArrivals.put(message.route(), event.at());
     Message cause = overtaker(message).map(Event::message).orElse(message);
     Snapshot snapshot = snapshots.get(cause.value());
     if (snapshot != null && cause.kind() == Kind.MARKER) {
@@ -210,6 +213,10 @@ final class Schedule {
       return snapshot.marked.contains(first.route())
           ? at
           : opening(snapshot, first.route(), hasMarker);
+    }
+    long sinceLast = at - lastArrivals.getOrDefault(first.route(), at + 1);
+    if (isAcknowledged && sinceLast >= 0 && sinceLast < 2 * GAP) {
+      return at; // The sender may have waited for the last transfer. Let it catch up.
     }
     // Joining needs two transfers besides those that stay.
     int limit = round == Round.SEGMENTS ? HELD + 1 : HELD;

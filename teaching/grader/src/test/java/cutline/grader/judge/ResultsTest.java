@@ -138,4 +138,17 @@ class ResultsTest {
     results.add(bank.result(Round.UNDISTURBED));
     assertThat(summary()).startsWith("can't be graded").contains("ports");
   }
+
+  @Test
+  void partsThatWereNotCheckedEarnNoPoints() {
+    Script bank = recording(0);
+    results.add(bank.arrive(bank.mark("A", "B", 1)).result(Round.LATE));
+    assertThat(results.grade().score()).isZero();
+  }
+
+  @Test
+  void whatWasCheckedBeforeACrashStillCounts() {
+    results.add(recording(40).end(Route.CONTROLLER, 1).result(Round.LATE));
+    assertThat(summary()).startsWith("3 of 10 points").endsWith("program ends");
+  }
 }

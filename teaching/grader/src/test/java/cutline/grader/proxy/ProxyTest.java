@@ -23,7 +23,7 @@ class ProxyTest {
     try (ServerSocket server = new ServerSocket(0, 1, host);
         SocketChannel first = SocketChannel.open(server.getLocalSocketAddress());
         Socket branch = server.accept();
-        Proxy proxy = new Proxy(Round.UNDISTURBED, Map.of("A", first), true)) {
+        Proxy proxy = new Proxy(Round.UNDISTURBED, Map.of("A", first), true, false)) {
       try (Socket controller = new Socket(host, proxy.port(CONTROLLER, "A"))) {
         controller.getOutputStream().write("{\"init\": 1}\n".getBytes(UTF_8));
       }
