@@ -155,7 +155,6 @@ class AssemblyTest {
     Assembly<Integer, String> two = new Assembly<>(id, List.of("A", "B"));
     two.report(new FailedReport<>(id, "B", "unreadable"));
     assertThat(two.report(new LocalSnapshot<>(id, "A", 1, new TreeMap<>())))
-        .extracting(SnapshotResult::reason)
-        .isEqualTo("unreadable");
+        .isEqualTo(two.abort("unreadable"));
   }
 }

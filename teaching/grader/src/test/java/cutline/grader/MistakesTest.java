@@ -3,6 +3,7 @@ package cutline.grader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.grader.judge.Grade;
+import cutline.grader.judge.Property;
 import cutline.grader.judge.Results;
 import cutline.grader.traffic.Round;
 import cutline.testing.Prerequisite;
@@ -140,7 +141,12 @@ class MistakesTest {
     String command = "exec " + program + " " + words[1];
     List<Round> rounds =
         Stream.of(Round.values())
-            .filter(round -> "-f?".indexOf(words[2].charAt(Math.max(0, round.ordinal() - 1))) < 0)
+            .filter(round ->
+                "-f?"
+                        .indexOf(
+                            words[2].charAt(
+                                Math.max(0, List.of(Round.values()).indexOf(round) - 1)))
+                    < 0)
             .toList();
     Settings settings =
         new Settings(
@@ -159,7 +165,9 @@ class MistakesTest {
           grade
               .properties()
               .forEach(mark ->
-                  outcomes.setCharAt(mark.property().ordinal(), mark.outcome().name().charAt(0)));
+                  outcomes.setCharAt(
+                      List.of(Property.values()).indexOf(mark.property()),
+                      mark.outcome().name().charAt(0)));
           assertThat(outcomes)
               .as("%s%n%s", line, report)
               .matches(words[2].replace('f', 'F').replace('?', '.'));

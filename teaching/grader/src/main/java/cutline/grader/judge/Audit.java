@@ -112,6 +112,7 @@ final class Audit {
         faults.add(
             Explanation.of(part)
                 .flatMap(each -> each.fault(part))
+                .filter(fault -> isProven(fault, part))
                 .orElseGet(() -> plain(Mistake.WRONG_SUM, part)));
       }
     }
@@ -127,6 +128,29 @@ final class Audit {
             .noneMatch(each -> each.difference() == 0 || each.balance == rightBalance(each))
         && (parts.reversed().stream().limit(2).allMatch(each -> Explanation.balance(each).isEmpty())
             || (parts.size() > 2 && parts.stream().map(Part::difference).distinct().count() == 1));
+  }
+
+  /**
+   * If amounts repeat, almost any sum has an explanation. Then only a gap in the channels beside a
+   * right balance is certain.
+   */
+  private static boolean isProven(Fault fault, Part part) {
+    return part.hasDistinctAmounts()
+        || (fault.mistake() == Mistake.NOT_RECORDED && part.balance == rightBalance(part));
+  }
+
+  /** Whether every branch's balance matched its transfers in one of the last snapshots. */
+  boolean endsWithRightBalances() {
+    return snapshots.complete.reversed().stream()
+        .limit(5)
+        .flatMap(List::stream)
+        .filter(part ->
+            part.difference() == 0
+                || part.balance == rightBalance(part)
+                || (part.hasDistinctAmounts() && Explanation.balance(part).isPresent()))
+        .map(part -> part.branch)
+        .toList()
+        .containsAll(snapshots.traffic.branches());
   }
 
   private Fault loss(Part part) {

@@ -1,6 +1,6 @@
 package cutline.grader.judge;
 
-import cutline.grader.traffic.Occurrence.Type;
+import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Round;
 import cutline.grader.traffic.Traffic;
 import java.util.List;
@@ -26,7 +26,7 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
   static Evidence of(Round round, Snapshots snapshots) {
     Traffic traffic = snapshots.traffic;
     long end = snapshots.parts().mapToLong(part -> part.time(part.end)).max().orElse(0);
-    ToLongFunction<Type> count =
+    ToLongFunction<Occurrence.Type> count =
         type ->
             traffic.occurrences().stream()
                 .filter(each -> each.type() == type && each.at() < end)
@@ -36,7 +36,7 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
         complete == 0 ? 0 : snapshots.complete.getLast().stream().flatMap(Part::incoming).count();
     long inFlight = snapshots.parts().flatMap(Part::inFlight).count();
     // A sender that waits for acknowledgments never has two messages in a channel.
-    boolean waits = count.applyAsLong(Type.ACKNOWLEDGED) > 0 && inFlight > 0;
+    boolean waits = count.applyAsLong(Occurrence.Type.ACKNOWLEDGED) > 0 && inFlight > 0;
     return switch (round) {
       case PAIR, UNDISTURBED ->
           new Evidence(
@@ -49,7 +49,7 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
               snapshots.withMoneyInFlight().size() >= SNAPSHOTS,
               "transfers in flight: " + inFlight);
       case OVERTAKING -> {
-        long chances = count.applyAsLong(Type.MARKER_CAUGHT_UP);
+        long chances = count.applyAsLong(Occurrence.Type.MARKER_CAUGHT_UP);
         yield new Evidence(
             chances > 0 || waits,
             complete >= SNAPSHOTS,
@@ -58,14 +58,14 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
                 : "chances to overtake: " + chances);
       }
       case SEGMENTS -> {
-        long joined = count.applyAsLong(Type.JOINED);
-        long split = count.applyAsLong(Type.SPLIT);
-        boolean isAlone = count.applyAsLong(Type.GREETING_ALONE) > 0;
+        long joined = count.applyAsLong(Occurrence.Type.JOINED);
+        long split = count.applyAsLong(Occurrence.Type.SPLIT);
+        boolean isAlone = count.applyAsLong(Occurrence.Type.GREETING_ALONE) > 0;
         boolean isJoined = !isAlone && (joined > 0 || !reusesConnections(traffic));
         String greeting =
             isAlone
                 ? ", greeting not joined"
-                : count.applyAsLong(Type.GREETING_JOINED) > 0 ? ", greeting joined" : "";
+                : count.applyAsLong(Occurrence.Type.GREETING_JOINED) > 0 ? ", greeting joined" : "";
         yield new Evidence(
             split > 0 && (isJoined || waits),
             complete >= SNAPSHOTS,

@@ -221,6 +221,12 @@ final class Part {
         && inFlight().map(Transfer::peer).toList().containsAll(early);
   }
 
+  /** Whether the amounts vary enough for a sum to show which transfers it includes. */
+  boolean hasDistinctAmounts() {
+    return 3 * transfers.stream().mapToLong(Transfer::amount).distinct().count()
+        >= 2L * transfers.size();
+  }
+
   /** Returns the peers whose marker hadn't arrived when the branch returned this part. */
   List<String> openChannels() {
     return peers.stream().filter(peer -> markersFrom.getOrDefault(peer, end) >= end).toList();

@@ -177,7 +177,7 @@ public final class Results {
                 result.audit.rightParts.stream().flatMap(Part::inFlight).findAny().isEmpty();
             case FRAMING -> result.shows(Mistake.MONEY_LOST);
             case CONSERVATION ->
-                result.audit.rightParts.isEmpty() && result.shows(Mistake.MARKER_REPEATED);
+                result.shows(Mistake.MONEY_LOST) || !result.audit.endsWithRightBalances();
             default -> false;
           };
       return result

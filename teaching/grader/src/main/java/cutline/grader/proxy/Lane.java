@@ -7,7 +7,7 @@ import cutline.grader.proxy.Piece.Role;
 import cutline.grader.traffic.BankMessage.Kind;
 import cutline.grader.traffic.Event;
 import cutline.grader.traffic.Message;
-import cutline.grader.traffic.Occurrence.Type;
+import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Round;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,11 +102,12 @@ final class Lane {
       if (round == Round.OVERTAKING
           && queue.getFirst().has(Kind.TRANSFER)
           && queue.stream().anyMatch(each -> each.has(Kind.MARKER))) {
-        recording.note(Type.MARKER_CAUGHT_UP);
+        recording.note(Occurrence.Type.MARKER_CAUGHT_UP);
       }
       Piece piece = queue.remove(next);
       if (piece.role() == Role.NAME && holdsGreeting) {
-        recording.note(isFollowed(piece) ? Type.GREETING_JOINED : Type.GREETING_ALONE);
+        recording.note(
+            isFollowed(piece) ? Occurrence.Type.GREETING_JOINED : Occurrence.Type.GREETING_ALONE);
         schedule.releaseGreeting(recording.now);
       }
       if (round == Round.SEGMENTS && (piece.role() == Role.MESSAGE || piece.role() == Role.NAME)) {
@@ -190,12 +191,12 @@ final class Lane {
       count -= last.messages().size();
     }
     if (!joined.messages().isEmpty() && !last.messages().isEmpty()) {
-      recording.note(Type.JOINED);
+      recording.note(Occurrence.Type.JOINED);
     }
     if (last.messages().isEmpty() || recording.now - last.at() > Schedule.MAX_DELAY - GAP) {
       return joined.join(last);
     }
-    recording.note(Type.SPLIT);
+    recording.note(Occurrence.Type.SPLIT);
     int half = last.bytes().size() / 2;
     queue.addFirst(
         new Piece(

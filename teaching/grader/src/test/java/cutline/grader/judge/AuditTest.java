@@ -175,4 +175,14 @@ class AuditTest {
     }
     assertThat(large.audit().exact()).isZero();
   }
+
+  @Test
+  void equalAmountsProveNoCause() {
+    for (int i = 0; i < 10; i++) {
+      bank.arrive(bank.pay("A", "B", 10), bank.pay("B", "A", 10));
+    }
+    Audit audit = bank.snapshot(1).returned("A", 1, 1_010, 0).returned("B", 1, 1_000, 0).audit();
+    assertThat(audit.faults).extracting(Fault::mistake).containsExactly(Mistake.WRONG_SUM);
+    assertThat(audit.endsWithRightBalances()).isFalse();
+  }
 }

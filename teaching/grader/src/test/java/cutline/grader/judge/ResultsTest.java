@@ -3,7 +3,7 @@ package cutline.grader.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.grader.Report;
-import cutline.grader.traffic.Occurrence.Type;
+import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Program;
 import cutline.grader.traffic.Round;
 import cutline.grader.traffic.Route;
@@ -49,10 +49,11 @@ class ResultsTest {
     assertThat(bank.result(Round.LATE).doubt()).isEmpty();
     assertThat(bank.result(Round.LOAD).doubt()).get().asString().contains("1 of 300");
     assertThat(bank.result(Round.OVERTAKING).doubt()).isPresent();
-    assertThat(bank.had(Type.MARKER_CAUGHT_UP).result(Round.OVERTAKING).doubt()).isEmpty();
-    assertThat(bank.had(Type.SPLIT).result(Round.SEGMENTS).doubt()).isPresent();
-    assertThat(bank.had(Type.JOINED).result(Round.SEGMENTS).doubt()).isEmpty();
-    assertThat(bank.had(Type.GREETING_ALONE).result(Round.SEGMENTS).doubt()).isPresent();
+    assertThat(bank.had(Occurrence.Type.MARKER_CAUGHT_UP).result(Round.OVERTAKING).doubt())
+        .isEmpty();
+    assertThat(bank.had(Occurrence.Type.SPLIT).result(Round.SEGMENTS).doubt()).isPresent();
+    assertThat(bank.had(Occurrence.Type.JOINED).result(Round.SEGMENTS).doubt()).isEmpty();
+    assertThat(bank.had(Occurrence.Type.GREETING_ALONE).result(Round.SEGMENTS).doubt()).isPresent();
   }
 
   @Test
@@ -85,7 +86,11 @@ class ResultsTest {
 
   @Test
   void aMistakeCostsOnceHoweverManyRoundsShowIt() {
-    Script bank = recording(0).had(Type.MARKER_CAUGHT_UP).had(Type.SPLIT).had(Type.JOINED);
+    Script bank =
+        recording(0)
+            .had(Occurrence.Type.MARKER_CAUGHT_UP)
+            .had(Occurrence.Type.SPLIT)
+            .had(Occurrence.Type.JOINED);
     Stream.of(Round.values()).map(bank::result).forEach(results::add);
     assertThat(summary()).isEqualTo("4 of 10 points, 3 not judged: money in flight not recorded");
   }
