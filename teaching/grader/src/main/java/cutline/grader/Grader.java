@@ -14,9 +14,13 @@ import org.jspecify.annotations.Nullable;
 /** Grades one bank, round by round. */
 public final class Grader {
 
-  private final @Nullable Sandbox sandbox;
+  /** The least interval, in milliseconds, for a bank that connects for each message. A busy proxy can't keep up with more. */
+private static final int CONNECTING_INTERVAL = 100;
+
+private final @Nullable Sandbox sandbox;
   private Settings settings;
   private boolean hasStarted;
+private int minInterval;
 
   private String fileEnd = "";
 
@@ -61,7 +65,8 @@ public final class Grader {
       }
       results.add(result);
 
-      hasMarkers |= result.hasSeen(Kind.MARKER);
+      if (round == Round.OVERTAKING && !result.reusesConnections()) { minInterval = CONNECTING_INTERVAL; }
+hasMarkers |= result.hasSeen(Kind.MARKER);
       if (result.endsGrading() || (!hasMarkers && round != settings.rounds().getFirst())) {
         break;
       }
@@ -87,7 +92,7 @@ public final class Grader {
     List<RoundResult> results = new ArrayList<>();
     for (Settings attempt : attempts) {
       try (RoundRun run = new RoundRun(round, attempt, sandbox)) {
-        results.add(run.run(fileEnd, isCareful));
+        results.add(run.run(fileEnd, minInterval, isCareful));
         if (!run.isFalseStart()) {
           hasStarted = true;
           settings = attempt;

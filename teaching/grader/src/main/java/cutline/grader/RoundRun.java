@@ -55,7 +55,7 @@ final class RoundRun implements AutoCloseable {
    * @param fileEnd what follows the last line of the controller's file
    * @param isCareful whether to keep all messages apart, as in {@link Round#LATE}
    */
-  RoundResult run(String fileEnd, boolean isCareful) throws IOException, InterruptedException {
+  RoundResult run(String fileEnd, int minInterval, boolean isCareful) throws IOException, InterruptedException {
     Round network = isCareful && !round.holdsMoney() ? Round.LATE : round;
     for (int number = 1; number <= round.branches; number++) {
       String name = "branch" + number;
@@ -67,7 +67,7 @@ final class RoundRun implements AutoCloseable {
               .branch()
               .replace("{name}", name)
               .replace("{port}", Integer.toString(port.number()))
-              .replace("{interval}", Integer.toString(network.interval)));
+              .replace("{interval}", Integer.toString(Math.max(minInterval, network.interval))));
     }
     long start = System.nanoTime();
     for (Map.Entry<String, BranchPort> branch : ports.entrySet()) {

@@ -82,7 +82,7 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
     };
   }
 
-  private static boolean reusesConnections(Traffic traffic) {
+  static boolean reusesConnections(Traffic traffic) {
     List<Integer> used =
         traffic.events().stream()
             .filter(each -> each.isArrival() && each.message().route().isChannel())

@@ -204,7 +204,10 @@ public final class RoundResult {
     return isUngradable() || shows(Mistake.TOO_SLOW);
   }
 
-  /** Whether the controller gave every branch its opening balance. */
+  /** Whether any connection between branches carried more than one message. */
+public boolean reusesConnections() { return Evidence.reusesConnections(traffic); }
+
+/** Whether the controller gave every branch its opening balance. */
   public boolean hasOpened() {
     return snapshots.opening().isPresent();
   }
