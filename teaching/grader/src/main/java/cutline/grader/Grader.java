@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
 /** Grades one bank, round by round. */
 public final class Grader {
 
-  /** The least interval, in milliseconds, for a bank that connects for each message. A busy proxy can't keep up with more. */
-private static final int CONNECTING_INTERVAL = 100;
+  /**
+   * The least interval, in milliseconds, for a bank that connects for each message. A busy proxy
+   * can't keep up with more.
+   */
+  private static final int CONNECTING_INTERVAL = 100;
 
-private final @Nullable Sandbox sandbox;
+  private final @Nullable Sandbox sandbox;
   private Settings settings;
   private boolean hasStarted;
-private int minInterval;
+  private int minInterval;
 
   private String fileEnd = "";
 
@@ -65,8 +68,10 @@ private int minInterval;
       }
       results.add(result);
 
-      if (round == Round.OVERTAKING && !result.reusesConnections()) { minInterval = CONNECTING_INTERVAL; }
-hasMarkers |= result.hasSeen(Kind.MARKER);
+      if (round == Round.OVERTAKING && !result.reusesConnections()) {
+        minInterval = CONNECTING_INTERVAL;
+      }
+      hasMarkers |= result.hasSeen(Kind.MARKER);
       if (result.endsGrading() || (!hasMarkers && round != settings.rounds().getFirst())) {
         break;
       }

@@ -55,7 +55,8 @@ final class RoundRun implements AutoCloseable {
    * @param fileEnd what follows the last line of the controller's file
    * @param isCareful whether to keep all messages apart, as in {@link Round#LATE}
    */
-  RoundResult run(String fileEnd, int minInterval, boolean isCareful) throws IOException, InterruptedException {
+  RoundResult run(String fileEnd, int minInterval, boolean isCareful)
+      throws IOException, InterruptedException {
     Round network = isCareful && !round.holdsMoney() ? Round.LATE : round;
     for (int number = 1; number <= round.branches; number++) {
       String name = "branch" + number;

@@ -84,7 +84,9 @@ public final class Results {
       return false;
     }
     return mayHaveStalled(round)
-        || (!round.isDisturbed() && result.mistakes().equals(Set.of(Mistake.NOT_RECORDED)) && recordsChannels())
+        || (!round.isDisturbed()
+            && result.mistakes().equals(Set.of(Mistake.NOT_RECORDED))
+            && recordsChannels())
         || needsCare(round);
   }
 
@@ -175,7 +177,8 @@ public final class Results {
           switch (property) {
             case CHANNELS ->
                 result.audit.rightParts.stream().flatMap(Part::inFlight).findAny().isEmpty();
-            case FRAMING -> result.shows(Mistake.MONEY_LOST) || result.shows(Mistake.MARKER_REPEATED);
+            case FRAMING ->
+                result.shows(Mistake.MONEY_LOST) || result.shows(Mistake.MARKER_REPEATED);
             case CONSERVATION ->
                 result.shows(Mistake.MONEY_LOST) || !result.audit.endsWithRightBalances();
             default -> false;

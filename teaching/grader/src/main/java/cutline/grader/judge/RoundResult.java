@@ -205,9 +205,11 @@ public final class RoundResult {
   }
 
   /** Whether any connection between branches carried more than one message. */
-public boolean reusesConnections() { return Evidence.reusesConnections(traffic); }
+  public boolean reusesConnections() {
+    return Evidence.reusesConnections(traffic);
+  }
 
-/** Whether the controller gave every branch its opening balance. */
+  /** Whether the controller gave every branch its opening balance. */
   public boolean hasOpened() {
     return snapshots.opening().isPresent();
   }
