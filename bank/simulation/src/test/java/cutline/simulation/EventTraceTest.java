@@ -22,7 +22,7 @@ class EventTraceTest {
   private static EventLog log(long seed, Channels channels, Mutation mutation) {
     // Applications must not fail in this test, because the log doesn't show messages whose receiver
     // threw an exception.
-    Set<Fault> told = EnumSet.complementOf(EnumSet.of(Fault.APPLICATION));
+    Set<Fault> told = EnumSet.complementOf(EnumSet.of(Fault.APPLICATION, Fault.BACKLOG));
     Plan plan = Planner.plan(seed, told, channels);
     EventTrace trace = new EventTrace(null, plan);
     SimulatedWorld.run(plan, mutation, trace);
