@@ -51,6 +51,9 @@ class ConnectorRestoreTest {
       Fixture.until(() -> old.connect.call("GET", "payments/offsets", "").contains("lsn"));
       assertThat(Check.of(old.configuration(BACKUP, DATABASES, "", ""), Pin.DUMP).failures())
           .isEmpty();
+      // This fills Debezium's cache of column types, which connectors share without a lock.
+      sent.add(old.send("payments", "outbox", "alone"));
+      Fixture.until(() -> old.published().containsAll(sent));
       sendEverywhere(old, "published");
       Fixture.until(() -> old.published().containsAll(sent));
       old.connect.stopAll();

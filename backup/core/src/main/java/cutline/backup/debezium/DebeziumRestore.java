@@ -225,13 +225,14 @@ public final class DebeziumRestore implements LaterRecords {
           "the restore isn't finished: have your operator create the %s above, and run this command again"
               .formatted(missing.size() == 1 ? "connector" : "connectors"));
     }
-    for (ConnectorRestore connector : missing) {
-      connector.create();
-    }
     job.progress().accept("Waiting for the replayed events to reach Kafka ...");
     List<String> notes = new ArrayList<>();
     try (EventSearch search = new EventSearch(kafka, restoredEnds)) {
+      // One at a time: Debezium 3.7.1 can fail if two connectors decode their first events at once.
       for (ConnectorRestore connector : connectors) {
+        if (missing.contains(connector)) {
+          connector.create();
+        }
         connector.awaitEvents(search, options()).ifPresent(notes::add);
       }
     }
