@@ -45,7 +45,9 @@ public record Context<S, M>(
    * marker back and the member's report can each be delayed.
    */
   public Duration totalTimeout(Duration timeout) {
-    return timeout.plus(config.largestDelay().get().multipliedBy(3));
+    // Duration.multipliedBy would make the first snapshot wait for BigDecimal to initialize.
+    Duration delay = config.largestDelay().get();
+    return timeout.plus(delay).plus(delay).plus(delay);
   }
 
   public String name() {

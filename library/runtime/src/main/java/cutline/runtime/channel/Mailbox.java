@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Events waiting for a process, in order of arrival. Any thread may post events, but only one
@@ -12,11 +14,11 @@ import java.util.concurrent.LinkedBlockingQueue;
  */
 public final class Mailbox {
 
-  /**
-   * How many tasks, and how many entries, a process handles in one step. A higher number would
-   * delay the commit.
-   */
-  public static final int BATCH = 256;
+  /** The most tasks, and the most entries, that share one step and its commit. */
+  public static final int BATCH = 2_048;
+
+  /** A step that is out of time ends after a multiple of this many tasks. */
+  private static final int STRIDE = 256;
 
   private final Queue<Mail> mail = new LinkedBlockingQueue<>();
   private volatile Runnable onPost = () -> {};
@@ -47,16 +49,26 @@ public final class Mailbox {
     return mail.isEmpty();
   }
 
-  /**
-   * Removes and returns the next events, with up to {@link #BATCH} tasks. The others take little
-   * time.
-   */
+  /** Removes and returns the events for a step that has no time limit. */
   public List<Mail> drain() {
     List<Mail> batch = new ArrayList<>();
-    for (int left = mail.size(), tasks = 0; left > 0 && tasks < BATCH; left--) {
-      batch.add(mail.remove());
-      tasks += batch.getLast() instanceof Mail.Task ? 1 : 0;
-    }
+    drain(() -> false, batch::add);
     return batch;
+  }
+
+  /**
+   * Passes on the events that are waiting now, until the step has run enough tasks. Other events
+   * take little time.
+   */
+  public void drain(BooleanSupplier isOutOfTime, Consumer<Mail> handler) {
+    for (int left = mail.size(), tasks = 0; left > 0 && !closed; left--) {
+      Mail item = mail.remove();
+      handler.accept(item);
+      if (item instanceof Mail.Task
+          && ++tasks % STRIDE == 0
+          && (tasks == BATCH || isOutOfTime.getAsBoolean())) {
+        return;
+      }
+    }
   }
 }

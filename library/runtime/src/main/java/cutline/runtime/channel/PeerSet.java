@@ -157,7 +157,12 @@ public final class PeerSet implements Iterable<Peer> {
   }
 
   public boolean isChanged() {
-    return peers.stream().anyMatch(Peer::isChanged);
+    for (Peer peer : peers) {
+      if (peer.isChanged()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public void committed() {

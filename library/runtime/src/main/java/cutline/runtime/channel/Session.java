@@ -22,6 +22,9 @@ public final class Session implements Transport.Receiver {
   public static final int MAX_UNHANDLED =
       Outbox.WINDOW_BYTES + Outbox.WINDOW * Backlog.weight(0) + 2 * Connection.MAX_FRAME;
 
+  /** Lets the process start on the first entries while more are being decoded. */
+  private static final int MAX_ENTRIES_PER_MAIL = 256;
+
   private final Connection connection;
   private final Mailbox mailbox;
   private final Backlog unhandled;
@@ -78,7 +81,7 @@ public final class Session implements Transport.Receiver {
       case ENTRY -> {
         requireGreeted();
         entries.add(new Mail.Numbered(parsed.getEntry(), Digest.of(frame), frame.length));
-        if (entries.size() == Mailbox.BATCH) {
+        if (entries.size() == MAX_ENTRIES_PER_MAIL) {
           batchEnd();
         }
       }

@@ -89,7 +89,9 @@ final class Epoch<S, M> {
       return now;
     }
     return Math.min(
-        Math.min(initiator.nextAction(), Math.min(snapshots.nextAction(), restores.deadline())),
+        Math.min(
+            Math.min(initiator.nextAction(), events.dueAt()),
+            Math.min(snapshots.nextAction(), restores.deadline())),
         Math.min(
             handshakes.nextAction(now), Math.min(peers.nextAction(), transfers.nextAction(now))));
   }
@@ -101,9 +103,9 @@ final class Epoch<S, M> {
   public boolean commit(long now) throws Store.StoreException {
     boolean applicationChanged = snapshots.calls().save();
     if (!applicationChanged
-        && context.afterCommit().isEmpty()
         && restores.decision() == null
-        && peers.mayWait(now)) {
+        && peers.mayWait(now)
+        && events.mayWait(now)) {
       return false;
     }
     Journal journal = context.journal();

@@ -60,7 +60,12 @@ final class Inboxes {
   }
 
   boolean hasWork() {
-    return undelivered.canDeliver() || turns.stream().anyMatch(this::isReady);
+    for (Inbox inbox : turns) {
+      if (isReady(inbox)) {
+        return true;
+      }
+    }
+    return undelivered.canDeliver();
   }
 
   /** Handles entries until none is ready, or the step has done enough. */

@@ -142,26 +142,32 @@ public final class Node<S, M> {
    * @param time the current monotonic time in nanoseconds; must never decrease
    */
   public void step(long time) {
-    step(time, mailbox.drain());
+    step(time, () -> false);
   }
 
+  /** Once {@code isOutOfTime} returns true, leaves the remaining work to later steps. */
+  void step(long time, BooleanSupplier isOutOfTime) {
+    step(time, () -> mailbox.drain(isOutOfTime, this::apply), isOutOfTime);
+  }
+
+  /** For tests: handles this mail instead of the mailbox's. */
   void step(long time, List<Mail> mail) {
-    step(time, mail, () -> false);
+    step(
+        time,
+        () -> mail.stream().takeWhile(unused -> !isHalted()).forEach(this::apply),
+        () -> false);
   }
 
-  /** Once {@code isOutOfTime} returns true, leaves the remaining entries to later steps. */
-  void step(long time, List<Mail> mail, BooleanSupplier isOutOfTime) {
+  private void step(long time, Runnable applyMail, BooleanSupplier isOutOfTime) {
     if (isHalted()) {
       return;
     }
     now = time;
     thread = Thread.currentThread();
     epoch.begin(now, isOutOfTime);
-    for (Mail item : mail) {
-      apply(item);
-      if (isHalted()) {
-        return;
-      }
+    applyMail.run();
+    if (isHalted()) {
+      return;
     }
     epoch.inboxes.work();
     if (nextTick() <= now) {
@@ -271,7 +277,7 @@ public final class Node<S, M> {
     }
     context.afterCommit(() -> context.listener().restored(attempt.snapshot()));
     // Delivers the messages that were in flight, commits the result, and dials the peers.
-    step(now, List.of(), isOutOfTime);
+    step(now, () -> {}, isOutOfTime);
   }
 
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */

@@ -86,7 +86,7 @@ public final class NodeDriver implements AutoCloseable {
     }
     try {
       long start = ticker.nanos();
-      node.step(start, node.mailbox().drain(), () -> ticker.nanos() - start > STEP_TIME);
+      node.step(start, () -> ticker.nanos() - start > STEP_TIME);
       planNextTurn();
     } catch (Throwable e) {
       halt(e);

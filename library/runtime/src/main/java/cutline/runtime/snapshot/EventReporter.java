@@ -22,6 +22,9 @@ public final class EventReporter<S, M> {
 
   private static final String EVENT_COUNT = "observed";
 
+  /** How long an event may wait for a commit that is needed anyway, in nanoseconds. */
+  private static final long MAX_DELAY = 20_000_000;
+
   private final Context<S, M> context;
   private final Journal journal;
   private final LocalProcess local;
@@ -29,12 +32,16 @@ public final class EventReporter<S, M> {
   private long count;
   private boolean changed = true;
   private long reportedEpoch;
+  private long dueAt = Long.MAX_VALUE;
 
   /** The message that the process is handling, if any. */
   private @Nullable Arrival<M> arriving;
 
   /** Events caused by the arriving message, to be reported after its receipt. */
   private final List<ProcessEvent<S, M>> following = new ArrayList<>();
+
+  /** Reports an event. Unlike other actions after a commit, it holds up nobody if it waits. */
+  private interface Notice extends Runnable {}
 
   public EventReporter(Context<S, M> context, LocalProcess local) {
     this.context = context;
@@ -55,7 +62,24 @@ public final class EventReporter<S, M> {
         });
   }
 
+  /** Returns whether only events, if anything, are waiting for the commit, and can wait longer. */
+  public boolean mayWait(long now) {
+    for (Runnable action : context.afterCommit()) {
+      if (!(action instanceof Notice)) {
+        return false;
+      }
+      dueAt = Math.min(dueAt, now + MAX_DELAY);
+    }
+    return now < dueAt;
+  }
+
+  /** Returns when the waiting events need a commit; {@code Long.MAX_VALUE} if none is waiting. */
+  public long dueAt() {
+    return dueAt;
+  }
+
   public void save() {
+    dueAt = Long.MAX_VALUE;
     if (changed && context.observer() != null) {
       changed = false;
       journal.put(
@@ -108,11 +132,11 @@ public final class EventReporter<S, M> {
     if (observer != null) {
       long number = ++count;
       changed = true;
-      context.afterCommit(() -> observer.event(number, event));
+      context.afterCommit((Notice) () -> observer.event(number, event));
     }
     Consumer<ProcessEvent<S, M>> watching = watcher;
     if (watching != null) {
-      context.afterCommit(() -> watching.accept(event));
+      context.afterCommit((Notice) () -> watching.accept(event));
     }
   }
 

@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.ProcessEvent;
+import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** A step must handle what has arrived, then commit, and only then send anything. */
@@ -91,6 +94,46 @@ class StepOrderTest {
     assertThat(c.acknowledgements()).containsExactly(1L);
     assertThat(d.acknowledgements()).containsExactly(1L);
     assertThat(one.node.nextStep()).isGreaterThan(one.now);
+  }
+
+  @Test
+  void eventsWaitBrieflyForACommitThatIsNeededAnyway() {
+    List<Object> events = new ArrayList<>();
+    NodeUnderTest one =
+        new NodeUnderTest(
+                NodeConfig.of("bank", "A", World.complete("A", "B", "C", "D"), () -> 1),
+                new FragileStore(),
+                (_, event) -> events.add(event))
+            .step();
+    PlayedPeer b = PlayedPeer.connected(one, "B");
+    PlayedPeer c = PlayedPeer.connected(one, "C");
+    PlayedPeer.connected(one, "D");
+    SnapshotId id = new SnapshotId("B", 1, 1);
+    b.says(marker(1, id, 0));
+    int commits = one.store.commits();
+    events.clear();
+    c.says(marker(1, id, 0));
+    one.after(Duration.ofMillis(15));
+    assertThat(one.store.commits()).isEqualTo(commits);
+    assertThat(events).isEmpty();
+    assertThat(one.node.nextStep() - one.now).isEqualTo(Duration.ofMillis(5).toNanos());
+
+    one.after(Duration.ofMillis(5));
+    assertThat(one.store.commits()).isEqualTo(commits + 1);
+    assertThat(events).hasAtLeastOneElementOfType(ProcessEvent.MarkerReceived.class);
+    assertThat(one.node.nextStep()).isGreaterThan(one.now);
+  }
+
+  @Test
+  void aStepRunsMoreTasksWhileItHasTime() {
+    AtomicInteger done = new AtomicInteger();
+    for (int i = 0; i < 2 * Mailbox.BATCH; i++) {
+      a.node.post(_ -> done.incrementAndGet());
+    }
+    a.node.step(a.now, () -> true);
+    assertThat(done.getAndSet(0)).isEqualTo(256);
+    a.node.step(a.now, () -> false);
+    assertThat(done).hasValue(Mailbox.BATCH);
   }
 
   @Test
