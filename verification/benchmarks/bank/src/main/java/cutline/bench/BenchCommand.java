@@ -41,6 +41,10 @@ public final class BenchCommand implements Callable<Integer> {
   private static final List<Benchmark> ALL =
       List.of(
           new Benchmark(
+              List.of("cold"),
+              "a new bank's start, memory and first snapshots, and those of a new floor",
+              ColdStart::measure),
+          new Benchmark(
               List.of("transfers"),
               "transfers per second, in memory or synced to disk, and the effect of snapshots",
               TransferRates::measure),

@@ -13,10 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A Java program with this JVM's flags, which exchanges lines of text with this process. */
+/**
+ * A program that exchanges lines of text with this process. A Java class runs with this JVM's
+ * flags.
+ */
 final class Child implements AutoCloseable {
 
-  private final String main;
+  private final String name;
   private final Process process;
 
   Child(Class<?> main, Object... arguments) throws IOException {
@@ -24,13 +27,22 @@ final class Child implements AutoCloseable {
   }
 
   Child(String classPath, String main, Object... arguments) throws IOException {
-    this.main = main;
+    this(main, java(classPath, main, arguments).redirectError(ProcessBuilder.Redirect.INHERIT));
+  }
+
+  Child(String name, ProcessBuilder program) throws IOException {
+    this.name = name;
+    this.process = program.start();
+  }
+
+  private static ProcessBuilder java(String classPath, String main, Object... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    command.removeIf(flag -> flag.startsWith("-XX:AOTCache=")); // It fits only Cutline's commands.
     command.addAll(List.of("-cp", classPath, main));
     Stream.of(arguments).map(String::valueOf).forEach(command::add);
-    process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    return new ProcessBuilder(command);
   }
 
   void tell(String line) throws IOException {
@@ -38,19 +50,31 @@ final class Child implements AutoCloseable {
   }
 
   long readNumber() throws IOException, InterruptedException {
+    return Long.parseLong(readLine());
+  }
+
+  String readLine() throws IOException, InterruptedException {
     String line = process.inputReader(UTF_8).readLine();
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
     if (line == null) {
-      throw new IOException(main + " has stopped; see its output above");
+      throw new IOException(name + " has stopped; see its output above");
     }
-    return Long.parseLong(line);
+    return line;
   }
 
   long ask(String line) throws IOException, InterruptedException {
     tell(line);
     return readNumber();
+  }
+
+  /** Returns the resident memory in bytes, including what the process shares with others. */
+  long memory() throws IOException, InterruptedException {
+    try (Child ps =
+        new Child("ps", new ProcessBuilder("ps", "-o", "rss=", "-p", "" + process.pid()))) {
+      return 1024 * Long.parseLong(ps.readLine().strip());
+    }
   }
 
   static SocketChannel connect(long port) throws IOException {

@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,15 +17,21 @@ import java.util.stream.Stream;
  */
 final class Floor implements AutoCloseable {
 
-  private final List<Child> members = new ArrayList<>();
+  final List<Child> members = new ArrayList<>();
   private final SocketChannel initiator;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(1);
 
   Floor(int size) throws Exception {
+    // Without Cutline's jars, which would slow down the start.
+    String classes =
+        Path.of(Floor.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
     List<Object> ports = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       members.add(
-          new Child(FloorMember.class, Stream.concat(Stream.of(size), ports.stream()).toArray()));
+          new Child(
+              classes,
+              FloorMember.class.getName(),
+              Stream.concat(Stream.of(size), ports.stream()).toArray()));
       ports.add(members.getLast().readNumber());
     }
     initiator = Child.connect((Long) ports.getFirst());

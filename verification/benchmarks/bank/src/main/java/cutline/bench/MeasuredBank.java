@@ -128,6 +128,10 @@ final class MeasuredBank implements AutoCloseable {
 
   /** Returns the time from the request until this client has the snapshot. */
   Duration snapshot() throws InterruptedException {
+    return timeSnapshot(connection);
+  }
+
+  static Duration timeSnapshot(BankConnection connection) throws InterruptedException {
     long start = System.nanoTime();
     return requireExact(connection.snapshot("B0", null), start);
   }
@@ -148,6 +152,9 @@ final class MeasuredBank implements AutoCloseable {
     processes.addFirst(start(killed.name(), killed.awaitPort(TIMEOUT)));
     @Nullable Status status = null;
     while (status == null || status.getReceived() == 0) {
+      if (!processes.getFirst().isAlive()) {
+        throw new IOException(killed.name() + " stopped while it was recovering");
+      }
       Thread.sleep(1);
       status = connection.statuses(POLL_TIMEOUT, false).get(killed.name());
     }

@@ -9,8 +9,6 @@ final class SnapshotTimes {
   /** Larger banks run in four processes, and have no floor. */
   private static final int MAX_PROCESSES = 16;
 
-  private static final int COLD_SNAPSHOTS = 21;
-
   private SnapshotTimes() {}
 
   static void measure(Setting setting) throws Exception {
@@ -35,15 +33,6 @@ final class SnapshotTimes {
   private static void withFloor(Setting setting, String name, int branches) throws Exception {
     try (Floor floor = new Floor(branches);
         MeasuredBank bank = new MeasuredBank(setting, branches, null, MeasuredBank.IDLE)) {
-      Rounds cold =
-          Rounds.of(
-              COLD_SNAPSHOTS,
-              () -> {
-                Thread.sleep(setting.each().dividedBy(COLD_SNAPSHOTS));
-                return bank.snapshot().toNanos() / 1e3;
-              });
-      setting.figures().print(name + ".first", cold.values().getFirst(), "us", 1);
-      setting.figures().print(name + ".cold", cold.median(), "us", COLD_SNAPSHOTS);
       Latency.warmUp(setting.warmUp(), bank::snapshot);
       Latency.warmUp(setting.warmUp(), floor::round);
       Latency.compare(

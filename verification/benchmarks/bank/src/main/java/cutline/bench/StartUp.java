@@ -1,6 +1,7 @@
 package cutline.bench;
 
 import cutline.cli.command.ThisProgram;
+import java.io.IOException;
 
 final class StartUp {
 
@@ -14,16 +15,17 @@ final class StartUp {
     ProcessBuilder program =
         new ProcessBuilder(ThisProgram.command("--version"))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.DISCARD);
-    Rounds millis =
-        Rounds.of(
-            RUNS,
-            () -> {
-              long start = System.nanoTime();
-              program.start().waitFor();
-              return (System.nanoTime() - start) / 1e6;
-            });
-    setting.figures().print("start-up.p50", millis, "ms");
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    setting.figures().print("start-up.p50", Rounds.of(RUNS, () -> millis(program)), "ms");
+  }
+
+  static double millis(ProcessBuilder program) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    int exitCode = program.start().waitFor();
+    if (exitCode != 0) {
+      throw new IOException("the measured program exited with " + exitCode);
+    }
+    return (System.nanoTime() - start) / 1e6;
   }
 
   static void recovery(Setting setting) throws Exception {

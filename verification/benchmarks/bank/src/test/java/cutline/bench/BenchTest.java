@@ -65,8 +65,6 @@ class BenchTest {
   void measuresASnapshotAndItsFloor() throws Exception {
     assertThat(figures("snapshot.idle.2"))
         .containsOnlyKeys(
-            "snapshot.idle.2.first",
-            "snapshot.idle.2.cold",
             "snapshot.idle.2.ratio",
             "snapshot.idle.2.p50",
             "snapshot.idle.2.p99",
@@ -106,6 +104,8 @@ class BenchTest {
     "snapshot.loaded, snapshot.loaded.4.p50 snapshot.loaded.4.p99 snapshot.loaded.4.max",
     "snapshot.durable.4.p50, snapshot.durable.4.p50 snapshot.durable.4.p99 snapshot.durable.4.max",
     "recovery, recovery.1000000",
+    "cold, cold.start cold.memory cold.first cold.median cold.floor.start cold.floor.memory"
+        + " cold.floor.first cold.floor.median",
     "start-up.p50, start-up.p50"
   })
   @Tag("endurance")
