@@ -2,7 +2,10 @@
 #
 # root  the directory that contains the launchers
 
+root=$(CDPATH='' cd -P "$root" && pwd)
 launch_jar=$root/cli/target/lib/cutline.jar
+cache=$root/cli/target/start-up
+. "$root/cli/src/launcher/cache.sh"
 . "$root/cli/src/launcher/launch.sh"
 
 # If several launchers start together, one builds and the others wait.
@@ -81,5 +84,5 @@ launch_tool() {
   fi
   shift
   umask 077
-  launch_java -cp "$launch_jar:$launch_classes" "$@"
+  launch_java "$launch_jar:$launch_classes" "$@"
 }

@@ -1,5 +1,7 @@
 package cutline.cli;
 
+import cutline.cli.command.ExitCode;
+import cutline.cli.command.ThisProgram;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,42 +12,62 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The build runs this program to record which classes the JVM's AOT cache should contain. The cache
- * makes commands start faster.
+ * Runs a small bank, so that the JVM can record what the start-up cache should contain. Run it in
+ * an empty directory, with its own {@code CUTLINE_KEY} and {@code CUTLINE_RUNTIME_DIR}.
+ *
+ * <p>One branch is a separate process, which can record a smaller cache for branches alone. The
+ * bank uses only TCP: with UDP in a cache, every start would verify Bouncy Castle's signed jars.
  */
 final class StartUpTraining {
-
-  /**
-   * Classes to load explicitly, because none of the commands that this program runs would load
-   * them.
-   */
-  private static final List<String> MORE_CLASSES =
-      List.of(
-          "org.jline.reader.impl.LineReaderImpl",
-          "org.jline.terminal.TerminalBuilder",
-          "cutline.rocksdb.RocksDbStore");
+  /** Only a terminal would make the commands load these classes. */
+  private static final List<String> TERMINAL_CLASSES =
+      List.of("org.jline.reader.impl.LineReaderImpl", "org.jline.terminal.TerminalBuilder");
 
   private StartUpTraining() {}
 
-  public static void main(String[] args) throws IOException, ClassNotFoundException {
-    for (String name : MORE_CLASSES) {
+  /** The arguments are more JVM options for the separate branch. */
+  static void main(String[] options) throws Exception {
+    for (String name : TERMINAL_CLASSES) {
       Class.forName(name);
     }
-    Path config = Files.createTempFile("cutline-training", ".json");
-    config.toFile().deleteOnExit();
-    // Only TCP: with UDP in the cache, every command would verify Bouncy Castle's signed jars.
-    int port = freePort();
+    int a = freePort();
+    int b = freePort();
+    int c = freePort();
+    Files.write(
+        Path.of("branches.txt"),
+        List.of("A 127.0.0.1 " + a, "B 127.0.0.1 " + b, "C 127.0.0.1 " + c));
+    Process separate = startBranch(b, options); // The branch in the middle both dials and accepts.
+    Thread.ofPlatform().daemon().start(() -> run("branch A " + a));
+    Thread.ofPlatform().daemon().start(() -> run("branch C " + c));
+    run(
+        "controller 4000 branches.txt --every 20ms --delay 0ms..2ms --interval 1ms --seed 1 --count 20");
+    run("snapshot --json --bank 127.0.0.1:" + a);
+    run("status --bank 127.0.0.1:" + a);
+    separate.getOutputStream().close();
+    runClient();
+    run("--help");
+    System.exit(separate.waitFor());
+  }
+
+  private static Process startBranch(int port, String[] options) throws IOException {
+    List<String> command = ThisProgram.command("branch", "B", "" + port, "--until-end-of-input");
+    command.removeIf(option -> option.startsWith("-XX:AOTCacheOutput="));
+    command.addAll(1, List.of(options));
+    return new ProcessBuilder(command)
+        .inheritIO()
+        .redirectInput(ProcessBuilder.Redirect.PIPE)
+        .start();
+  }
+
+  private static void runClient() throws IOException {
     Files.writeString(
-        config,
+        Path.of("config.json"),
         """
         {"clients": [{"id": 1, "host": "127.0.0.1", "port": %d}]}
         """
-            .formatted(port));
-    System.setIn(
-        new ByteArrayInputStream("snapshot\nsnapshot --json\n".getBytes(StandardCharsets.UTF_8)));
-    run("client", "1", "--config", "" + config, "--store", "memory", "--archive", "none");
-    run("status", "--bank", "127.0.0.1:" + port);
-    Main.main(new String[] {"--help"});
+            .formatted(freePort()));
+    System.setIn(new ByteArrayInputStream("snapshot\n".getBytes(StandardCharsets.UTF_8)));
+    run("client 1");
   }
 
   private static int freePort() throws IOException {
@@ -54,8 +76,10 @@ final class StartUpTraining {
     }
   }
 
-  private static void run(String... command) {
-    int exitCode = Main.run(System.out, System.err, command);
-    System.err.println(String.join(" ", command) + " exited with " + exitCode);
+  private static void run(String command) {
+    int exitCode = Main.run(System.out, System.err, command.split(" ", -1));
+    if (exitCode != ExitCode.OK) {
+      System.exit(exitCode);
+    }
   }
 }

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LauncherTest {
   private static final Path ROOT = root();
+  private static final String MAIN = Main.class.getName();
 
   @TempDir private Path temp;
   private Path tools;
@@ -46,10 +47,15 @@ class LauncherTest {
         List.of(
             "cat",
             "cksum",
+            "date",
             "dirname",
+            "env",
             "find",
+            "id",
             "locale",
             "mkdir",
+            "mv",
+            "nice",
             "readlink",
             "rm",
             "sed",
@@ -228,12 +234,14 @@ class LauncherTest {
               ".mvn/find-jdk.sh",
               ".mvn/build.sh",
               "cli/src/launcher/launch.sh",
+              "cli/src/launcher/cache.sh",
               ".mvn/sources.sh",
               ".mvn/LockStandardInput.java")) {
         Files.copy(ROOT.resolve(file), root.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
       }
       target = root.resolve("cli/target");
       Files.createDirectories(target.resolve("lib"));
+      Files.createFile(target.resolve("start-up")); // Prevents a training in the background.
       fakeJdk(system.resolve("jdk"), "25");
       write("pom.xml", "    <module>core</module>\n");
       for (String file : List.of("core/pom.xml", SOURCE, "teaching/lessons/first")) {
@@ -314,10 +322,12 @@ class LauncherTest {
     void passesArgumentsUnchanged() throws Exception {
       Path jar = build();
       assertThat(run("cutline", "a b", "", "*").arguments())
-          .endsWith("-jar", "" + jar, "a b", "", "*");
-      assertThat(run("branch", "A", "9091").arguments()).endsWith("" + jar, "branch", "A", "9091");
-      assertThat(run("controller", "4000").arguments()).endsWith("" + jar, "controller", "4000");
-      assertThat(run("client", "1").arguments()).endsWith("" + jar, "client", "1");
+          .endsWith("-cp", "" + jar, MAIN, "a b", "", "*");
+      assertThat(run("branch", "A", "9091").arguments())
+          .endsWith("" + jar, MAIN, "branch", "A", "9091");
+      assertThat(run("controller", "4000").arguments())
+          .endsWith("" + jar, MAIN, "controller", "4000");
+      assertThat(run("client", "1").arguments()).endsWith("" + jar, MAIN, "client", "1");
     }
 
     @Test
@@ -325,7 +335,7 @@ class LauncherTest {
       Path jar = build();
       Path link = Files.createSymbolicLink(temp.resolve("branch-link"), root.resolve("branch"));
       assertThat(start(link.toString(), "A").result().arguments())
-          .endsWith("" + jar, "branch", "A");
+          .endsWith("" + jar, MAIN, "branch", "A");
     }
 
     @Test
@@ -343,7 +353,7 @@ class LauncherTest {
       Path jar = build();
       environment.put("CUTLINE_CLASSPATH", "/plug ins/*");
       assertThat(run("cutline", "backup").arguments())
-          .endsWith("-cp", jar + ":/plug ins/*", Main.class.getName(), "backup");
+          .endsWith("-cp", jar + ":/plug ins/*", MAIN, "backup");
     }
 
     @Test
@@ -359,20 +369,6 @@ class LauncherTest {
       for (String launcher : List.of("branch", "controller", "client")) {
         assertThat(run(launcher).stdout()).isEqualTo("0077\n");
       }
-    }
-
-    @Test
-    void usesTheCacheOnlyIfItIsNewerThanTheJar() throws Exception {
-      Path jar = build();
-      assertThat(run("cutline").arguments()).noneMatch(s -> s.startsWith("-XX:AOTCache"));
-
-      Path cache = Files.createFile(target.resolve("lib/cutline.aot"));
-      Files.setLastModifiedTime(jar, FileTime.fromMillis(2_000_000));
-      Files.setLastModifiedTime(cache, FileTime.fromMillis(1_000_000));
-      assertThat(run("cutline").arguments()).noneMatch(s -> s.startsWith("-XX:AOTCache"));
-
-      Files.setLastModifiedTime(cache, FileTime.fromMillis(3_000_000));
-      assertThat(run("cutline").arguments()).contains("-XX:AOTCache=" + cache);
     }
 
     @Test
@@ -480,6 +476,121 @@ class LauncherTest {
       List<String> command = new ArrayList<>(List.of(root.resolve(launcher).toString()));
       command.addAll(List.of(arguments));
       return start(command.toArray(String[]::new)).result();
+    }
+  }
+
+  /** The release archive's launcher, with a Java whose training only writes the files. */
+  @Nested
+  class Cache {
+    private Path cache;
+
+    @BeforeEach
+    void unpackAnArchive() throws IOException {
+      Path lib = Files.createDirectories(temp.resolve("an archive/lib"));
+      for (String file :
+          List.of(".mvn/find-jdk.sh", "cli/src/launcher/launch.sh", "cli/src/launcher/cache.sh")) {
+        Files.copy(ROOT.resolve(file), lib.resolve(Path.of(file).getFileName()));
+      }
+      Files.copy(
+          ROOT.resolve("cli/src/launcher/cutline"),
+          Files.createDirectory(lib.resolveSibling("bin")).resolve("cutline"));
+      Files.writeString(lib.resolve("cutline.jar"), "code");
+      Files.writeString(lib.resolve("cutline-core.jar"), "code");
+      script(
+          fakeJdk(system.resolve("jdk"), "25").resolve("bin/java"),
+          """
+          case $* in
+            *CacheablePicocli*) echo classes >picocli.jar ;;
+            *StartUpTraining*)
+              echo "trained${CUTLINE_TLS:-}" >>../trainings
+              while [ -e '%s/hold' ]; do sleep 0.1; done
+              echo cache >branch.aot; echo cache >commands.aot ;;
+            *) echo "$@" ;;
+          esac\
+          """
+              .formatted(temp));
+      Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
+      cache = home.resolve(".cache/cutline" + lib);
+    }
+
+    @Test
+    void isBuiltOnceAndHoldsUpNobody() throws Exception {
+      environment.put("CUTLINE_TLS", "a setting that the training must not see");
+      Path hold = Files.createFile(temp.resolve("hold"));
+      for (Running each :
+          List.of(launch("branch"), launch("branch"), launch("branch"), launch("branch"))) {
+        assertThat(each.result().stdout()).endsWith("branch\n").doesNotContain("AOTCache");
+      }
+      Files.delete(hold);
+      awaitTraining();
+      assertThat(cache.resolve("trainings")).hasContent("trained");
+      assertThat(run("branch")).contains("-XX:AOTCache=" + cache.resolve("branch.aot"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"commands.aot", "commands.aot.sums", "picocli.jar"})
+    void isRebuiltIfDamaged(String file) throws Exception {
+      isRebuiltAfterAChangeTo(cache.resolve(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"an archive/lib/cutline-core.jar", "usr/lib/jvm/jdk/release"})
+    void isRebuiltIfStale(String file) throws Exception {
+      isRebuiltAfterAChangeTo(temp.resolve(file));
+    }
+
+    /** The file keeps its size and date. */
+    private void isRebuiltAfterAChangeTo(Path file) throws Exception {
+      train();
+      FileTime date = Files.getLastModifiedTime(file);
+      Files.writeString(file, "x" + Files.readString(file).substring(1));
+      Files.setLastModifiedTime(file, date);
+      train();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rwxrwx---", "rwx---rwx"})
+    void isIgnoredIfOthersCouldReplaceIt(String permissions) throws Exception {
+      train();
+      for (Path up = cache; !up.equals(temp); up = Objects.requireNonNull(up.getParent())) {
+        Files.setPosixFilePermissions(up, PosixFilePermissions.fromString(permissions));
+        assertThat(run("branch")).doesNotContain(cache.toString());
+        Files.setPosixFilePermissions(up, PosixFilePermissions.fromString("rwx------"));
+      }
+      assertThat(run("branch")).contains(cache.toString());
+    }
+
+    @Test
+    void isNotNeeded() throws Exception {
+      Files.createFile(home.resolve(".cache"));
+      assertThat(run("branch")).doesNotContain("AOTCache");
+      environment.remove("HOME");
+      assertThat(run("branch")).doesNotContain("AOTCache");
+    }
+
+    private void train() throws Exception {
+      assertThat(run("controller")).doesNotContain(cache.toString());
+      awaitTraining();
+    }
+
+    private void awaitTraining() {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> {
+            assertThat(run("status")).contains("-XX:AOTCache=" + cache.resolve("commands.aot"));
+            assertThat(cache).isDirectoryNotContaining(Files::isDirectory);
+          });
+    }
+
+    private Running launch(String command) throws IOException {
+      return start("/bin/sh", temp.resolve("an archive/bin/cutline").toString(), command);
+    }
+
+    private String run(String command) throws Exception {
+      Result result = launch(command).result();
+      assertThat(result.stderr()).isEmpty();
+      assertThat(result.stdout()).endsWith(MAIN + " " + command + "\n");
+      return result.stdout();
     }
   }
 

@@ -9,6 +9,7 @@ import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,7 @@ final class PackagedProgram {
       String version = version(classPath);
       if (!Files.exists(VERSION) || !Files.readString(VERSION).equals(version)) {
         Files.deleteIfExists(CACHE);
+        Files.deleteIfExists(DIRECTORY.resolve("picocli.jar"));
         writeJar(classPath);
         train();
         Files.writeString(VERSION, version);
@@ -82,7 +84,7 @@ final class PackagedProgram {
   }
 
   private static void writeJar(List<Path> classPath) throws IOException, URISyntaxException {
-    List<String> links = new ArrayList<>();
+    List<String> links = new ArrayList<>(List.of("picocli.jar"));
     for (Path entry : classPath) {
       Path jar = Files.isDirectory(entry) ? pack(entry, links.size() + ".jar") : entry;
       // The JVM can't cache classes if the manifest contains absolute paths.
@@ -109,15 +111,35 @@ final class PackagedProgram {
     return file;
   }
 
+  /** Trains in the same way as the launchers' {@code cache.sh}, but records only one cache. */
   private static void train() throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(Program.JAVA);
-    command.addAll(
-        List.of(
-            "-XX:AOTCacheOutput=" + CACHE, "-cp", JAR.toString(), "cutline.cli.StartUpTraining"));
-    new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(DIRECTORY.resolve("training.log").toFile())
-        .start()
-        .waitFor();
+    Path work = Files.createTempDirectory(DIRECTORY, "training");
+    java(work, "-cp", JAR.toString(), "cutline.cli.CacheablePicocli", "picocli.jar");
+    Files.move(
+        work.resolve("picocli.jar"),
+        DIRECTORY.resolve("picocli.jar"),
+        StandardCopyOption.ATOMIC_MOVE);
+    java(
+        work,
+        "-XX:+UnlockDiagnosticVMOptions",
+        "-XX:-AOTRecordTraining",
+        "-XX:AOTCacheOutput=" + CACHE,
+        "-cp",
+        JAR.toString(),
+        "cutline.cli.StartUpTraining");
+  }
+
+  private static void java(Path work, String... arguments)
+      throws IOException, InterruptedException {
+    Path log = work.resolve("log");
+    ProcessBuilder java =
+        new ProcessBuilder(Stream.concat(Program.JAVA.stream(), Stream.of(arguments)).toList())
+            .directory(work.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile());
+    java.environment().put("CUTLINE_RUNTIME_DIR", work.resolve("banks").toString());
+    if (java.start().waitFor() != 0) {
+      throw new IOException("the training has failed; see " + log);
+    }
   }
 }
