@@ -24,4 +24,10 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
     String value = variable == null ? null : environment.get(variable);
     return value == null || value.isEmpty() ? null : value;
   }
+
+  /** Picocli calls this method at every start, for its trace, which must not show secrets. */
+  @Override
+  public String toString() {
+    return "the environment";
+  }
 }

@@ -57,6 +57,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
     })
 public final class Main implements Runnable {
 
+  static {
+    // Cutline uses none of these features, and setting them up would slow down every start.
+    System.setProperty("picocli.disable.closures", "true");
+    System.setProperty("io.netty.jfr.enabled", "false");
+    System.setProperty("io.netty.leakDetection.level", "disabled");
+    Thread.ofPlatform().daemon().start(ThisProgram::openJars);
+  }
+
   @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -75,7 +83,6 @@ public final class Main implements Runnable {
 
   /** Runs any command with Cutline's rules for arguments, errors and exit codes. */
   public static void runAndExit(CommandLine command, String... args) {
-    ThisProgram.openJars();
     if (Platform.IS_WINDOWS) {
       WindowsConsole.prepare();
     }

@@ -15,6 +15,7 @@ import cutline.bank.wire.Incoming;
 import cutline.bank.wire.InitBranch;
 import cutline.bank.wire.Inquiry;
 import cutline.bank.wire.LedgerEntry;
+import cutline.bank.wire.MemberBalance;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Refused;
 import cutline.bank.wire.Reply;
@@ -237,7 +238,11 @@ final class BankMessages {
   static List<Reply> decided(String request, Decided<BranchState, Transfer> decided) {
     SnapshotResult<BranchState, Transfer> snapshot = decided.snapshot();
     WholeSnapshot.Builder whole = WholeSnapshot.newBuilder();
-    snapshot.states().forEach((name, state) -> whole.putBalances(name, state.balance()));
+    snapshot
+        .states()
+        .forEach((name, state) ->
+            whole.addBalances(
+                MemberBalance.newBuilder().setName(name).setBalance(state.balance())));
     snapshot
         .channels()
         .forEach((channel, transfers) ->
@@ -278,9 +283,9 @@ final class BankMessages {
     SortedMap<Channel, List<Transfer>> channels = new TreeMap<>();
     WholeSnapshot recorded = Untrusted.parse(WholeSnapshot.parser(), whole);
     try {
-      recorded
-          .getBalancesMap()
-          .forEach((name, balance) -> states.put(name, new BranchState(balance)));
+      for (MemberBalance each : recorded.getBalancesList()) {
+        states.put(each.getName(), new BranchState(each.getBalance()));
+      }
       for (InFlight each : recorded.getInFlightList()) {
         channels.put(
             new Channel(each.getFrom(), each.getTo()),

@@ -105,6 +105,7 @@ public final class BranchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    storeChoice.prepare();
     Protocol protocol = transportChoice.protocol();
     check(protocol);
     Interrupts interrupts = new Interrupts();

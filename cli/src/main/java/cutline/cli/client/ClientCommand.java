@@ -108,6 +108,7 @@ public final class ClientCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    storeChoice.prepare();
     Usage.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
     ClientsConfig config = ClientsFile.read(file);
     Protocol protocol =

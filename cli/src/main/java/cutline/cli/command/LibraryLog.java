@@ -20,8 +20,6 @@ public final class LibraryLog extends Handler {
     System.setProperty("java.util.logging.SimpleFormatter.format", "%5$s%6$s");
   }
 
-  private static final SimpleFormatter FORMATTER = new SimpleFormatter();
-
   /** The JDK forgets a logger's level unless somebody holds on to the logger. */
   private static final Set<Logger> MUTED = ConcurrentHashMap.newKeySet();
 
@@ -55,7 +53,7 @@ public final class LibraryLog extends Handler {
   @Override
   public void publish(LogRecord logged) {
     if (isLoggable(logged)) {
-      lines.accept(FORMATTER.format(logged).strip());
+      lines.accept(new SimpleFormatter().format(logged).strip());
     }
   }
 

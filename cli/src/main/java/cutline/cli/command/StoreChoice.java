@@ -41,6 +41,13 @@ public final class StoreChoice {
               + " cutline-data/NAME-PORT; for a client, cutline-data/client-ID).")
   private @Nullable Path data;
 
+  /** Lets {@link #open} finish sooner, if the caller has other work to do first. */
+  public void prepare() {
+    if (kind == Kind.rocksdb) {
+      RocksDbStore.preload();
+    }
+  }
+
   /**
    * Opens the store of a process.
    *

@@ -64,6 +64,21 @@ public record SnapshotId(String initiator, long incarnation, long number)
     return ORDER.compare(this, other);
   }
 
+  // A record's own equals and hashCode are slow until the JVM has compiled them.
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof SnapshotId id
+        && number == id.number
+        && incarnation == id.incarnation
+        && initiator.equals(id.initiator);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * initiator.hashCode() + Long.hashCode(incarnation)) + Long.hashCode(number);
+  }
+
   @Override
   public String toString() {
     return initiator + "." + incarnation + "." + number;

@@ -7,9 +7,9 @@ import cutline.runtime.Store.StoreException;
 import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.CRC32;
-import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
@@ -112,8 +111,11 @@ final class NativeLibrary {
       return false;
     }
     CRC32 crc = new CRC32();
-    try (InputStream in = new CheckedInputStream(Files.newInputStream(library), crc)) {
-      in.transferTo(OutputStream.nullOutputStream());
+    ByteBuffer buffer = ByteBuffer.allocateDirect(128 << 10);
+    try (FileChannel in = FileChannel.open(library)) {
+      while (in.read(buffer.clear()) >= 0) {
+        crc.update(buffer.flip());
+      }
     }
     return crc.getValue() == entry.getCrc();
   }

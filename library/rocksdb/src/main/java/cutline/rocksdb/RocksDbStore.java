@@ -46,6 +46,19 @@ public final class RocksDbStore implements Store {
     this.identity = identity;
   }
 
+  /** Starts loading RocksDB in the background, so that the first {@link #open} is quicker. */
+  public static void preload() {
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> {
+          try {
+            NativeLibrary.load();
+          } catch (StoreException e) {
+            // Opening a store tries again, and reports the failure.
+          }
+        });
+  }
+
   /**
    * Opens the store in a directory, and creates it if the directory is empty or missing.
    *

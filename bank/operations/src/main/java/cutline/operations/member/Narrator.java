@@ -169,7 +169,7 @@ final class Narrator {
 
     private void say(String step) {
       if (isShown) {
-        lines.accept("◆ Snapshot %s: %s %s".formatted(id, title.apply(member), step));
+        lines.accept("◆ Snapshot " + id + ": " + title.apply(member) + " " + step);
       }
     }
   }
