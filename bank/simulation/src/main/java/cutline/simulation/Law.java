@@ -36,7 +36,7 @@ public enum Law {
   MEMORY_BOUNDED,
   /** Within a minute after the last fault, all processes are running and have no work left. */
   COMES_TO_REST,
-  /** No process fails with an unexpected exception. */
+  /** No process breaks one of its own invariants, or fails with an unexpected exception. */
   NO_BUG;
 
   @SuppressWarnings("AnnotateFormatMethod") // @FormatMethod would need an extra dependency.

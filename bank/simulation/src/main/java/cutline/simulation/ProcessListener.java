@@ -2,6 +2,7 @@ package cutline.simulation;
 
 import cutline.core.Effects;
 import cutline.core.Marker;
+import cutline.core.SnapshotId;
 import cutline.runtime.Arrival;
 import cutline.runtime.Decided;
 import cutline.runtime.HaltCause;
@@ -44,6 +45,14 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
           public void sendMarker(int to, Marker marker) {
             process.oracle.markerSent(process.process(), to, marker);
             actual.sendMarker(to, marker);
+          }
+
+          @Override
+          public void fail(SnapshotId id, String reason) {
+            if (process.isOverloaded()) {
+              world.declined.add(id);
+            }
+            actual.fail(id, reason);
           }
         });
   }
@@ -90,9 +99,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
    * much.
    */
   private boolean mayFail(Warning warning) {
-    return world.isDecided(warning.snapshot())
-        || world.isOverload(warning.sentence())
-        || warning.sentence().endsWith(SimulatedClient.TOO_MANY);
+    return world.isDecided(warning.snapshot()) || world.declined.contains(warning.snapshot());
   }
 
   @Override

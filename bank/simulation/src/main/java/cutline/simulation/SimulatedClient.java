@@ -28,12 +28,6 @@ final class SimulatedClient {
   /** If a snapshot is aborted by a restore, the reason starts with this text. */
   private static final String BY_RESTORE = "a restore of snapshot ";
 
-  /**
-   * If a snapshot is aborted because a process is already recording too many snapshots, the reason
-   * ends with this text.
-   */
-  static final String TOO_MANY = " snapshots (the maximum)";
-
   private static final class Request {
     final String name;
     final Duration timeout;
@@ -109,7 +103,7 @@ final class SimulatedClient {
         case Initiation.Busy busy -> {
           if (access.openSnapshots().isEmpty()
               && access.restoring().isEmpty()
-              && !world.isOverload(busy.reason())) {
+              && !process.isOverloaded()) {
             throw Law.SNAPSHOT_ENDS.broken(
                 "%s refuses to start a snapshot, although none is running: %s",
                 process.name(), busy.reason());
@@ -172,9 +166,7 @@ final class SimulatedClient {
       }
       case ABORTED -> {
         String reason = String.valueOf(snapshot.reason());
-        if (!reason.startsWith(BY_RESTORE)
-            && !reason.endsWith(TOO_MANY)
-            && !world.isOverload(reason)) {
+        if (!reason.startsWith(BY_RESTORE) && !world.declined.contains(snapshot.id())) {
           throw Law.NO_FALSE_ALARM.broken("snapshot %s was abandoned: %s", snapshot.id(), reason);
         }
       }

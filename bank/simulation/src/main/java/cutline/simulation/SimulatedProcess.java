@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.runtime.Arrival;
+import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.OpenSnapshot;
@@ -272,7 +273,28 @@ final class SimulatedProcess implements Mutation.Site {
       die(death.where);
       return;
     }
+    if (world.checksInvariants) {
+      checkInvariants(current);
+    }
     planNextStep();
+  }
+
+  private void checkInvariants(Node<?, ?> current) {
+    try {
+      current.checkInvariants();
+    } catch (AssertionError e) {
+      throw Law.NO_BUG.broken("%s has a %s", name, e.getMessage());
+    }
+  }
+
+  /** Returns whether the process has reached a limit at which it may decline snapshots. */
+  boolean isOverloaded() {
+    ChannelLimits limits = world.plan.limits(name);
+    return undecided().size() >= Limits.DEFAULT.maxSnapshots()
+        || access().peers().stream()
+            .anyMatch(peer -> peer.messagesSetAside() >= limits.undelivered())
+        || IntStream.of(world.plan.topology().outgoing(process))
+            .anyMatch(to -> access().unacknowledged(oracle.name(to)) > 2L * limits.backlog());
   }
 
   @Override

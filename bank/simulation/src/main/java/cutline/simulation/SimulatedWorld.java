@@ -40,6 +40,15 @@ public final class SimulatedWorld {
   final List<SimulatedProcess> processes = new ArrayList<>();
   final Set<SnapshotId> started = new LinkedHashSet<>();
 
+  /** The snapshots that a process has declined while it was overloaded. */
+  final Set<@Nullable SnapshotId> declined = new HashSet<>();
+
+  /**
+   * Whether processes run their expensive checks after every step. With a planted bug they don't,
+   * because its purpose is to show that the laws notice the harm.
+   */
+  boolean checksInvariants;
+
   private final List<@Nullable SnapshotId> decided = new ArrayList<>();
 
   /**
@@ -63,6 +72,7 @@ public final class SimulatedWorld {
   SimulatedWorld(Plan plan, Mutation mutation, @Nullable EventTrace trace) {
     this.plan = plan;
     this.mutation = mutation;
+    this.checksInvariants = mutation.equals(Mutation.NONE);
     this.trace = trace;
     this.oracle = new Oracle(plan.topology(), plan.openingBalances());
     this.bank = new Bank(Bank.Founding.DEALT, plan.opening(), 1);
@@ -102,12 +112,6 @@ public final class SimulatedWorld {
     return agenda.now() > plan.end() + nanos;
   }
 
-  /** Returns whether a snapshot failed because it reached a limit of a tiny channel. */
-  boolean isOverload(String reason) {
-    return plan.operations().stream().anyMatch(Operation.Window.class::isInstance)
-        && (reason.contains(" is blocked with ") || reason.contains(" has a backlog of "));
-  }
-
   void decided(@Nullable SnapshotId id) {
     decided.add(id);
   }
@@ -122,7 +126,7 @@ public final class SimulatedWorld {
     inFlight += snapshot.channels().isEmpty() ? 0 : 1;
   }
 
-  private void run() {
+  void run() {
     Set<String> late = new HashSet<>();
     for (Operation operation : plan.operations()) {
       if (operation instanceof Operation.Join) {

@@ -2,6 +2,7 @@ package cutline.simulation;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.simulation.Search.Finding;
 import cutline.simulation.Search.Result;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class PlantedBugsTest {
@@ -151,6 +153,26 @@ class PlantedBugsTest {
       Search search = new Search(faults(bug), Channels.NON_FIFO, bug::plant);
       assertThat(search.run(1, 200, () -> {}).first()).isNull();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RECORDING_STARTS_LATE, a part contains every message in flight",
+    "RECORDING_NOT_DURABLE, a part contains every message in flight",
+    "STATE_RECORDED_LATE, a recording has a part unless it has failed",
+    "FIRST_MARKER_COMPLETES, a part is finished when its last channel closes",
+    "ID_REUSED, an initiator records each of its snapshots until it is decided"
+  })
+  void invariantsFindABugBeforeItBreaksALaw(Bug bug, String claim) {
+    Plan plan = Planner.plan(find(bug, Channels.FIFO).seed(), faults(bug), Channels.FIFO);
+    SimulatedWorld world = new SimulatedWorld(plan, bug.plant(), null);
+    world.checksInvariants = true;
+
+    assertThatThrownBy(world::run)
+        .isInstanceOfSatisfying(
+            BrokenLaw.Found.class,
+            found ->
+                assertThat(found.what.sentence()).endsWith("has a broken invariant: " + claim));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package cutline.trace;
 
-import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +26,7 @@ public final class Processes {
           "%d processes, but a log must have 1 to %d".formatted(names.size(), MAX));
     }
     for (String name : names) {
-      Topology.complete(List.of(name), ChannelOrder.FIFO);
+      Topology.requireValidName(name);
       if (numbers.putIfAbsent(name, numbers.size()) != null) {
         throw new IllegalArgumentException("process " + name + " is listed twice");
       }

@@ -1,5 +1,7 @@
 package cutline.core;
 
+import static cutline.core.Invariant.check;
+
 import java.util.List;
 import java.util.TreeSet;
 
@@ -48,11 +50,19 @@ final class DecidedNumbers {
     }
   }
 
+  long count() {
+    return floor + above.size();
+  }
+
   long floor() {
     return floor;
   }
 
   MachineState.Decisions state() {
     return new MachineState.Decisions(floor, List.copyOf(above));
+  }
+
+  void checkInvariants() {
+    check(above.isEmpty() || above.first() - 1 > floor, "the floor is as high as possible");
   }
 }

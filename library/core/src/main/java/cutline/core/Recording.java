@@ -1,5 +1,7 @@
 package cutline.core;
 
+import static cutline.core.Invariant.check;
+
 import java.util.Arrays;
 
 /**
@@ -78,11 +80,13 @@ final class Recording {
   }
 
   void announce(int from, long messagesBefore) {
+    check(!isFinal() && !isAnnounced(from), "only the first marker on a channel counts");
     announced[from] = messagesBefore;
     closeIfAllArrived(from);
   }
 
   void record(int from) {
+    check(!isFinal() && !isClosed(from), "only open channels are recorded");
     arrived[from]++;
     recorded++;
     closeIfAllArrived(from);
@@ -90,11 +94,28 @@ final class Recording {
 
   private void closeIfAllArrived(int from) {
     if (isClosed(from)) {
+      check(arrived[from] == announced[from], "a channel closes at exactly its marker's count");
       open--;
     }
   }
 
   void fail() {
+    check(!isFinal(), "a recording ends only once");
     failed = true;
+  }
+
+  void checkInvariants(int[] incoming, boolean[] isFifo, long[] received) {
+    int closed = 0;
+    for (int from : incoming) {
+      check(arrived[from] <= received[from], "a recording counts only received messages");
+      if (isClosed(from)) {
+        closed++;
+        check(arrived[from] == announced[from], "a closed channel stays at its marker's count");
+      } else if (isFifo[from] && !failed) {
+        check(!isAnnounced(from), "a marker closes a FIFO channel");
+        check(arrived[from] == received[from], "every message on an open FIFO channel is recorded");
+      }
+    }
+    check(open == incoming.length - closed, "the count of open channels is exact");
   }
 }

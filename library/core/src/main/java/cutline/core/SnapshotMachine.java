@@ -1,5 +1,7 @@
 package cutline.core;
 
+import static cutline.core.Invariant.check;
+
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -31,6 +33,10 @@ public final class SnapshotMachine<M> {
   private final boolean[] fifoTo;
 
   private final long[] sent;
+
+  /** How many of the {@link #sent} messages a marker or an earlier machine has counted for good. */
+  private final long[] irrevocable;
+
   private final long[] received;
   private final DecidedNumbers[] decided;
   private long lastNumber;
@@ -67,6 +73,7 @@ public final class SnapshotMachine<M> {
       decided[process] =
           new DecidedNumbers(limits.maxUndecidedSpan(), state.decisions().get(process));
     }
+    this.irrevocable = sent.clone();
     lastNumber = state.lastNumber();
     setRecordings(state.recordings().stream().map(saved -> new Recording(saved, incoming)));
     for (int from : incoming) {
@@ -112,6 +119,7 @@ public final class SnapshotMachine<M> {
    * the next marker is sent, because markers contain the number of sent messages.
    */
   public void messageWithdrawn(int to) {
+    check(sent[to] > irrevocable[to], "only messages after the last marker are withdrawn");
     sent[to]--;
   }
 
@@ -216,6 +224,7 @@ public final class SnapshotMachine<M> {
     Recording recording = new Recording(id, incoming, received);
     setRecordings(Stream.concat(Stream.of(recordings), Stream.of(recording)));
     for (int to : outgoing) {
+      irrevocable[to] = sent[to];
       effects.sendMarker(to, new Marker(id, sent[to]));
     }
     if (recording.isFinal()) {
@@ -378,5 +387,28 @@ public final class SnapshotMachine<M> {
   /** Returns the numbers of {@code initiator}'s decided or declined snapshots. */
   public MachineState.Decisions decisions(int initiator) {
     return decided[initiator].state();
+  }
+
+  /**
+   * Checks that the machine's state is consistent. Call this between events when you test a driver:
+   * it finds state that was saved only in part. It takes time proportional to the number of
+   * processes times the number of recordings.
+   *
+   * @throws AssertionError if the machine or its driver has a bug
+   */
+  public void checkInvariants() {
+    for (DecidedNumbers numbers : decided) {
+      numbers.checkInvariants();
+    }
+    long own = 0;
+    for (int i = 0; i < recordings.length; i++) {
+      SnapshotId id = recordings[i].id();
+      check(recordedIds.indexOf(id) == i, "each snapshot has one recording");
+      recordings[i].checkInvariants(incoming, fifoFrom, received);
+      own += id.initiator().equals(topology.name(self)) ? 1 : 0;
+    }
+    check(
+        own + decided[self].count() == lastNumber,
+        "an initiator records each of its snapshots until it is decided");
   }
 }

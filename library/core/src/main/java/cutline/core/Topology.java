@@ -99,7 +99,13 @@ public final class Topology {
     return topology;
   }
 
-  private static void requireValidName(String name) {
+  /**
+   * Checks the name of a process.
+   *
+   * @throws IllegalArgumentException unless it has 1 to 64 characters, without spaces or control
+   *     characters
+   */
+  public static void requireValidName(String name) {
     if (name.isEmpty()
         || name.length() > MAX_NAME_LENGTH
         || name.codePoints()

@@ -1,8 +1,6 @@
 package cutline.bank.config;
 
-import cutline.core.ChannelOrder;
 import cutline.core.Topology;
-import java.util.List;
 
 public record Member(String name, String host, int port) {
 
@@ -10,7 +8,7 @@ public record Member(String name, String host, int port) {
   private static final int MAX_HOST = 253;
 
   public Member {
-    Topology.complete(List.of(name), ChannelOrder.FIFO);
+    Topology.requireValidName(name);
     if (host.isEmpty()
         || host.length() > MAX_HOST
         || host.codePoints()

@@ -1,9 +1,23 @@
 package cutline.runtime.channel;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.runtime.wire.Hello;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * The connection to one peer, and the handshake that leads to it. Of two processes, the one whose
+ * name sorts first dials, and the other accepts:
+ *
+ * <pre>
+ * dials:    Idle → Dialing → AwaitingHello → Offered → AwaitingClose → Idle
+ * accepts:  Idle → Offered → Answered → Idle
+ * </pre>
+ *
+ * <p>A handshake that succeeds makes its connection the {@link #session}. The accepting side keeps
+ * its old session until then, so a failed handshake can't disconnect a peer.
+ */
 public final class Link {
 
   public static final long MIN_REDIAL_DELAY = Duration.ofMillis(20).toNanos();
@@ -26,32 +40,47 @@ public final class Link {
    */
   public record Offer(Session session, Hello hello, Cursor heard) {}
 
+  private sealed interface State {}
+
+  /** No handshake is running. If this process dials, it does so at {@code redialAt}. */
+  private record Idle(long redialAt) implements State {}
+
+  /** The transport is trying to reach the peer. */
+  private record Dialing() implements State {}
+
+  /** This process has reached the peer and said hello. */
+  private record AwaitingHello(Session session, long deadline) implements State {}
+
+  /** The peer's hello is valid. The handshake continues once this process trusts its own state. */
+  private record Offered(Offer offer) implements State {}
+
+  /** This process has answered the peer's hello. The peer's next frame completes the handshake. */
+  private record Answered(Offer offer) implements State {}
+
+  /**
+   * The handshake has succeeded or was abandoned. This process dials again after the connection has
+   * ended.
+   */
+  private record AwaitingClose() implements State {}
+
+  /** When the peer first and last reported a connection to another incarnation of this process. */
+  private record OtherIncarnation(long firstReported, long lastReported) {}
+
   private final boolean dials;
-  private boolean dialling;
-  private int failures;
-  private long redialAt;
-  private String lastFailure = "";
+  private State state = new Idle(0);
 
-  /** A connection made by this process, on which the peer hasn't said hello yet. */
-  private @Nullable Session ungreeted;
-
-  private long greetingDeadline;
-
-  private @Nullable Offer offer;
-  private boolean answered;
-
+  /** The connection that carries the channels; {@code null} if the peer is disconnected. */
   private @Nullable Session session;
+
   private long sessionEnded = Long.MIN_VALUE;
+  private int failures;
+  private String lastFailure = "";
+  private @Nullable OtherIncarnation otherIncarnation;
 
   /**
    * False until this process has compared its log with the peer's, or has failed to reach the peer.
    */
   private boolean compared;
-
-  /** When the peer first reported another copy of this process; {@code Long.MAX_VALUE} if never. */
-  private long otherIncarnationSince = Long.MAX_VALUE;
-
-  private long otherIncarnationReportedAt;
 
   /**
    * If {@code dials} is true, this process connects to the peer; otherwise, the peer connects to
@@ -66,16 +95,17 @@ public final class Link {
   }
 
   public long dialAt() {
-    return dials && !dialling && session == null ? redialAt : Long.MAX_VALUE;
+    return dials && state instanceof Idle idle ? idle.redialAt() : Long.MAX_VALUE;
   }
 
   public void dialling() {
-    dialling = true;
+    check(dials && state instanceof Idle, "a process dials one connection to a peer at a time");
+    state = new Dialing();
   }
 
   public boolean dialFailed(String reason, long now) {
     dialEnded(now);
-    otherIncarnationSince = Long.MAX_VALUE;
+    otherIncarnation = null;
     return isNews(reason);
   }
 
@@ -91,9 +121,8 @@ public final class Link {
 
   private void dialEnded(long now) {
     compared = true;
-    dialling = false;
-    ungreeted = null;
-    redialAt = now + Math.min(MAX_REDIAL_DELAY, MIN_REDIAL_DELAY << Math.min(failures++, 10));
+    state =
+        new Idle(now + Math.min(MAX_REDIAL_DELAY, MIN_REDIAL_DELAY << Math.min(failures++, 10)));
   }
 
   /** Resets the delay before the next attempt to connect, because this connection has worked. */
@@ -102,47 +131,50 @@ public final class Link {
   }
 
   public void connected(Session made, long now) {
-    ungreeted = made;
-    greetingDeadline = now + HELLO_TIMEOUT;
+    state = new AwaitingHello(made, now + HELLO_TIMEOUT);
   }
 
   public boolean awaitsGreeting(Session made) {
-    return made == ungreeted;
+    return state instanceof AwaitingHello awaiting && awaiting.session() == made;
   }
 
   long greetingDeadline() {
-    return ungreeted == null ? Long.MAX_VALUE : greetingDeadline;
+    return state instanceof AwaitingHello awaiting ? awaiting.deadline() : Long.MAX_VALUE;
   }
 
   public void requireGreeting(long now) {
-    Session made = ungreeted;
-    if (made != null && greetingDeadline <= now) {
-      ungreeted = null;
-      made.close();
+    if (state instanceof AwaitingHello awaiting && awaiting.deadline() <= now) {
+      state = new AwaitingClose();
+      awaiting.session().close();
     }
   }
 
+  /** Accepts a valid hello. It replaces an earlier one whose handshake isn't complete. */
   public void offer(Offer made) {
-    if (offer != null && offer.session() != made.session()) {
-      offer.session().close();
+    check(!dials || awaitsGreeting(made.session()), "the process that dials says hello first");
+    Offer earlier = offer();
+    if (earlier != null) {
+      earlier.session().close();
     }
-    offer = made;
-    answered = false;
+    state = new Offered(made);
     compared = true;
-    otherIncarnationSince = Long.MAX_VALUE;
-    ungreeted = null;
+    otherIncarnation = null;
   }
 
   public @Nullable Offer offer() {
-    return offer;
+    if (state instanceof Offered offered) {
+      return offered.offer();
+    }
+    return state instanceof Answered answered ? answered.offer() : null;
   }
 
   public boolean isAnswered() {
-    return answered;
+    return state instanceof Answered;
   }
 
-  public void answered() {
-    answered = true;
+  public void answered(Offer offer) {
+    check(!dials && state instanceof Offered, "the process that accepts answers each hello once");
+    state = new Answered(offer);
   }
 
   public boolean isCompared() {
@@ -150,8 +182,8 @@ public final class Link {
   }
 
   public void reportsOtherIncarnation(long now) {
-    otherIncarnationSince = Math.min(otherIncarnationSince, now);
-    otherIncarnationReportedAt = now;
+    long first = otherIncarnation == null ? now : otherIncarnation.firstReported();
+    otherIncarnation = new OtherIncarnation(first, now);
   }
 
   /**
@@ -159,9 +191,9 @@ public final class Link {
    * process; {@code Long.MIN_VALUE} if the peer has reported none.
    */
   public long otherIncarnationUntil() {
-    return otherIncarnationSince == Long.MAX_VALUE
+    return otherIncarnation == null
         ? Long.MIN_VALUE
-        : dials ? Long.MAX_VALUE : otherIncarnationReportedAt + NOTICE_TIMEOUT;
+        : dials ? Long.MAX_VALUE : otherIncarnation.lastReported() + NOTICE_TIMEOUT;
   }
 
   /**
@@ -169,7 +201,7 @@ public final class Link {
    * other incarnation must still be running.
    */
   public boolean otherIncarnationIsStable(long now) {
-    return now - NOTICE_TIMEOUT >= otherIncarnationSince;
+    return otherIncarnation != null && now - NOTICE_TIMEOUT >= otherIncarnation.firstReported();
   }
 
   public @Nullable Session session() {
@@ -185,22 +217,20 @@ public final class Link {
   }
 
   public void establish(Offer agreed) {
-    Session old = session;
-    if (old != null && old != agreed.session()) {
-      old.close();
-    }
+    check(dials ? state instanceof Offered : isAnswered(), "a session starts after both hellos");
+    disconnect();
     session = agreed.session();
-    offer = null;
+    state = dials ? new AwaitingClose() : new Idle(0);
     lastFailure = "";
   }
 
   /** Handles the end of a connection. Returns whether it was the current {@link #session}. */
   public boolean closed(Session ended, boolean wasDialled, long now) {
-    if (offer != null && offer.session() == ended) {
-      offer = null;
-    }
+    Offer offer = offer();
     if (wasDialled) {
       dialEnded(now);
+    } else if (offer != null && offer.session() == ended) {
+      state = new Idle(0);
     }
     if (session != ended) {
       return false;
@@ -221,15 +251,22 @@ public final class Link {
 
   /** Closes the connections whose handshakes aren't complete, because a new epoch is starting. */
   public void leave() {
-    if (ungreeted != null) {
-      ungreeted.close();
+    if (state instanceof AwaitingHello awaiting) {
+      awaiting.session().close();
     }
+    Offer offer = offer();
     if (offer != null) {
       offer.session().close();
     }
   }
 
+  /**
+   * Takes over from the previous epoch's link, whose attempt to connect must end before the next
+   * starts.
+   */
   public void follow(Link earlier) {
-    dialling = earlier.dialling;
+    if (dials && !(earlier.state instanceof Idle)) {
+      state = earlier.state instanceof Dialing ? new Dialing() : new AwaitingClose();
+    }
   }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/** This process's durable identity: its system, name, topology, incarnation and epoch. */
 public final class LocalProcess {
 
   public static final String PROCESS = "process";

@@ -8,6 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * An event that another thread posts to a process's {@link Mailbox}: news from a connection, or a
+ * task.
+ */
 public sealed interface Mail {
 
   record Connected(Session session, String peer) implements Mail {}

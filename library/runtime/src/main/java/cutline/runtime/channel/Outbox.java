@@ -1,5 +1,7 @@
 package cutline.runtime.channel;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.core.ChannelOrder;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
@@ -8,6 +10,7 @@ import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -69,7 +72,7 @@ public final class Outbox {
   private final ChannelLimits limits;
   private final boolean isFifo;
 
-  // Invariant: acknowledged ≤ transmitted ≤ loaded ≤ committed ≤ last.
+  // Positions in the log, in ascending order; see checkPositions.
   private Cursor acknowledged = new Cursor(0);
   private Cursor transmitted = new Cursor(0);
   private long loaded;
@@ -141,8 +144,11 @@ public final class Outbox {
     count(entry, 1);
   }
 
-  /** Removes the last entry, which must not have been committed yet. */
+  /** Removes the last message, because the call that sent it has failed. */
   public void withdraw() {
+    check(
+        !fresh.isEmpty() && fresh.getLast().kind() == Kind.MESSAGE,
+        "only an uncommitted message is withdrawn");
     count(fresh.removeLast(), -1);
     last--;
   }
@@ -198,6 +204,7 @@ public final class Outbox {
   }
 
   public void save(Journal journal) {
+    checkPositions();
     chunks.split(fresh).forEach(chunk -> chunks.write(journal, chunk));
   }
 
@@ -240,6 +247,7 @@ public final class Outbox {
     for (Outgoing entry : chunk) {
       if (entry.number() > loaded) {
         loaded++;
+        check(entry.number() == loaded, "a log has no gaps");
         held.add(isFifo && !held.isEmpty() ? entry.notBefore(held.getLast().due()) : entry);
         heldBytes += entry.frame().length;
         beyond.add(held.getLast());
@@ -323,6 +331,7 @@ public final class Outbox {
   }
 
   public void acknowledge(Cursor received) {
+    check(received.highest() <= loaded, "only entries that may have been sent are acknowledged");
     for (Outgoing entry : held) {
       if (entry.number() > received.highest()) {
         break;
@@ -343,6 +352,7 @@ public final class Outbox {
       heldBytes -= entry.frame().length;
     }
     admit();
+    checkPositions();
   }
 
   public void resume(Cursor received) {
@@ -389,6 +399,10 @@ public final class Outbox {
   public void transmit(long now, List<byte[]> into) {
     while (nextDue() <= now) {
       Outgoing entry = first().remove();
+      check(entry.number() <= committed, "only durable entries are sent");
+      check(
+          isFifo ? entry.number() == transmitted.upTo() + 1 : !transmitted.contains(entry.number()),
+          "a connection carries each entry once, and in order if the channel is FIFO");
       bytesInFlight += entry.frame().length;
 
       messagesInFlight += entry.messages();
@@ -403,5 +417,64 @@ public final class Outbox {
    */
   public int inTransit() {
     return messagesInFlight + fresh.size();
+  }
+
+  private void checkPositions() {
+    check(
+        acknowledged.upTo() <= transmitted.upTo()
+            && transmitted.highest() <= loaded
+            && loaded <= committed,
+        "acknowledged <= transmitted <= loaded <= committed");
+    check(held.size() == loaded - acknowledged(), "an entry is held until it is acknowledged");
+    check(fresh.size() == last - committed, "every new entry is in the next commit");
+  }
+
+  void checkInvariants() {
+    checkPositions();
+    check(transmitted.containsAll(acknowledged), "acknowledged entries count as transmitted");
+    check(
+        count(Kind.MESSAGE) + count(Kind.REPORT) + count(Kind.CONTROL)
+            == last - acknowledged.count(),
+        "the backlog counts the unacknowledged entries");
+    checkHeld();
+    checkQueues();
+  }
+
+  private void checkHeld() {
+    long number = acknowledged();
+    long bytes = 0;
+    long sentBytes = 0;
+    int sentMessages = 0;
+    for (Outgoing entry : held) {
+      number++;
+      check(entry.number() == number, "the held entries are consecutive");
+      bytes += entry.frame().length;
+      if (transmitted.contains(number) && !acknowledged.contains(number)) {
+        sentBytes += entry.frame().length;
+        sentMessages += entry.messages();
+      }
+    }
+    check(bytes == heldBytes, "the size of the held entries is exact");
+    check(
+        sentBytes == bytesInFlight && sentMessages == messagesInFlight,
+        "the window counts the entries in flight");
+  }
+
+  private void checkQueues() {
+    BitSet queued = new BitSet();
+    for (Queue<Outgoing> queue : List.of(beyond, next, earlier)) {
+      for (Outgoing entry : queue) {
+        int place = (int) (entry.number() - acknowledged());
+        check(
+            !transmitted.contains(entry.number()) && !queued.get(place),
+            "no entry is queued twice");
+        queued.set(place);
+      }
+    }
+    check(queued.cardinality() == loaded - transmitted.count(), "every unsent entry is queued");
+    check(
+        beyond.isEmpty() || !isWithinWindow(beyond.element()),
+        "only a full window holds entries back");
+    check(!isFifo || earlier.isEmpty(), "nothing overtakes on a FIFO channel");
   }
 }

@@ -1,5 +1,7 @@
 package cutline.runtime.channel;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotMachine;
 import cutline.core.Topology;
@@ -171,7 +173,11 @@ public final class Peer {
   }
 
   public void receive(Mail.Numbered numbered) {
-    received.add(numbered.entry().getNumber());
+    long number = numbered.entry().getNumber();
+    check(
+        awaits(number) && !received.contains(number),
+        "each entry is applied once, and in order if the channel is FIFO");
+    received.add(number);
     receivedDigest += numbered.digest();
     changed = true;
     link.achieved();
@@ -224,6 +230,7 @@ public final class Peer {
     if (session == null || nextTransmission() > now) {
       return;
     }
+    check(!changed, "only committed entries are acknowledged");
     List<byte[]> frames = new ArrayList<>();
     if (isOwedAcknowledgement()) {
       int distance = pressure.distanceToReport(now);
@@ -276,5 +283,17 @@ public final class Peer {
       outdatedReason = sentence;
       changed = true;
     }
+  }
+
+  void checkInvariants(SnapshotMachine<?> machine) {
+    outbox.checkInvariants();
+    check(!comesInOrder || received.highest() == received.upTo(), "a FIFO channel has no gaps");
+    long sent = machine.sentTo(index);
+    check(
+        outbox.count(Outbox.Kind.MESSAGE) <= sent && sent <= outbox.last(),
+        "the machine counts the messages in the log");
+    check(
+        machine.receivedFrom(index) <= received.count(),
+        "the machine counts only received messages");
   }
 }

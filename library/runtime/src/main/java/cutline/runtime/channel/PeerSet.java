@@ -1,5 +1,7 @@
 package cutline.runtime.channel;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.RefusedException;
@@ -168,6 +170,15 @@ public final class PeerSet implements Iterable<Peer> {
     for (Peer peer : peers) {
       peer.load(context, now);
       setOutdatedReason(peer, peer.outdatedReason());
+    }
+  }
+
+  public void checkInvariants(SnapshotMachine<?> machine) {
+    for (Peer peer : peers) {
+      peer.checkInvariants(machine);
+      check(
+          outdatedReason == null || !peer.link.isConnected(),
+          "an outdated process has no connections");
     }
   }
 }

@@ -1,6 +1,7 @@
 package cutline.runtime.node;
 
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotMachine;
 import cutline.runtime.HaltCause;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
@@ -13,24 +14,33 @@ import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
 import cutline.runtime.channel.Wire;
+import cutline.runtime.snapshot.Calls;
 import cutline.runtime.snapshot.EventReporter;
 import cutline.runtime.snapshot.Initiator;
+import cutline.runtime.snapshot.KeyedState;
 import cutline.runtime.snapshot.KeyedTransfers;
 import cutline.runtime.snapshot.Restores;
 import cutline.runtime.snapshot.Snapshots;
+import cutline.runtime.snapshot.Undelivered;
 import cutline.runtime.wire.Entry;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
-/** The parts of a process that are created anew by each restore. */
+/**
+ * A process between two restores. It owns the process's parts, passes each entry from a peer to the
+ * part that handles it, and commits their changes together. A restore replaces the epoch with a new
+ * one, loaded from the store.
+ */
 final class Epoch<S, M> {
 
   final Context<S, M> context;
   public final LocalProcess local;
   public final PeerSet peers;
   public final EventReporter<S, M> events;
+  final Calls<S, M> calls;
+  final Undelivered<M> undelivered;
   public final Snapshots<S, M> snapshots;
   public final Initiator<S, M> initiator;
   public final Restores restores;
@@ -52,26 +62,36 @@ final class Epoch<S, M> {
     local = LocalProcess.load(context);
     peers = new PeerSet(context);
     events = new EventReporter<>(context, local);
-    snapshots = new Snapshots<>(context, local, peers, events);
+    KeyedState keyed = new KeyedState(context.journal());
+    calls = new Calls<>(context, peers, this::machine, events, keyed);
+    undelivered = new Undelivered<>(context, calls, events);
+    snapshots = new Snapshots<>(context, local, peers, events, keyed, calls, undelivered);
     initiator = new Initiator<>(context, local, peers, snapshots);
     restores = new Restores(context, local, peers, snapshots, initiator);
     transfers = new KeyedTransfers(context, peers, snapshots);
     handshakes = new Handshakes(context, local, nonce, peers, restores, halt, !isFirst);
-    inboxes = new Inboxes(snapshots.undelivered(), this::handle);
+    inboxes = new Inboxes(undelivered, this::handle);
     events.load();
     peers.load(now);
-    snapshots.load(now);
+    calls.at(now);
+    snapshots.load();
+    undelivered.load();
+    calls.load();
     initiator.load(now);
     restores.load();
     local.save(local.lastSnapshot());
   }
 
+  private SnapshotMachine<?> machine() {
+    return snapshots.machine();
+  }
+
   public void begin(long now, BooleanSupplier isOutOfTime) {
     inboxes.beginStep(isOutOfTime);
-    snapshots.calls().at(now);
+    calls.at(now);
     if (!begun) {
       begun = true;
-      snapshots.begin(isOutOfTime);
+      undelivered.replay(isOutOfTime);
       events.reportStart();
     }
   }
@@ -99,7 +119,7 @@ final class Epoch<S, M> {
    * returns {@code false}, so that the markers of a snapshot don't each cause a separate commit.
    */
   public boolean commit(long now) throws Store.StoreException {
-    boolean applicationChanged = snapshots.calls().save();
+    boolean applicationChanged = calls.save();
     if (!applicationChanged
         && context.afterCommit().isEmpty()
         && restores.decision() == null
@@ -110,7 +130,7 @@ final class Epoch<S, M> {
     events.save();
     snapshots.save();
     if (!journal.isEmpty() || peers.isChanged()) {
-      peers.save(journal, snapshots.machine());
+      peers.save(journal, machine());
       journal.commit();
       peers.committed();
     }
@@ -134,7 +154,7 @@ final class Epoch<S, M> {
         applyOrReject(peer, numbered.entry(), now);
       } else {
         inboxes.add(peer, session, numbered);
-        if (snapshots.undelivered().isFull(peer.name)) {
+        if (undelivered.isFull(peer.name)) {
           peer.acknowledgeBy(now); // Tells the peer why its entry has to wait.
         }
       }
@@ -163,7 +183,7 @@ final class Epoch<S, M> {
   }
 
   private void handle(Peer peer, Mail.Numbered numbered) {
-    long now = snapshots.calls().now();
+    long now = calls.now();
     Entry entry = numbered.entry();
     peer.oweAcknowledgement(entry, now);
     if (peer.received().contains(entry.getNumber())) {
@@ -230,5 +250,13 @@ final class Epoch<S, M> {
     if (!context.topology().connects(peer.index, context.self())) {
       throw new MalformedException("there is no channel from " + peer.name);
     }
+  }
+
+  void checkInvariants() {
+    peers.checkInvariants(machine());
+    undelivered.checkInvariants();
+    snapshots.checkInvariants();
+    initiator.checkInvariants();
+    restores.checkInvariants();
   }
 }

@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.runtime.HaltCause;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
@@ -106,7 +108,7 @@ final class Handshakes {
         establish(peer, offer);
         peer.acknowledgeBy(now);
       } else if (!peer.link.isAnswered()) {
-        peer.link.answered();
+        peer.link.answered(offer);
         greet(offer.session(), peer);
       }
     }
@@ -142,7 +144,7 @@ final class Handshakes {
 
   /**
    * Completes the handshake on this connection and returns the peer; {@code null} if one side
-   * hasn't said hello yet.
+   * hasn't said hello yet, or this process's state is outdated.
    */
   public @Nullable Peer agreed(Session session) {
     Peer peer = peers.offering(session);
@@ -150,11 +152,16 @@ final class Handshakes {
     if (peer == null || offer == null || !peer.link.isAnswered()) {
       return null;
     }
+    if (peers.outdatedReason() != null) {
+      session.close(); // Another peer has shown this after the hello was answered.
+      return null;
+    }
     establish(peer, offer);
     return peer;
   }
 
   private void establish(Peer peer, Link.Offer offer) {
+    check(peers.outdatedReason() == null, "an outdated process completes no handshake");
     if (!peer.link.isConnected()) {
       context.afterCommit(() -> context.listener().connected(peer.name));
     }

@@ -14,6 +14,7 @@ import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import org.jspecify.annotations.Nullable;
 
+/** The result of comparing a peer's hello with this process's identity, epoch and logs. */
 sealed interface HelloVerdict {
 
   record OtherEpoch(Peer peer) implements HelloVerdict {}

@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.runtime.Application;
 import cutline.runtime.HaltCause;
 import cutline.runtime.MessageCodec;
@@ -167,6 +169,7 @@ public final class Node<S, M> {
     if (nextTick() <= now) {
       tick();
     }
+    access.rethrowBrokenInvariant();
     epoch.end(now);
     try {
       if (!epoch.commit(now)) {
@@ -187,7 +190,7 @@ public final class Node<S, M> {
     switch (item) {
       case Mail.Arrived arrived -> epoch.arrived(arrived, now);
       case Mail.Task task -> {
-        Exception failure = epoch.snapshots.calls().call(task.action());
+        Exception failure = epoch.calls.call(task.action());
         if (failure != null) {
           context.afterCommit(() -> task.failed().accept(failure));
         }
@@ -211,8 +214,7 @@ public final class Node<S, M> {
   }
 
   private void tick() {
-    Exception failure =
-        epoch.snapshots.calls().call(() -> context.application().tick(now, context.sender()));
+    Exception failure = epoch.calls.call(() -> context.application().tick(now, context.sender()));
     if (failure != null) {
       tickRetryAt = now + TICK_RETRY_DELAY;
       context.afterCommit(() ->
@@ -225,7 +227,8 @@ public final class Node<S, M> {
    * everything that leaves the process must be durable.
    */
   private void release() {
-    Undelivered<M> undelivered = epoch.snapshots.undelivered();
+    check(context.journal().isEmpty(), "nothing leaves a process before its commit");
+    Undelivered<M> undelivered = epoch.undelivered;
     for (Peer peer : epoch.peers) {
       peer.transmit(now, undelivered.stopReason(peer.name));
       context
@@ -277,6 +280,17 @@ public final class Node<S, M> {
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */
   public long nextStep() {
     return Math.min(nextTick(), epoch.nextStep(now));
+  }
+
+  /**
+   * Runs the checks that are too slow for production. Call this between steps.
+   *
+   * @throws AssertionError if an invariant is broken
+   */
+  public void checkInvariants() {
+    if (!isHalted()) {
+      epoch.checkInvariants();
+    }
   }
 
   /** Stops this node for good. Uncommitted changes are lost, and nothing more is sent. */

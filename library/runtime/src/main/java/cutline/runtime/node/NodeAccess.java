@@ -39,6 +39,9 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   private final Supplier<Epoch<S, M>> epoch;
 
+  /** An error that an operation has thrown at the application, which may have caught it. */
+  private @Nullable AssertionError broken;
+
   NodeAccess(Supplier<Epoch<S, M>> epoch) {
     this.epoch = epoch;
   }
@@ -52,7 +55,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
    *     times the largest message delay is added
    */
   public Initiation initiate(String request, Duration timeout) {
-    return epoch.get().initiator.initiate(request, timeout, settle(timeout));
+    try {
+      return epoch.get().initiator.initiate(request, timeout, settle(timeout));
+    } catch (AssertionError e) {
+      throw remember(e);
+    }
   }
 
   /**
@@ -80,7 +87,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
     if (request.isEmpty()) {
       throw new IllegalArgumentException("a restore needs a request id");
     }
-    epoch.get().restores.begin(request, snapshot, timeout, settle(timeout));
+    try {
+      epoch.get().restores.begin(request, snapshot, timeout, settle(timeout));
+    } catch (AssertionError e) {
+      throw remember(e);
+    }
   }
 
   private long settle(Duration timeout) {
@@ -137,7 +148,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /** Returns the message that is set aside on each blocked channel, sorted by sender. */
   public List<SetAsideMessage<M>> setAside() {
-    return epoch.get().snapshots.undelivered().list();
+    return epoch.get().undelivered.list();
   }
 
   /**
@@ -160,7 +171,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   private void release(Consumer<Undelivered<M>> action) {
     calls().settle();
-    action.accept(epoch.get().snapshots.undelivered());
+    try {
+      action.accept(epoch.get().undelivered);
+    } catch (AssertionError e) {
+      throw remember(e);
+    }
     calls().settle();
   }
 
@@ -209,7 +224,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
                 peer.incarnation() != null,
                 counts.sentTo(peer.index),
                 counts.receivedFrom(peer.index),
-                now.snapshots.undelivered().count(peer.name)))
+                now.undelivered.count(peer.name)))
         .toList();
   }
 
@@ -230,8 +245,20 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return messages;
   }
 
+  private AssertionError remember(AssertionError error) {
+    broken = error;
+    return error;
+  }
+
+  /** Prevents the commit after a broken invariant, even if the application has caught the error. */
+  void rethrowBrokenInvariant() {
+    if (broken != null) {
+      throw broken;
+    }
+  }
+
   private Calls<S, M> calls() {
-    return epoch.get().snapshots.calls();
+    return epoch.get().calls;
   }
 
   Outbox outbox(String peer) {
@@ -240,7 +267,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   @Override
   public void send(String to, M message) {
-    calls().send(to, message);
+    try {
+      calls().send(to, message);
+    } catch (AssertionError e) {
+      throw remember(e);
+    }
   }
 
   @Override

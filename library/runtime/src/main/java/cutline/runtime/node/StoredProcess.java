@@ -16,6 +16,7 @@ import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.saved.SavedTopology;
 import cutline.runtime.snapshot.Calls;
+import cutline.runtime.snapshot.Initiator;
 import cutline.runtime.snapshot.KeyedState;
 import cutline.runtime.snapshot.Recorder;
 import cutline.runtime.snapshot.Restores;
@@ -206,6 +207,7 @@ public record StoredProcess(
           SnapshotId id = SnapshotId.parse(key.substring(SavedMachine.RECORDING.length()));
           if (!id.equals(snapshot)) {
             journal.deletePrefix(Recorder.key(id, ""));
+            Initiator.delete(journal, id);
           }
         });
     DELETED_BY_RESTORE.forEach(journal::deletePrefix);

@@ -24,11 +24,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the application and sends its messages. If the application throws an exception, everything
- * that it changed, sent or scheduled during the call is undone.
+ * Runs each call to the application as a transaction: a delivery, a tick or a task. If the
+ * application throws an exception, everything that it changed, sent or scheduled during the call is
+ * undone.
  */
 public final class Calls<S, M> {
 
@@ -38,7 +40,7 @@ public final class Calls<S, M> {
   private final Journal journal;
   private final Application<S, M> application;
   private final PeerSet peers;
-  private final SnapshotMachine<?> machine;
+  private final Supplier<SnapshotMachine<?>> machine;
   private final EventReporter<S, M> events;
   private final KeyedState keyed;
   private final KeyedMaps maps;
@@ -67,10 +69,11 @@ public final class Calls<S, M> {
   private long reported;
   private final Deque<Peer> sentTo = new ArrayDeque<>();
 
-  Calls(
+  /** {@code machine} is created later, because its effects call the application. */
+  public Calls(
       Context<S, M> context,
       PeerSet peers,
-      SnapshotMachine<?> machine,
+      Supplier<SnapshotMachine<?>> machine,
       EventReporter<S, M> events,
       KeyedState keyed) {
     this.context = context;
@@ -178,7 +181,7 @@ public final class Calls<S, M> {
     while (!sentTo.isEmpty()) {
       Peer peer = sentTo.pop();
       peer.outbox.withdraw();
-      machine.messageWithdrawn(peer.index);
+      machine.get().messageWithdrawn(peer.index);
     }
     events.undo(reported);
     List<Runnable> asked = context.afterCommit();
@@ -234,7 +237,7 @@ public final class Calls<S, M> {
       peers.get(deliveringFrom).pressure.leadsTo(peer.pressure);
     }
     byte[] encoded = Wire.requireFit(context.codec().encodeMessage(message));
-    List<SnapshotId> carried = machine.messageSent(peer.index);
+    List<SnapshotId> carried = machine.get().messageSent(peer.index);
     peer.outbox.append(
         Wire.message(context.topology(), peer.outbox.nextNumber(), carried, encoded),
         now + context.config().messageDelay().getAsLong());

@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.core.Assembly;
 import cutline.core.Initiation;
 import cutline.core.Report;
@@ -27,6 +29,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -264,10 +267,11 @@ public final class Initiator<S, M> {
   }
 
   private void decide(SnapshotId id, SnapshotResult<S, M> result, long now) {
-    Undecided<S, M> snapshot = undecided.remove(id);
-    if (snapshot == null) {
-      return;
-    }
+    check(undecided.containsKey(id), "a snapshot is decided once");
+    check(
+        !result.isComplete() || result.states().size() == context.topology().size(),
+        "a complete snapshot has the state of every process");
+    Undecided<S, M> snapshot = Objects.requireNonNull(undecided.remove(id));
     String request = snapshot.request();
     Decided<S, M> decision = new Decided<>(result, Duration.ofNanos(now - snapshot.startedAt()));
     Decision wired = Wire.decision(id, result);
@@ -288,12 +292,16 @@ public final class Initiator<S, M> {
             .build());
     past.put(request, new Past<>(id, decision));
     if (past.size() > KEPT) {
-      SnapshotId oldest = past.pollFirstEntry().getValue().id();
-      journal.delete(INITIATION + oldest);
-      journal.deletePrefix(REPORT + oldest + " ");
+      delete(journal, past.pollFirstEntry().getValue().id());
     }
     snapshots.decided(id, result.status(), wired);
     context.afterCommit(() -> context.listener().decided(request, decision));
+  }
+
+  /** Deletes everything that an initiator has stored about one of its snapshots. */
+  public static void delete(Journal journal, SnapshotId id) {
+    journal.delete(INITIATION + id);
+    journal.deletePrefix(REPORT + id + " ");
   }
 
   private void catchUp(Peer peer) {
@@ -357,5 +365,16 @@ public final class Initiator<S, M> {
     SnapshotStatus status = SnapshotStatus.valueOf(saved.getDecision().getStatus().name());
     String reason = status == SnapshotStatus.COMPLETE ? null : saved.getDecision().getReason();
     return new Decided<>(assembly.decide(status, reason), Duration.ofNanos(saved.getTookNanos()));
+  }
+
+  public void checkInvariants() {
+    List<SnapshotId> recorded = snapshots.machine().undecided();
+    check(recorded.containsAll(undecided.keySet()), "an initiator takes part in its snapshots");
+    for (SnapshotId id : recorded) {
+      check(
+          !id.initiator().equals(context.name()) || undecided.containsKey(id),
+          "an initiator will decide each of its snapshots");
+    }
+    check(peers.restoring() == null || undecided.isEmpty(), "a restore aborts running snapshots");
   }
 }

@@ -1,8 +1,11 @@
 package cutline.runtime.snapshot;
 
+import static cutline.runtime.Invariant.check;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import cutline.core.LocalSnapshot;
+import cutline.core.RecordingState;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.Arrival;
@@ -68,6 +71,7 @@ public final class Recorder<S, M> {
     /** The encoded state. Empty once it has been reported. */
     byte[] encodedState = {};
 
+    long messages;
     long messageBytes;
     int chunks;
     boolean isComplete;
@@ -96,6 +100,7 @@ public final class Recorder<S, M> {
     }
 
     void add(String from, @Nullable M message, ByteString bytes) {
+      messages++;
       messageBytes += bytes.size();
       if (message == null) {
         hasUnreadable = true;
@@ -116,6 +121,7 @@ public final class Recorder<S, M> {
   }
 
   public void begin(SnapshotId id, S state, boolean hasEntries) {
+    check(!isDecided(id), "the part of a decided snapshot is never replaced");
     byte[] encoded = context.codec().encodeState(state);
     journal.put(key(id, STATE), encoded);
     Part<S, M> part = part(id, context.codec().isProven() ? state : copy(encoded));
@@ -173,10 +179,8 @@ public final class Recorder<S, M> {
 
   private Part<S, M> recording(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    if (part == null || part.isComplete) {
-      throw new AssertionError("no recording of " + id);
-    }
-    return part;
+    check(part != null && !part.isComplete, "only an unfinished part changes");
+    return Objects.requireNonNull(part);
   }
 
   public Report complete(SnapshotId id) {
@@ -186,7 +190,12 @@ public final class Recorder<S, M> {
     cutline.runtime.wire.LocalSnapshot.Builder local =
         cutline.runtime.wire.LocalSnapshot.newBuilder()
             .setState(UnsafeByteOperations.unsafeWrap(part.encodedState));
-    part.encoded.values().forEach(local::addChannels);
+    long reported = 0;
+    for (ChannelState.Builder channel : part.encoded.values()) {
+      local.addChannels(channel);
+      reported += channel.getMessagesCount();
+    }
+    check(reported == part.messages, "a report contains every recorded message");
     part.reported();
     return Report.newBuilder().setLocal(local).build();
   }
@@ -230,6 +239,7 @@ public final class Recorder<S, M> {
   }
 
   void drop(SnapshotId id) {
+    check(!id.equals(pinned), "a part is kept while it may be restored");
     parts.remove(id);
     unsaved.remove(id);
     journal.deletePrefix(key(id, ""));
@@ -237,10 +247,21 @@ public final class Recorder<S, M> {
 
   void markResult(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    if (part != null && !part.isResult) {
+    if (part != null && part.isComplete && !part.isResult) {
       part.isResult = true;
       journal.put(key(id, RESULT), new byte[0]);
     }
+  }
+
+  boolean isFinished(SnapshotId id) {
+    Part<S, M> part = parts.get(id);
+    return part != null && part.isComplete;
+  }
+
+  /** Returns whether a decided snapshot's part is still stored, even from an earlier epoch. */
+  boolean isDecided(SnapshotId id) {
+    Part<S, M> part = parts.get(id);
+    return part != null && part.isDecided;
   }
 
   boolean isResult(SnapshotId id) {
@@ -334,5 +355,28 @@ public final class Recorder<S, M> {
 
   private static SnapshotId id(String key) {
     return SnapshotId.parse(key.substring(PART.length(), key.lastIndexOf(' ')));
+  }
+
+  void checkInvariants(SnapshotMachine<?> machine) {
+    for (SnapshotId id : machine.undecided()) {
+      RecordingState recording = Objects.requireNonNull(machine.recording(id));
+      Part<S, M> part = parts.get(id);
+      check((part == null) == recording.failed(), "a recording has a part unless it has failed");
+      if (part != null) {
+        check(
+            part.isComplete == machine.isComplete(id),
+            "a part is finished when its last channel closes");
+        // The part also contains the messages that were undelivered at the cut.
+        check(part.messages >= recording.recorded(), "a part contains every message in flight");
+      }
+    }
+    parts.forEach((id, part) -> {
+      check(
+          part.isDecided != machine.undecided().contains(id),
+          "a part has a recording until it is decided");
+      check(
+          part.isComplete || !(part.isDecided || part.isResult),
+          "only finished parts outlast their decision");
+    });
   }
 }

@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
 import cutline.runtime.RefusedException;
@@ -110,6 +112,10 @@ public final class Restores {
 
   /** Must be used for all changes to {@link #state}, so that a prepared restore is always saved. */
   private void become(State next) {
+    check(mayBecome(next), "a restore follows the steps of two-phase commit");
+    if (next instanceof State.Decided decided) {
+      checkCanRestore(decided.attempt());
+    }
     Attempt before = attempt(state);
     Attempt after = attempt(next);
     state = next;
@@ -131,6 +137,28 @@ public final class Restores {
               .setCoordinator(after.coordinator())
               .build());
     }
+  }
+
+  private boolean mayBecome(State next) {
+    boolean endsAttempt =
+        next instanceof State.Idle
+            || (next instanceof State.Decided && Objects.equals(attempt(state), attempt(next)));
+    return switch (state) {
+      case State.Idle unused -> !(next instanceof State.Decided);
+      case State.Wanted unused -> next instanceof State.Idle || next instanceof State.Prepared;
+      case State.Coordinating mine ->
+          next instanceof State.Idle
+              || (endsAttempt
+                  && peers.list().stream().allMatch(peer -> mine.ready().contains(peer.name)));
+      case State.Prepared unused -> endsAttempt;
+      case State.Decided unused -> false;
+    };
+  }
+
+  private void checkCanRestore(Attempt attempt) {
+    check(attempt.epoch() == local.epoch() + 1, "a restore starts the next epoch");
+    check(
+        snapshots.isStored(attempt.snapshot()), "a process that is ready to restore has its part");
   }
 
   static String inProgress(SnapshotId snapshot) {
@@ -429,6 +457,16 @@ public final class Restores {
         && hello.getEpoch() == attempt.epoch()
         && hello.getEpochAttempt().equals(attempt.id())) {
       become(new State.Decided(attempt, "", Long.MAX_VALUE));
+    }
+  }
+
+  public void checkInvariants() {
+    Attempt attempt = attempt(state);
+    check(
+        Objects.equals(peers.restoring(), attempt == null ? null : attempt.snapshot()),
+        "new work is refused exactly while a restore is undecided");
+    if (attempt != null) {
+      checkCanRestore(attempt);
     }
   }
 }

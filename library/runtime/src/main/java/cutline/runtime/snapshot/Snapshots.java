@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.core.Channel;
 import cutline.core.Effects;
 import cutline.core.LocalSnapshot;
@@ -32,7 +34,6 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,13 +64,19 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
   private final SequencedMap<SnapshotId, Long> givesUpAt = new LinkedHashMap<>();
 
   public Snapshots(
-      Context<S, M> context, LocalProcess local, PeerSet peers, EventReporter<S, M> events)
+      Context<S, M> context,
+      LocalProcess local,
+      PeerSet peers,
+      EventReporter<S, M> events,
+      KeyedState keyed,
+      Calls<S, M> calls,
+      Undelivered<M> undelivered)
       throws Store.StoreException {
     this.context = context;
     this.saved = new SavedMachine(context.journal(), context.topology());
     this.peers = peers;
     this.events = events;
-    this.keyed = new KeyedState(context.journal());
+    this.keyed = keyed;
     this.machine =
         new SnapshotMachine<>(
             context.topology(),
@@ -77,28 +84,17 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
             context.config().limits(),
             context.listener().effects(this),
             saved.load(local.lastSnapshot()));
-    this.calls = new Calls<>(context, peers, machine, events, keyed);
+    this.calls = calls;
     this.recorder = new Recorder<>(context);
-    this.undelivered = new Undelivered<>(context, calls, events);
+    this.undelivered = undelivered;
   }
 
   public SnapshotMachine<Arrival<M>> machine() {
     return machine;
   }
 
-  public Calls<S, M> calls() {
-    return calls;
-  }
-
-  /**
-   * Delivers the messages that were set aside earlier or restored with a snapshot. Must be called
-   * before anything else happens.
-   */
-  public void begin(BooleanSupplier isOutOfTime) {
-    undelivered.replay(isOutOfTime);
-  }
-
-  public void messageArrived(Peer peer, Entry entry, List<SnapshotId> carried) {
+  public void messageArrived(Peer peer, Entry entry, List<SnapshotId> ids) {
+    List<SnapshotId> carried = withoutDecided(ids);
     Arrival<M> arrival =
         Arrival.decode(peer.name, entry.getNumber(), carried, entry.getMessage(), context.codec());
     int waiting = undelivered.count(peer.name);
@@ -116,10 +112,26 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     events.endReceipt();
   }
 
+  /**
+   * A restore makes the machine forget its decisions. If a faulty peer then named an old snapshot,
+   * the machine would record it again, over the part that is stored.
+   */
+  private List<SnapshotId> withoutDecided(List<SnapshotId> ids) {
+    for (int i = 0; i < ids.size(); i++) {
+      if (recorder.isDecided(ids.get(i))) {
+        return ids.stream().filter(id -> !recorder.isDecided(id)).toList();
+      }
+    }
+    return ids;
+  }
+
   public void markerArrived(Peer peer, long number, Marker marker) {
     SnapshotId id = marker.id();
     int initiator = context.topology().index(id.initiator());
     events.report(new ProcessEvent.MarkerReceived<>(peer.name, events.id(number), id));
+    if (recorder.isDecided(id)) {
+      return; // See withoutDecided.
+    }
     declineIfOverloaded(id);
     if (initiator >= 0
         && initiator != context.self()
@@ -285,10 +297,6 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     recorder.decided(id);
   }
 
-  public Undelivered<M> undelivered() {
-    return undelivered;
-  }
-
   public Optional<LocalSnapshot<S, M>> part(SnapshotId id) {
     return recorder.find(id);
   }
@@ -308,6 +316,11 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
 
   public boolean isKept(SnapshotId id) {
     return keyed.hasCut(id) || recorder.hadNoEntries(id);
+  }
+
+  /** Returns whether the store has everything that a restore of this snapshot reads. */
+  boolean isStored(SnapshotId id) {
+    return recorder.isFinished(id) && isKept(id);
   }
 
   public List<SnapshotId> restorable() {
@@ -342,14 +355,23 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     saved.save(machine);
   }
 
-  public void load(long now) throws Store.StoreException {
-    calls.at(now);
+  public void load() throws Store.StoreException {
 
     machine.undecided().stream()
         .filter(id -> !machine.isComplete(id))
         .forEach(this::expectDecision);
     recorder.load(machine);
-    undelivered.load();
-    calls.load();
+  }
+
+  public void checkInvariants() {
+    machine.checkInvariants();
+    recorder.checkInvariants(machine);
+    for (SnapshotId id : machine.undecided()) {
+      check(
+          id.initiator().equals(context.name())
+              || machine.isComplete(id)
+              || givesUpAt.containsKey(id),
+          "every unfinished part has a deadline");
+    }
   }
 }

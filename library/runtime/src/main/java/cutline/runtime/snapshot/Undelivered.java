@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.Arrival;
@@ -58,7 +60,7 @@ public final class Undelivered<M> {
 
   private long lastPlace;
 
-  Undelivered(Context<?, M> context, Calls<?, M> calls, EventReporter<?, M> events) {
+  public Undelivered(Context<?, M> context, Calls<?, M> calls, EventReporter<?, M> events) {
     this.calls = calls;
     this.events = events;
     this.context = context;
@@ -291,6 +293,7 @@ public final class Undelivered<M> {
   }
 
   public void record(SnapshotId id, Recorder<?, M> recorder) {
+    check(loaded.isEmpty(), "stored messages are replayed before the first cut");
     for (Held<M> each : queues.values().stream().flatMap(Deque::stream).toList()) {
       Arrival<M> arrival = each.arrival();
       arrival.inFlight().add(id);
@@ -299,6 +302,21 @@ public final class Undelivered<M> {
       }
       save(each.place(), arrival);
       recorder.record(id, arrival);
+    }
+  }
+
+  public void checkInvariants() {
+    check(
+        queues.keySet().containsAll(blocked.keySet()), "a blocked channel has a message set aside");
+    for (Deque<Held<M>> queue : queues.values()) {
+      check(!queue.isEmpty(), "only channels with undelivered messages have queues");
+      long place = 0;
+      for (Held<M> held : queue) {
+        check(
+            place < held.place() && held.place() <= lastPlace,
+            "undelivered messages are stored in order of arrival");
+        place = held.place();
+      }
     }
   }
 }

@@ -39,6 +39,7 @@ final class NodeUnderTest {
   private @Nullable NodeAccess<State, Coins> access;
   final Endpoint endpoint;
   private final Map<String, Transport.Dialer> dials = new LinkedHashMap<>();
+  private int steps;
   long now;
 
   NodeUnderTest(NodeConfig config, FragileStore store) {
@@ -92,7 +93,11 @@ final class NodeUnderTest {
   }
 
   NodeUnderTest step() {
-    node.step(now);
+    node.step(now); // Filling a channel takes 65,536 steps, and each check reads the whole channel.
+    steps++;
+    if (steps < 1_000 || steps % 1_000 == 0) {
+      node.checkInvariants();
+    }
     return this;
   }
 

@@ -406,6 +406,7 @@ final class World {
         assertBeginning(host);
       }
       host.node().step(now, batch);
+      host.node().checkInvariants();
       if (host.epoch() != host.epoch) {
         assertBeginning(host);
       }

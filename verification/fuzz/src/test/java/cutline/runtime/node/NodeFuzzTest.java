@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that no input from a peer can crash a branch or damage its saved state. The fuzzer's input
- * is a sequence of frames, each preceded by its length in one or two bytes. If the length is 0, the
- * next byte makes the branch itself do something, such as send a payment.
+ * Checks that no input from a peer can crash a branch, break an invariant or damage its saved
+ * state. The fuzzer's input is a sequence of frames, each preceded by its length in one or two
+ * bytes. If the length is 0, the next byte makes the branch itself do something, such as send a
+ * payment.
  */
 class NodeFuzzTest {
 
@@ -67,12 +68,14 @@ class NodeFuzzTest {
         in.get(frame);
         attacked.receive(frame);
       }
+      attacked.node.checkInvariants();
     }
     assertThat(attacked.branch.capture().balance()).isBetween(0L, 3_000L);
     AttackedNode restarted = new AttackedNode(store);
     assertThat(restarted.branch.capture()).isEqualTo(attacked.branch.capture());
     restarted.receive(Frames.hello());
     restarted.receive(Frames.transfer(1));
+    restarted.node.checkInvariants();
   }
 
   private static int length(ByteBuffer in) {
