@@ -8,9 +8,8 @@ import static java.util.Objects.requireNonNull;
 
 import cutline.core.Link.Money;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,8 +41,8 @@ final class Branch implements Effects<Money> {
   private final Witness witness;
   private final VectorClock clock;
   private final Map<SnapshotId, Assembly<Integer, Money>> assemblies = new TreeMap<>();
-  private final Map<SnapshotId, Part> parts = new HashMap<>();
-  private final Set<SnapshotId> decided = new HashSet<>();
+  private final Map<SnapshotId, Part> parts = new TreeMap<>();
+  private final Set<SnapshotId> decided = new TreeSet<>();
   private final List<SnapshotId> delayedCuts = new ArrayList<>();
   private SnapshotMachine<Money> machine;
   private long incarnation = 1;
@@ -67,6 +66,32 @@ final class Branch implements Effects<Money> {
 
   Set<SnapshotId> assembling() {
     return assemblies.keySet();
+  }
+
+  /** See {@link Network#state}. */
+  List<Object> state() {
+    MachineState saved = machine.state();
+    List<Object> state =
+        new ArrayList<>(
+            List.of(
+                incarnation,
+                decided,
+                delayedCuts,
+                saved.lastNumber(),
+                saved.counts(),
+                saved.decisions()));
+    for (RecordingState each : saved.recordings()) {
+      state.add(
+          List.of(
+              each.id(),
+              each.recorded(),
+              each.failed(),
+              Arrays.toString(each.announced()),
+              Arrays.toString(each.arrived())));
+    }
+    parts.forEach((id, part) -> state.add(List.of(id, part.reported, part.channels, part.closed)));
+    assemblies.forEach((id, assembly) -> state.add(List.of(id, assembly.reports())));
+    return state;
   }
 
   void initiate() {
@@ -119,9 +144,7 @@ final class Branch implements Effects<Money> {
   }
 
   void take(Link link, Marker marker) {
-    witness.note(
-        "marker of %s after %d arrives at %s from %s"
-            .formatted(marker.id(), marker.messagesBefore(), name, topology.name(link.from)));
+    witness.note(marker + " arrives at " + name + " from " + topology.name(link.from));
     machine.markerArrived(link.from, marker);
   }
 

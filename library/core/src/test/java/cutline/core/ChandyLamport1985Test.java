@@ -110,27 +110,25 @@ class ChandyLamport1985Test {
     Scenario scenario = new Scenario(TWO, Limits.DEFAULT, List.of(1, 0), 4, 1, 0, 0, true);
     Set<String> places = new TreeSet<>();
 
-    int schedules =
-        EverySchedule.run(choices ->
-            new Network(
-                    "single token",
-                    scenario,
-                    choices,
-                    Network.Rebuild.NEVER,
-                    EnumSet.noneOf(PlantedBug.class))
-                .run()
-                .decided()
-                .values()
-                .forEach(snapshot -> {
-                  assertThat(snapshot.isComplete()).isTrue();
-                  snapshot.states().entrySet().stream()
-                      .filter(state -> state.getValue() == 1)
-                      .forEach(state -> places.add(state.getKey()));
-                  snapshot.channels().keySet().forEach(c -> places.add(c.toString()));
-                }));
+    EverySchedule.run(choices ->
+        new Network(
+                "single token",
+                scenario,
+                choices,
+                Network.Rebuild.NEVER,
+                EnumSet.noneOf(PlantedBug.class))
+            .run()
+            .decided()
+            .values()
+            .forEach(snapshot -> {
+              assertThat(snapshot.isComplete()).isTrue();
+              snapshot.states().entrySet().stream()
+                  .filter(state -> state.getValue() == 1)
+                  .forEach(state -> places.add(state.getKey()));
+              snapshot.channels().keySet().forEach(c -> places.add(c.toString()));
+            }));
 
     assertThat(places).containsExactly("p", "p→q", "q", "q→p");
-    assertThat(schedules).isGreaterThan(1_000);
   }
 
   /**

@@ -20,6 +20,16 @@ interface Choices {
 
   Step oneOf(Set<Step> steps);
 
+  /** Returns how much of its balance a process sends. */
+  default int amount(int balance) {
+    return balance == 1 ? 1 : 1 + below(balance);
+  }
+
+  /** Returns whether the run can end here, because other runs cover everything that follows. */
+  default boolean isExplored(Network network) {
+    return false;
+  }
+
   /**
    * Returns random choices that prefer some kinds of steps. The preferences are also random, so
    * channels fill up in some runs and stay nearly empty in others.

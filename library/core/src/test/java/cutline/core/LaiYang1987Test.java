@@ -122,20 +122,18 @@ class LaiYang1987Test {
     Scenario scenario = new Scenario(TWO, Limits.DEFAULT, List.of(1, 0), 4, 1, 0, 0, false);
     Set<Object> states = new HashSet<>();
 
-    int schedules =
-        EverySchedule.run(choices ->
-            new Network(
-                    "single token",
-                    scenario,
-                    choices,
-                    Network.Rebuild.NEVER,
-                    EnumSet.noneOf(PlantedBug.class))
-                .run()
-                .decided()
-                .values()
-                .forEach(s -> states.add(List.of(s.states(), s.channels().keySet()))));
+    EverySchedule.run(choices ->
+        new Network(
+                "single token",
+                scenario,
+                choices,
+                Network.Rebuild.NEVER,
+                EnumSet.noneOf(PlantedBug.class))
+            .run()
+            .decided()
+            .values()
+            .forEach(s -> states.add(List.of(s.states(), s.channels().keySet()))));
 
     assertThat(states).as("token at p, at q, or in flight in one of two directions").hasSize(4);
-    assertThat(schedules).isGreaterThan(1_000);
   }
 }

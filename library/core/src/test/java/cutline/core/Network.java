@@ -114,10 +114,27 @@ final class Network {
       if (rebuild == Rebuild.AFTER_EVERY_EVENT) {
         branches.forEach(Branch::rebuildMachine);
       }
+      if (bugs.isEmpty()) { // Planted bugs test the laws.
+        branches.forEach(branch -> branch.machine().checkInvariants());
+      }
+      if (choices.isExplored(this)) {
+        return this;
+      }
       possible = possible();
     }
     checkEnd();
     return this;
+  }
+
+  /** Describes everything that later events depend on, but not the order of earlier events. */
+  String state() {
+    List<Object> state = new ArrayList<>(List.of(snapshots, aborts, controlChannels));
+    links.values().forEach(link -> state.add(List.of(link.sent, link.inFlight, link.arrived)));
+    for (Branch branch : branches) {
+      state.add(branch.state());
+      branch.assembling().forEach(id -> state.add(witness.cuts(id)));
+    }
+    return state.toString();
   }
 
   List<String> trace() {
@@ -170,7 +187,7 @@ final class Network {
   private void send(Link link) {
     messages++;
     Branch sender = branches.get(link.from);
-    sender.send(link, sender.balance == 1 ? 1 : 1 + choices.below(sender.balance));
+    sender.send(link, choices.amount(sender.balance));
   }
 
   private void deliver(Link link) {

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import cutline.core.Link.Money;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,15 @@ final class Witness {
     });
     cuts.computeIfAbsent(id, _ -> new TreeMap<>())
         .put(process, new Cut(clock.copy(), sentTo, arrivedFrom));
+  }
+
+  /** Describes where each process has made its cut for a snapshot. */
+  List<String> cuts(SnapshotId id) {
+    List<String> all = new ArrayList<>();
+    cuts.getOrDefault(id, Map.of())
+        .forEach((process, cut) ->
+            all.add(process + Arrays.toString(cut.sentTo()) + Arrays.toString(cut.arrivedFrom())));
+    return all;
   }
 
   void require(boolean holds, Law law, String otherwise) {
