@@ -151,12 +151,12 @@
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
-        <artifactId>cutline-testing</artifactId>
+        <artifactId>cutline-prerequisites</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
-        <artifactId>cutline-servers</artifactId>
+        <artifactId>cutline-backup-servers</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -171,7 +171,7 @@
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
-        <artifactId>cutline-services-bank</artifactId>
+        <artifactId>cutline-backup-bank</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -186,7 +186,7 @@
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
-        <artifactId>cutline-bank</artifactId>
+        <artifactId>cutline-members</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

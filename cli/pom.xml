@@ -37,7 +37,7 @@
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-bank</artifactId>
+      <artifactId>cutline-members</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
@@ -249,7 +249,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.cutline</groupId>
-          <artifactId>cutline-testing</artifactId>
+          <artifactId>cutline-prerequisites</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-services-bank</artifactId>
+  <artifactId>cutline-backup-bank</artifactId>
 
   <name>Cutline: a bank of services</name>
   <description>A bank whose branches are services with their own databases</description>

@@ -51,7 +51,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.cutline</groupId>
-          <artifactId>cutline-testing</artifactId>
+          <artifactId>cutline-prerequisites</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -61,7 +61,7 @@
         </dependency>
         <dependency>
           <groupId>dev.cutline</groupId>
-          <artifactId>cutline-services-bank</artifactId>
+          <artifactId>cutline-backup-bank</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -71,7 +71,7 @@
         </dependency>
         <dependency>
           <groupId>dev.cutline</groupId>
-          <artifactId>cutline-servers</artifactId>
+          <artifactId>cutline-backup-servers</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -21,11 +21,11 @@
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-servers</artifactId>
+      <artifactId>cutline-backup-servers</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-services-bank</artifactId>
+      <artifactId>cutline-backup-bank</artifactId>
     </dependency>
   </dependencies>
 </project>

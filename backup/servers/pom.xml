@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-servers</artifactId>
+  <artifactId>cutline-backup-servers</artifactId>
 
   <name>Cutline: servers</name>
   <description>Temporary PostgreSQL and Kafka servers for tests and for the demo of services</description>

@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-bank</artifactId>
+      <artifactId>cutline-members</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
@@ -104,7 +104,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.cutline</groupId>
-          <artifactId>cutline-testing</artifactId>
+          <artifactId>cutline-prerequisites</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

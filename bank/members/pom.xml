@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-bank</artifactId>
+  <artifactId>cutline-members</artifactId>
 
   <name>Cutline: bank</name>
   <description>A distributed bank: domain, wire format, branches, controller and clients</description>

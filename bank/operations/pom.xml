@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-bank</artifactId>
+      <artifactId>cutline-members</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>

@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-bank</artifactId>
+      <artifactId>cutline-members</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>

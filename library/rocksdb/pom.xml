@@ -42,7 +42,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.cutline</groupId>
-          <artifactId>cutline-testing</artifactId>
+          <artifactId>cutline-prerequisites</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

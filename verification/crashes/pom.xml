@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-chaos</artifactId>
+  <artifactId>cutline-crashes</artifactId>
 
   <name>Cutline: chaos</name>
   <description>Kills the processes of a real bank; verification/chaos runs it</description>

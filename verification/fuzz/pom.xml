@@ -52,7 +52,7 @@
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-bank</artifactId>
+      <artifactId>cutline-members</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-testing</artifactId>
+  <artifactId>cutline-prerequisites</artifactId>
 
   <name>Cutline: testing</name>
   <description>Skips and lists the tests that need a missing program</description>

@@ -4,7 +4,7 @@
 
   <!-- No parent, so that Cutline's versions don't replace those of Kafka Connect's libraries. -->
   <groupId>dev.cutline</groupId>
-  <artifactId>cutline-test-connect</artifactId>
+  <artifactId>cutline-backup-servers-connect</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
 

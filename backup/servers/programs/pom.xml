@@ -9,7 +9,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-servers-programs</artifactId>
+  <artifactId>cutline-backup-servers-programs</artifactId>
 
   <name>Cutline: servers' programs</name>
   <description>PostgreSQL and Kafka for `cutline demo --services`, which downloads them when needed</description>

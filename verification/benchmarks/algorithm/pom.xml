@@ -9,7 +9,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-benchmarks</artifactId>
+  <artifactId>cutline-benchmarks-algorithm</artifactId>
 
   <name>Cutline: benchmarks</name>
   <description>JMH benchmarks of single components; `verification/bench` measures whole banks</description>

@@ -9,7 +9,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-bench</artifactId>
+  <artifactId>cutline-benchmarks-bank</artifactId>
 
   <name>Cutline: bench</name>
   <description>Benchmarks of whole banks, which verification/bench runs</description>

@@ -9,7 +9,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-peers-flink</artifactId>
+  <artifactId>cutline-benchmarks-flink</artifactId>
 
   <name>Cutline: Apache Flink comparison</name>
   <description>An Apache Flink job that `verification/bench peers` measures; not part of the product</description>
