@@ -12,7 +12,7 @@ cache_flags="-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOT
 # commands rebuild the cache in the background. Other commands must leave no process behind.
 cache_find() {
   case $cache in '' | *:*) return 1 ;; esac # A class path can't contain a colon.
-  case "${CUTLINE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+  case "${CUTLINE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
     *-Xshare* | *-XX:Shared* | *-XX:AOT*) return 1 ;; # The user has chosen a cache, or none.
   esac
   cache_file=$cache/commands.aot
@@ -34,7 +34,7 @@ cache_is_intact() {
 
 # Prints the checksums of what the cache is made from, and then those of the given files.
 cache_checksums() {
-  cksum "$JAVA_HOME/release" "${launch_jar%.jar}"*.jar "$@"
+  cksum <"$JAVA_HOME/release" && cksum "${launch_jar%.jar}"*.jar "$@"
 }
 
 # Enters a new directory, which is also the lock. It stays after a failure, so there is at most one
@@ -66,8 +66,10 @@ cache_java() {
 }
 
 cache_publish() {
-  [ -s "$1" ] && mv -f "$1" "$cache" &&
-    { printf '%s\n' "$sources" && cksum "$cache/picocli.jar" "$cache/$1"; } >"$cache/$1.sums"
+  cache_file=$cache/$1
+  [ -s "$1" ] && mv -f "$1" "$cache_file" &&
+    { printf '%s\n' "$sources" && cksum "$cache/picocli.jar" "$cache_file"; } >"$cache_file.sums" &&
+    cache_is_intact
 }
 
 # Prints this user's directory for the cache of these jars, unless another user could change it.

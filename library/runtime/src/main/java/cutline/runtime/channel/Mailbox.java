@@ -17,7 +17,7 @@ public final class Mailbox {
   /** The most tasks, and the most entries, that share one step and its commit. */
   public static final int BATCH = 2_048;
 
-  /** A step that is out of time ends after a multiple of this many tasks. */
+  /** Tasks yield to other work after a multiple of this many. */
   private static final int STRIDE = 256;
 
   private final Queue<Mail> mail = new LinkedBlockingQueue<>();
@@ -60,13 +60,13 @@ public final class Mailbox {
    * Passes on the events that are waiting now, until the step has run enough tasks. Other events
    * take little time.
    */
-  public void drain(BooleanSupplier isOutOfTime, Consumer<Mail> handler) {
+  public void drain(BooleanSupplier mustYield, Consumer<Mail> handler) {
     for (int left = mail.size(), tasks = 0; left > 0 && !closed; left--) {
       Mail item = mail.remove();
       handler.accept(item);
       if (item instanceof Mail.Task
           && ++tasks % STRIDE == 0
-          && (tasks == BATCH || isOutOfTime.getAsBoolean())) {
+          && (tasks == BATCH || mustYield.getAsBoolean())) {
         return;
       }
     }

@@ -1,5 +1,6 @@
 package cutline.runtime.node;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static cutline.runtime.node.PlayedPeer.coins;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -99,6 +100,10 @@ class BackPressureTest {
     receiver.batchEnd();
     b.step();
     assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(Mailbox.BATCH);
+AtomicInteger tasks = new AtomicInteger();
+for (int i = 0; i < Mailbox.BATCH; i++) { b.node.post(_ -> tasks.incrementAndGet()); }
+b.node.step(b.now, () -> tasks.get() > 1_000);
+assertThat(b.purse.capture().receivedFrom("A")).as("tasks leave time for entries").isEqualTo(2 * Mailbox.BATCH);
     stepThroughAll(b);
     assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(LIMIT);
   }

@@ -39,8 +39,9 @@ final class Child implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.removeIf(flag -> flag.startsWith("-XX:AOTCache=")); // It fits only Cutline's commands.
-    command.addAll(List.of("-cp", classPath, main));
+    // These flags are tuned for Cutline's commands.
+command.removeIf(flag -> flag.startsWith("-XX:AOTCache=") || flag.startsWith("-XX:Tier3"));
+command.addAll(List.of("-cp", classPath, main));
     Stream.of(arguments).map(String::valueOf).forEach(command::add);
     return new ProcessBuilder(command);
   }
