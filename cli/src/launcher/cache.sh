@@ -19,7 +19,10 @@ cache_find() {
   [ "$1" != branch ] || cache_file=$cache/branch.aot
   ! cache_is_intact 2>/dev/null || return 0
   case $1 in
-    branch | controller | client | demo) (! cache_lock || { cache_train "nice -n 19" & }) </dev/null >/dev/null 2>&1 ;;
+    branch | controller | client | demo) (
+      exec </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- # Hold nobody's pipe or lock.
+      if cache_lock; then cache_train "nice -n 19" & fi
+    ) ;;
   esac
   return 1
 }
@@ -32,9 +35,10 @@ cache_is_intact() {
   [ -f "$cache_file" ] && [ "$(cache_checksums "$cache/picocli.jar" "$cache_file")" = "$(cat "$cache_file.sums")" ]
 }
 
-# Prints the checksums of what the cache is made from, and then those of the given files.
+# Prints the checksums of what the cache is made from, and then those of the given files. The
+# dependencies are too large for that, so their names and sizes must do.
 cache_checksums() {
-  cksum <"$JAVA_HOME/release" && cksum "${launch_jar%.jar}"*.jar "$@"
+  cksum <"$JAVA_HOME/release" && wc -c "${launch_jar%/*}"/*.jar | sed '$d' && cksum "${launch_jar%.jar}"*.jar "$@"
 }
 
 # Enters a new directory, which is also the lock. It stays after a failure, so there is at most one
@@ -47,6 +51,7 @@ cache_lock() {
 # cache_train PREFIX: builds the cache, after cache_lock. Runs each JVM with the prefix.
 cache_train() (
   trap '' HUP
+  trap 'rm -rf "${attempt:?}"/*' EXIT
   prefix=$1
   for old in "$cache"/attempt-*; do [ "$old" = "$attempt" ] || rm -rf "$old"; done
   exec >"$cache/training.log" 2>&1
@@ -81,6 +86,7 @@ cache_of_user() (
   directory=$base/cutline${launch_jar%/*}
   { [ -d "$directory" ] || mkdir -p "$directory"; } && cd -P "$directory" && [ -O . ] || exit
   set -- /
+  for file in ./*; do [ ! -e "$file" ] || set -- "$@" "$file"; done
   directory=$PWD
   while [ -n "$directory" ]; do
     set -- "$@" "$directory"

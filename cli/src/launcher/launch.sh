@@ -35,7 +35,7 @@ launch_java() {
   if cache_find "${2:-}"; then
     launch_path=$cache/picocli.jar:$launch_path
     # If the JVM can't use the cache, such as with a debugger, it must not print warnings about that.
-    launch_opts="$cache_flags -Xlog:disable -Xlog:all=warning:stderr -Xlog:aot*=off,cds*=off:stderr $launch_opts"
+    launch_opts="$cache_flags -Xlog:all=off:stdout -Xlog:all=warning:stderr -Xlog:aot*=off,cds*=off:stderr $launch_opts"
     set -- -XX:AOTCache="$cache_file" "$@"
   fi
   set -f # The options are split at blanks, but not expanded as patterns.

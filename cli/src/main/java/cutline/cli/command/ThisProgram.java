@@ -27,6 +27,7 @@ public final class ThisProgram {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.add("-XX:+ExitOnOutOfMemoryError");
+    command.add("-XX:+VerifySharedSpaces"); // No launcher checks the start-up cache this time.
     command.addAll(List.of("-cp", System.getProperty("java.class.path", ""), MAIN));
     command.addAll(List.of(arguments));
     return command;
