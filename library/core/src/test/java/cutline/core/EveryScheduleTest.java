@@ -63,11 +63,11 @@ class EveryScheduleTest {
   @Tag("long")
   @ParameterizedTest
   @CsvSource({
-    "AB, FIFO, 2, 2, 0, 0, 905",
-    "AB, FIFO, 1, 2, 0, 1, 906",
-    "AB, NON_FIFO, 1, 2, 1, 0, 907",
-    "ABC, FIFO, 2, 1, 0, 0, 908",
-    "ABC, FIFO, 0, 2, 0, 0, 909"
+    "AB, FIFO, 2, 2, 0, 0, 10292",
+    "AB, FIFO, 1, 2, 0, 1, 9328",
+    "AB, NON_FIFO, 1, 2, 1, 0, 26986",
+    "ABC, FIFO, 2, 1, 0, 0, 70212",
+    "ABC, FIFO, 0, 2, 0, 0, 26733"
   })
   void everyLawHoldsInLargerSystems(
       String names,
