@@ -9,7 +9,6 @@ import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogException;
 import cutline.trace.EventLogReader;
-import cutline.trace.export.MermaidDiagram;
 import cutline.trace.export.ShiVizLog;
 import cutline.trace.export.SvgDiagram;
 import java.io.IOException;
@@ -31,7 +30,6 @@ public final class ExportCommand implements Callable<Integer> {
     svg,
     json,
     shiviz,
-    mermaid,
     site
   }
 
@@ -40,11 +38,10 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Option(
       names = "--format",
-      paramLabel = "svg|json|shiviz|mermaid|site",
+      paramLabel = "svg|json|shiviz|site",
       required = true,
       description = {
         "svg: a space-time diagram. json: the log as one document. shiviz: a log for ShiViz.",
-        "mermaid: a sequence diagram of the events around a cut.",
         "site: the web page with all lessons, as files that need no server."
       })
   private Format format = Format.svg;
@@ -88,7 +85,6 @@ public final class ExportCommand implements Callable<Integer> {
           case svg -> SvgDiagram.of(log, snapshot);
           case json -> EventJson.document(log);
           case shiviz -> ShiVizLog.of(log);
-          case mermaid -> MermaidDiagram.of(log, snapshot);
           case site -> throw new IllegalStateException("a site is not a single text");
         };
     if (output == null) {

@@ -76,8 +76,7 @@ class ExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"log.svg", "log.json", "log.shiviz", "log.mermaid", "log.ndjson", "log.txt"})
+  @ValueSource(strings = {"log.svg", "log.json", "log.shiviz", "log.ndjson", "log.txt"})
   void exportsMatchTheGoldenFiles(String name) throws IOException {
     EventLog log = log();
     compare(
@@ -86,7 +85,6 @@ class ExportTest {
           case "log.svg" -> SvgDiagram.of(log, null);
           case "log.json" -> EventJson.document(log);
           case "log.shiviz" -> ShiVizLog.of(log);
-          case "log.mermaid" -> MermaidDiagram.of(log, null);
           case "log.ndjson" -> EventJson.lines(log);
           default ->
               log.events().stream()
@@ -168,9 +166,6 @@ class ExportTest {
     String svg = SvgDiagram.of(log, "late");
     assertThat(svg).contains("cut late").contains("class=\"forward\"");
     assertThat(parsed(svg).getElementsByTagName("circle").getLength()).isLessThan(2_100);
-    assertThat(MermaidDiagram.of(log, "late"))
-        .contains("in flight in late")
-        .hasLineCount(MermaidDiagram.of(log, null).lines().toList().size());
     assertThat(log.mentions("late")).isTrue();
     assertThat(log.mentions("later")).isFalse();
   }
