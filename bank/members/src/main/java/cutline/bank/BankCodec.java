@@ -9,6 +9,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
+/** Converts transfers and balances to and from Protocol Buffers, and rejects impossible amounts. */
 public final class BankCodec implements MessageCodec<BranchState, Transfer> {
 
   private static final VarHandle LONGS =

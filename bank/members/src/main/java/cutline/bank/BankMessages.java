@@ -144,6 +144,7 @@ final class BankMessages {
     for (PeerStatus peer : now.peers()) {
       Peer.Builder reported =
           Peer.newBuilder()
+              .setName(peer.name())
               .setConnected(peer.isConnected())
               .setWasConnected(peer.wasConnected())
               .setMessagesSent(peer.messagesSent())

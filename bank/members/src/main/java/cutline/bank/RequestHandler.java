@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+/** Answers the requests of controllers and other clients, between two of the branch's messages. */
 final class RequestHandler implements Permissions.Requests {
 
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
+/** Asks a branch to initiate a snapshot, and waits for the result. */
 final class SnapshotTaker {
 
   private static final Request INQUIRY =

@@ -114,7 +114,7 @@ class BranchServerTest {
                 .setBank(bank.id())
                 .setTotal(4_001)
                 .setBalance(2_001)
-                .addPeers(Peer.getDefaultInstance())
+                .addPeers(Peer.newBuilder().setName("B"))
                 .build());
     assertThat(asker.ask(init()).getStatus()).isEqualTo(ready);
     assertThat(connect().ask(init()).getStatus()).isEqualTo(ready);

@@ -9,6 +9,7 @@ import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.quic.QuicStreamFrame;
 import org.jspecify.annotations.Nullable;
 
+/** Splits the bytes from one QUIC stream into frames, and passes them to the connection. */
 final class FrameStream extends ChannelInboundHandlerAdapter {
 
   private final QuicConnection connection;

@@ -8,6 +8,7 @@ import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
 import java.util.function.Consumer;
 
+/** Splits the bytes from a TCP connection into frames. */
 final class FrameDecoder extends ByteToMessageDecoder {
 
   private final Consumer<byte[]> frames;

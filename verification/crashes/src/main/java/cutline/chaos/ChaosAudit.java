@@ -5,7 +5,6 @@ import cutline.bank.wire.OpenSnapshot;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Status;
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,7 +28,7 @@ record ChaosAudit(
     List<String> open) {
 
   static ChaosAudit of(List<String> names, Map<String, Status> statuses) {
-    List<String> sorted = names.stream().sorted().toList();
+
     long transfers = 0;
     long lost = 0;
     long duplicated = 0;
@@ -38,7 +37,7 @@ record ChaosAudit(
     Map<String, Map<String, LedgerEntry>> ledgers = new TreeMap<>();
     for (Map.Entry<String, Status> said : statuses.entrySet()) {
       if (said.getValue().getPeersList().stream().allMatch(Peer::hasLedger)) {
-        ledgers.put(said.getKey(), ledger(sorted, said.getKey(), said.getValue()));
+        ledgers.put(said.getKey(), ledger(said.getValue()));
       }
       total = total.add(BigInteger.valueOf(said.getValue().getBalance()));
       said.getValue().getOpenList().stream().map(OpenSnapshot::getSnapshot).forEach(open::add);
@@ -55,22 +54,15 @@ record ChaosAudit(
         }
       }
     }
-    List<String> silent = sorted.stream().filter(name -> !ledgers.containsKey(name)).toList();
+    List<String> silent =
+        names.stream().sorted().filter(name -> !ledgers.containsKey(name)).toList();
     return new ChaosAudit(transfers, lost, duplicated, total, silent, List.copyOf(open));
   }
 
-  /**
-   * Returns the ledger entries of the branch {@code self}. Each key is the name of the branch at
-   * the other end of the channel. A status lists these branches in alphabetical order, but without
-   * their names.
-   */
-  private static Map<String, LedgerEntry> ledger(List<String> sorted, String self, Status status) {
-    List<String> others = new ArrayList<>(sorted);
-    others.remove(self);
+  /** Returns a branch's ledger entries, by the name of the branch at the other end. */
+  private static Map<String, LedgerEntry> ledger(Status status) {
     Map<String, LedgerEntry> entries = new TreeMap<>();
-    for (int index = 0; index < others.size(); index++) {
-      entries.put(others.get(index), status.getPeers(index).getLedger());
-    }
+    status.getPeersList().forEach(peer -> entries.put(peer.getName(), peer.getLedger()));
     return entries;
   }
 }

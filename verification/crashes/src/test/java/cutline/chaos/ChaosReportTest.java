@@ -51,7 +51,7 @@ class ChaosReportTest {
         Status.newBuilder()
             .setName(name)
             .setBalance(balance)
-            .addPeers(Peer.newBuilder().setLedger(entry))
+            .addPeers(Peer.newBuilder().setName(name.equals("A") ? "B" : "A").setLedger(entry))
             .build());
   }
 

@@ -11,7 +11,7 @@ final class MemberList {
 
   /**
    * Maximum total length of all names and hosts, in bytes. The limit ensures that a list of members
-   * fits into one message.
+   * fits into one message. Names count twice, because a status lists both members and peers.
    */
   private static final int MAX_TOGETHER = 48 * 1024;
 
@@ -43,11 +43,11 @@ final class MemberList {
     }
     int together = 0;
     for (Member member : members) {
-      together += (member.name() + member.host()).getBytes(StandardCharsets.UTF_8).length;
+      together += (member.name().repeat(2) + member.host()).getBytes(StandardCharsets.UTF_8).length;
     }
     if (together > MAX_TOGETHER) {
       throw new ConfigurationException(
-          file + ": all names and hosts together are longer than 48 KiB");
+          file + ": all names and hosts together are longer than 48 KiB (names count twice)");
     }
     return members;
   }

@@ -1,5 +1,6 @@
 package cutline.bank.domain;
 
+/** The state that a snapshot records for a branch: its balance, in dollars. */
 public record BranchState(long balance) {
 
   public BranchState {

@@ -3,6 +3,7 @@ package cutline.bank.domain;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
+/** Decides when a branch makes its automatic transfers. */
 public sealed interface Rhythm {
 
   /** Returns the mean time between two turns. In each turn, the branch may make a transfer. */

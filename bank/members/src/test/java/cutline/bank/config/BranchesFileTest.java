@@ -120,7 +120,7 @@ class BranchesFileTest {
         wrong(branches(257, "h"), " found 257 members, but the maximum is 256"),
         wrong(
             branches(256, "h".repeat(200)),
-            " all names and hosts together are longer than 48 KiB"));
+            " all names and hosts together are longer than 48 KiB (names count twice)"));
   }
 
   private static Arguments wrong(String text, String message) {

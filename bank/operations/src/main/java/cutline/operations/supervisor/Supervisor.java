@@ -124,19 +124,10 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
   private List<Peer> channelsTo(String branch) throws InterruptedException {
     try (BankConnection connection = local.connectPresent(ANSWER_TIMEOUT)) {
       return connection.statuses(ANSWER_TIMEOUT, true).values().stream()
-          .filter(status -> !status.getName().equals(branch))
-          .map(status -> peer(status, branch))
+          .flatMap(status -> status.getPeersList().stream())
+          .filter(peer -> peer.getName().equals(branch))
           .toList();
     }
-  }
-
-  private Peer peer(Status status, String other) {
-    return status.getPeers(
-        bank.names().stream()
-            .filter(name -> !name.equals(status.getName()))
-            .sorted()
-            .toList()
-            .indexOf(other));
   }
 
   /**
@@ -158,9 +149,9 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
 
   private List<String> disconnected(Status status) {
     Set<String> absent = local.absent().keySet();
-    return bank.names().stream()
-        .filter(name -> !name.equals(status.getName()) && !absent.contains(name))
-        .filter(name -> !peer(status, name).getConnected())
+    return status.getPeersList().stream()
+        .filter(peer -> !peer.getConnected() && !absent.contains(peer.getName()))
+        .map(Peer::getName)
         .toList();
   }
 

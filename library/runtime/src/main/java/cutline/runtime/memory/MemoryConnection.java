@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/** One end of a connection between two processes in the same JVM. */
 final class MemoryConnection implements Connection {
 
   private static final System.Logger LOG = System.getLogger(MemoryConnection.class.getName());
