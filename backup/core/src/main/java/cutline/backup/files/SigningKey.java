@@ -6,14 +6,16 @@ import static java.util.Objects.requireNonNullElse;
 import cutline.backup.model.BackupException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 import javax.crypto.Mac;
@@ -55,14 +57,21 @@ public record SigningKey(Path file) {
     Path draft = Files.createTempFile(directory, "key", ""); // Only this user can read it.
     try {
       Files.write(draft, new SecureRandom().generateSeed(SIZE), StandardOpenOption.SYNC);
-      Files.move(draft, file);
-    } catch (FileAlreadyExistsException e) { // Another backup has just created it.
+      try {
+        Files.createLink(file, draft);
+      } catch (FileSystemException e) {
+        // Some file systems have no links. A move also fails if the file exists, but not
+        // atomically.
+        Files.move(draft, file);
+      }
+    } catch (FileAlreadyExistsException e) { // Another program has just created it.
+    } finally {
       Files.delete(draft);
     }
   }
 
   /** Adds the field {@code hmac} to the end of a JSON object. */
-  String sign(String object) throws BackupException {
+  public String sign(String object) throws BackupException {
     String open = object.substring(0, object.length() - 1);
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
@@ -83,11 +92,15 @@ public record SigningKey(Path file) {
             sign(object.substring(0, field) + "}").getBytes(UTF_8), object.getBytes(UTF_8));
   }
 
+  /**
+   * Unlike the bank, backups let a group read the key, because Kubernetes mounts secrets that way.
+   */
   private byte[] read() throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
     if (view != null
-        && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
-      throw new IOException("all users can read it; run `chmod 600` on it");
+        && !Collections.disjoint(
+            view.readAttributes().permissions(), PosixFilePermissions.fromString("----w-rw-"))) {
+      throw new IOException("other users have access to it; run `chmod 600` on it");
     }
     byte[] key = Files.readAllBytes(file);
     if (key.length < SIZE) {
