@@ -108,6 +108,10 @@
     <test.repeat>1</test.repeat>
     <test.groups />
     <test.excludedGroups>long,endurance</test.excludedGroups>
+    <!-- These limits end a test that hangs, so they leave room for a very busy machine. JUnit interrupts the test. If the test
+         ignores that, Surefire ends the module's tests after the second limit (0 for never). -->
+    <test.timeout>15m</test.timeout>
+    <test.moduleTimeoutSeconds>7200</test.moduleTimeoutSeconds>
     <!-- Most tests end before the full JIT compiler would pay off. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- Set by verification/coverage. -->
@@ -489,7 +493,11 @@
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
+            <forkedProcessTimeoutInSeconds>${test.moduleTimeoutSeconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
               <cutline.repeat>${test.repeat}</cutline.repeat>
               <cutline.skipped>${maven.multiModuleProjectDirectory}/target/skipped-tests.tsv</cutline.skipped>
             </systemPropertyVariables>
@@ -700,6 +708,8 @@
       <id>long</id>
       <properties>
         <test.groups>long,repeated</test.groups>
+        <test.timeout>1h</test.timeout>
+        <test.moduleTimeoutSeconds>21600</test.moduleTimeoutSeconds>
         <test.repeat>5</test.repeat>
         <test.excludedGroups>endurance</test.excludedGroups>
         <test.compiler />
@@ -710,6 +720,8 @@
       <id>endurance</id>
       <properties>
         <test.groups>endurance,repeated</test.groups>
+        <test.timeout>6h</test.timeout>
+        <test.moduleTimeoutSeconds>43200</test.moduleTimeoutSeconds>
         <test.repeat>50</test.repeat>
         <test.excludedGroups />
         <test.compiler />
@@ -739,7 +751,7 @@
       </build>
     </profile>
     <profile>
-      <!-- See "A release" in CONTRIBUTING.md. -->
+      <!-- See docs/internals/releasing.md. -->
       <id>release</id>
       <properties>
         <maven.deploy.skip>${module.internal}</maven.deploy.skip>
@@ -882,6 +894,9 @@
       <id>fuzz</id>
       <properties>
         <test.groups>jazzer</test.groups>
+        <!-- The fuzzer ends its tests after fuzz.duration. -->
+        <test.timeout>7d</test.timeout>
+        <test.moduleTimeoutSeconds>0</test.moduleTimeoutSeconds>
         <test.excludedGroups />
         <test.compiler />
       </properties>

@@ -68,13 +68,16 @@ class FullDiskTest {
                 "--every",
                 "2ms",
                 "--delay",
-                "20ms",
+                "200ms",
                 "--interval",
                 "100ms",
                 "--count",
                 "5"));
     assertThat(controller.exitCode()).as("%s", controller.out()).isZero();
     assertThat(controller.out()).filteredOn(line -> line.endsWith("4,000  ✓ exact")).hasSize(5);
+    assertThat(controller.out())
+        .as("money in flight")
+        .anyMatch(line -> line.matches(".* from . to .*"));
   }
 
   @Test
@@ -82,7 +85,10 @@ class FullDiskTest {
     assumeTrue(Files.exists(Path.of("/dev/full")), "no /dev/full");
     startB();
     Program a;
+    int attempts = 0;
     do {
+      attempts++;
+      assertThat(attempts).as("attempts to fail a write").isLessThanOrEqualTo(20);
       a = start(Program.command(FillingDisk.class, branchA("data/A")));
       a.port();
       takeExactSnapshots();

@@ -32,11 +32,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Measures the backups for {@code verification/benchmarks/report}, and appends the figures to the
  * file that the property {@code cutline.figures} names.
  */
+@Timeout(value = 2, unit = TimeUnit.HOURS)
 class BackupBenchmark {
 
   private static final Duration CELL_TIME = Duration.ofSeconds(5);

@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Measures keyed state with 100,000 entries per process; see docs/benchmarks.md. */
+@Timeout(value = 2, unit = TimeUnit.HOURS)
 class KeyedStateBenchmark {
 
   private static final int ENTRIES = 100_000;
