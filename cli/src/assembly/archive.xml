@@ -56,10 +56,8 @@
       <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory />
       <includes>
-        <include>*.md</include>
         <include>branches.txt</include>
         <include>config.json</include>
-        <include>docs/**</include>
         <include>examples/nightly/**</include>
         <include>teaching/assignment/**</include>
         <include>teaching/lessons/**</include>
