@@ -70,11 +70,12 @@ final class RoundRun implements AutoCloseable {
               .replace("{port}", Integer.toString(port.number()))
               .replace("{interval}", Integer.toString(Math.max(minInterval, network.interval))));
     }
-    long start = System.nanoTime();
+    long waited = 0;
+    long last = System.nanoTime();
     for (Map.Entry<String, BranchPort> branch : ports.entrySet()) {
       while (connections.computeIfAbsent(branch.getKey(), _ -> branch.getValue().connect())
           == null) {
-        if (isFalseStart() || isTimeUp(start)) {
+        if (isFalseStart() || waited > settings.timeout().toNanos()) {
           Map<String, Long> unreachable = Map.of(branch.getKey(), 0L);
           return judge(
               new Traffic(
@@ -89,6 +90,10 @@ final class RoundRun implements AutoCloseable {
                   false));
         }
         Thread.sleep(START_INTERVAL);
+        // As in the proxy, a stall of the machine doesn't count against the bank.
+        long now = System.nanoTime();
+        waited += Math.min(now - last, CHECK_INTERVAL.toNanos());
+        last = now;
       }
     }
     proxy = new Proxy(network, connections, settings.takesInterval(), isCareful);
@@ -135,10 +140,6 @@ final class RoundRun implements AutoCloseable {
     ProcessBuilder process =
         sandbox == null ? StudentProgram.shell(command) : sandbox.program(command, file);
     programs.add(new StudentProgram(name, process, () -> proxy == null ? 0 : proxy.now()));
-  }
-
-  private boolean isTimeUp(long start) {
-    return Duration.ofNanos(System.nanoTime() - start).compareTo(settings.timeout()) > 0;
   }
 
   private RoundResult judge(Traffic traffic) {

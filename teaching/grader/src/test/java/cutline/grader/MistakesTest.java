@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -159,7 +160,8 @@ class MistakesTest {
     return DynamicTest.dynamicTest(
         words[0] + " " + words[1],
         () -> {
-          Grade grade = results.get().grade();
+          // JUnit's default timeout doesn't apply to dynamic tests.
+          Grade grade = results.get(1, TimeUnit.HOURS).grade();
           String report = String.join("\n", new Report(grade).lines());
           StringBuilder outcomes = new StringBuilder("------");
           grade

@@ -25,6 +25,13 @@ final class Audit {
   final Channels channels;
   final List<Fault> faults = new ArrayList<>();
   final Set<Part> rightParts = new HashSet<>();
+
+  /**
+   * Whether a part recorded all of its money in flight, even if it listed the channels in a wrong
+   * order.
+   */
+  boolean hasRecordedMoney;
+
   private final Map<Part, Explanation> explanations = new HashMap<>();
 
   Audit(Snapshots snapshots, boolean orderedChannels) {
@@ -105,6 +112,9 @@ final class Audit {
       Part part = parts.get(index);
       if (part.difference() == 0) {
         channels.check(part).ifPresentOrElse(faults::add, () -> rightParts.add(part));
+        hasRecordedMoney |=
+            part.inFlight().findAny().isPresent()
+                && (rightParts.contains(part) || part.balance == rightBalance(part));
       } else if (isOffForGood(parts.subList(index, parts.size()))) {
         faults.add(loss(part));
         return;

@@ -175,8 +175,7 @@ public final class Results {
     if (property != Property.OUTPUT) {
       boolean isHidden =
           switch (property) {
-            case CHANNELS ->
-                result.audit.rightParts.stream().flatMap(Part::inFlight).findAny().isEmpty();
+            case CHANNELS -> !result.audit.hasRecordedMoney;
             case FRAMING ->
                 result.shows(Mistake.MONEY_LOST) || result.shows(Mistake.MARKER_REPEATED);
             case CONSERVATION ->

@@ -73,6 +73,19 @@ class ResultsTest {
   }
 
   @Test
+  void channelsInAWrongOrderStillCountAsRecorded() {
+    Script bank = new Script("A", "B", "C");
+    bank.orderedChannels = true;
+    bank.snapshot(1, bank.pay("B", "A", 40))
+        .returned("A", 1, 1_000, 0, 40)
+        .returned("B", 1, 960, 0, 0)
+        .returned("C", 1, 1_000, 0, 0);
+    results.add(bank.result(Round.LATE));
+
+    assertThat(summary()).startsWith("3 of 10 points").endsWith("money in the wrong channel");
+  }
+
+  @Test
   void aTimeoutDoesNotExcuseAMiscount() {
     Script bank = recording(0);
     bank.programs.add(new Program("A", null, "", List.of("accept: timed out")));
