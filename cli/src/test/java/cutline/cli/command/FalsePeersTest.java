@@ -13,6 +13,8 @@ import cutline.runtime.Network;
 import cutline.runtime.Transport;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -20,10 +22,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +45,10 @@ class FalsePeersTest {
 
   /** The first bytes of a TLS 1.3 handshake. After sending them, the client disconnects. */
   private static final byte[] CUT_OFF = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc, 3, 3};
+
+  /** The header of a QUIC Initial packet (RFC 9000, section 17.2.2), without its content. */
+  private static final byte[] CUT_OFF_QUIC =
+      HexFormat.of().parseHex("c0000000010801020304050607080000449e");
 
   @TempDir private Path directory;
 
@@ -118,6 +127,7 @@ class FalsePeersTest {
       programs.add(bank);
       await().atMost(SocketBank.TIMEOUT).until(() -> bank.out().size() >= SNAPSHOTS_BEFORE);
       int before = bank.out().size();
+      int linesBefore = programs.get(1).err().size();
 
       InetSocketAddress b =
           new InetSocketAddress(InetAddress.getLoopbackAddress(), programs.get(1).port());
@@ -126,7 +136,7 @@ class FalsePeersTest {
       }
       networks.add(protocol.open());
       for (int i = 0; i < COUNT; i++) {
-        places.acquire();
+        awaitPlaces(1);
         int kind = i % (networks.size() + 1);
         if (kind < networks.size()) {
           networks.get(kind).transport(Map.of("B", b)).dial("B", new FalseA());
@@ -134,7 +144,7 @@ class FalsePeersTest {
           cutOff(protocol, b);
         }
       }
-      places.acquire(AT_ONCE);
+      awaitPlaces(AT_ONCE);
 
       await().atMost(SocketBank.TIMEOUT).until(() -> bank.out().size() > before + 3);
       assertThat(answered).hasValue(0);
@@ -143,13 +153,21 @@ class FalsePeersTest {
           .allMatch(line -> line.contains("\"status\":\"COMPLETE\""))
           .allMatch(line -> line.contains("\"consistent\":true"))
           .anyMatch(line -> !line.contains("\"inFlightTotal\":0,"));
-      // Each false peer may cause at most one line in the log.
-      assertThat(programs.get(1).err().size()).isLessThanOrEqualTo(COUNT);
+      // Each false peer may cause at most one line in the log. So does each of B's snapshots.
+      assertThat(programs.get(1).err().stream().skip(linesBefore))
+          .filteredOn(line -> !line.contains("asked to take a snapshot"))
+          .hasSizeLessThanOrEqualTo(COUNT);
 
     } finally {
       networks.forEach(Network::close);
       programs.forEach(Program::close);
     }
+  }
+
+  private void awaitPlaces(int count) throws InterruptedException {
+    assertThat(places.tryAcquire(count, SocketBank.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+        .as("false peers are disconnected")
+        .isTrue();
   }
 
   private Program start(Protocol protocol, String name, String... arguments) throws Exception {
@@ -162,6 +180,12 @@ class FalsePeersTest {
     if (protocol == Protocol.TCP) {
       try (Socket socket = new Socket(server.getAddress(), server.getPort())) {
         socket.getOutputStream().write(CUT_OFF);
+      }
+    } else {
+      // Servers ignore first packets of less than 1,200 bytes.
+      byte[] packet = Arrays.copyOf(CUT_OFF_QUIC, 1_200);
+      try (DatagramSocket socket = new DatagramSocket()) {
+        socket.send(new DatagramPacket(packet, packet.length, server));
       }
     }
     places.release();
