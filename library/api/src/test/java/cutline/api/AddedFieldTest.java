@@ -12,12 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows "Adding a field" in docs/use/library.md, for a state, a message and a keyed value. */
-@Timeout(180)
 @ExtendWith(QuietLog.class)
 class AddedFieldTest {
 

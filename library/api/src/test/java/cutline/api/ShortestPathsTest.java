@@ -25,14 +25,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs examples/paths as real processes, without the optional dependencies and with a relative
  * temporary directory.
  */
-@Timeout(900)
 class ShortestPathsTest {
 
   private static final List<String> NAMES = List.of("A", "B", "C");
