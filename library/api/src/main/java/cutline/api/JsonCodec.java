@@ -12,14 +12,20 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
@@ -33,13 +39,19 @@ final class JsonCodec<S, M> implements Codec<S, M> {
   private final Class<M> message;
   private final JsonMapper mapper;
 
+  // The mapper would look up a type and its serializer or deserializer again for every value.
+  private final Map<Class<?>, ObjectReader> readers = new ConcurrentHashMap<>();
+  private final Map<Class<?>, ObjectWriter> writers = new ConcurrentHashMap<>();
+
   JsonCodec(Class<S> state, Class<M> message) {
     requireConcrete(state);
     requireConcrete(message);
     this.state = state;
     this.message = message;
     this.mapper =
-        JsonMapper.builder()
+        // By default, all threads contend for one pool of buffers.
+        JsonMapper.builder(
+                JsonFactory.builder().recyclerPool(JsonRecyclerPools.threadLocalPool()).build())
             // Values saved by an older version of the application may lack new fields.
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             // Ignoring a field that was renamed or removed would silently lose its content.
@@ -58,7 +70,7 @@ final class JsonCodec<S, M> implements Codec<S, M> {
 
   @Override
   public byte[] encodeMessage(M value) {
-    return mapper.writeValueAsBytes(value);
+    return write(value);
   }
 
   @Override
@@ -68,7 +80,7 @@ final class JsonCodec<S, M> implements Codec<S, M> {
 
   @Override
   public byte[] encodeState(S value) {
-    return mapper.writeValueAsBytes(value);
+    return write(value);
   }
 
   @Override
@@ -78,7 +90,7 @@ final class JsonCodec<S, M> implements Codec<S, M> {
 
   @Override
   public <V> byte[] encodeValue(V value, Class<V> type) {
-    return mapper.writeValueAsBytes(value);
+    return write(value);
   }
 
   @Override
@@ -143,9 +155,14 @@ final class JsonCodec<S, M> implements Codec<S, M> {
     }
   }
 
+  private byte[] write(@Nullable Object value) {
+    Class<?> type = value == null ? Object.class : value.getClass();
+    return writers.computeIfAbsent(type, mapper::writerFor).writeValueAsBytes(value);
+  }
+
   private <T> T read(byte[] bytes, Class<T> type) throws IOException {
     try {
-      T value = mapper.readValue(bytes, type);
+      T value = readers.computeIfAbsent(type, mapper::readerFor).readValue(bytes);
       if (value == null) {
         throw new IOException("null instead of a " + type.getSimpleName());
       }

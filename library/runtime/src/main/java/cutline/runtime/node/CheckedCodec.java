@@ -120,7 +120,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
           return encoded;
         }
         T copy = decode(decoder, encoded);
-        if (!hasSameEncoding(value, encoded, copy) || !hasSameContent(value, encoded, copy)) {
+        if (!isFaithful(value, encoded, copy)) {
           throw new MalformedException("it comes back as " + copy + ", which is different");
         }
         tried = value;
@@ -135,6 +135,12 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
                     e instanceof MalformedException ? e.getMessage() : e),
             e);
       }
+    }
+
+    /** An exact copy of an immutable value has lost nothing, so it needn't be encoded again. */
+    private boolean isFaithful(T value, byte[] encoded, T copy) throws MalformedException {
+      return (Immutable.is(value) && Immutable.isSame(value, copy))
+          || (hasSameEncoding(value, encoded, copy) && hasSameContent(value, encoded, copy));
     }
 
     /** Ignores a difference that even two copies show, because it says nothing about the codec. */

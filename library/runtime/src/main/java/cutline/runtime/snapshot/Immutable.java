@@ -59,18 +59,15 @@ public final class Immutable {
   public static boolean is(@Nullable Object value) {
     return switch (value) {
       case null -> true;
-      case Record record ->
-          FIELDS.get(record.getClass()).stream()
-              .allMatch(field -> field.trySetAccessible() && is(read(field, record)));
+      case Object scalar when SCALARS.contains(scalar.getClass()) -> true;
+      case Record record -> hasImmutableFields(record);
       case Collection<?> all ->
           FROZEN.contains(all.getClass()) && all.stream().allMatch(Immutable::is);
       case Map<?, ?> map ->
           FROZEN.contains(map.getClass())
               && map.entrySet().stream().allMatch(each -> is(each.getKey()) && is(each.getValue()));
       case Enum<?> unused -> true;
-      default ->
-          SCALARS.contains(value.getClass())
-              || value.getClass().getPackageName().equals("java.time");
+      default -> value.getClass().getPackageName().equals("java.time");
     };
   }
 
@@ -86,6 +83,9 @@ public final class Immutable {
     if (immutable == null || value == null || !immutable.getClass().equals(value.getClass())) {
       return false;
     }
+    if (immutable instanceof Record) {
+      return haveSameFields(immutable, value);
+    }
     if (immutable instanceof Collection<?> one && value instanceof Collection<?> other) {
       return isSameInOrder(one, other);
     }
@@ -93,10 +93,25 @@ public final class Immutable {
       return isSameInOrder(one.keySet(), other.keySet())
           && isSameInOrder(one.values(), other.values());
     }
-    return immutable instanceof Record
-        ? FIELDS.get(value.getClass()).stream()
-            .allMatch(field -> isSame(read(field, immutable), read(field, value)))
-        : immutable.equals(value);
+    return immutable.equals(value);
+  }
+
+  private static boolean hasImmutableFields(Record record) {
+    for (Field field : FIELDS.get(record.getClass())) {
+      if (!field.trySetAccessible() || !is(read(field, record))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean haveSameFields(Object immutable, Object value) {
+    for (Field field : FIELDS.get(value.getClass())) {
+      if (!isSame(read(field, immutable), read(field, value))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean isSameInOrder(Collection<?> immutable, Collection<?> values) {
