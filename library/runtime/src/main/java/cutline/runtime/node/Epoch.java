@@ -159,6 +159,8 @@ final class Epoch<S, M> {
         && (entry.hasRestorePrepare()
             || entry.hasRestoreVote()
             || entry.hasRestoreAbort()
+            || entry.hasKeyedRequest()
+            || entry.hasKeyedPiece()
             || entry.hasReport());
   }
 

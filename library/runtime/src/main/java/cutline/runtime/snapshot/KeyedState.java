@@ -19,7 +19,6 @@ import java.util.NavigableSet;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,11 +46,8 @@ public final class KeyedState {
    */
   private static final int MAX_SURPLUS = 100_000;
 
-  /** Limits the time that the process spends on one piece. */
-  private static final int MAX_PIECE_ENTRIES = 500;
-
   /** Maximum size of a value, and of a piece with several entries. A piece must fit in a frame. */
-  private static final int MAX_BYTES = 56 * 1024;
+  static final int MAX_BYTES = 56 * 1024;
 
   private static final int MAX_NAME_LENGTH = 64;
   static final int MAX_KEY_LENGTH = 512;
@@ -64,7 +60,9 @@ public final class KeyedState {
    */
   private final Map<String, byte[]> entries = new HashMap<>();
 
-  private final NavigableSet<String> keys = new TreeSet<>();
+  /** The same arrays in the order of their keys, so that reading a cut needs no lookups. */
+  private final NavigableMap<String, byte[]> sorted = new TreeMap<>();
+
   private final Map<String, Integer> sizes = new HashMap<>();
 
   /** The numbers of the cuts that are kept, oldest first, by the id of their snapshot. */
@@ -149,7 +147,7 @@ public final class KeyedState {
 
   /** Returns the next higher key here or in {@code others}; {@code null} if there is none. */
   @Nullable String keyAfter(String key, NavigableSet<String> others) {
-    String one = keys.higher(key);
+    String one = sorted.higherKey(key);
     String other = others.higher(key);
     return one == null || (other != null && other.compareTo(one) < 0) ? other : one;
   }
@@ -177,11 +175,12 @@ public final class KeyedState {
     keepForCuts(key, old);
     if (value == null) {
       entries.remove(key);
-      index(key, -1);
+      sorted.remove(key);
+      count(key, -1);
     } else if (old != null && old.length == value.length) {
       System.arraycopy(value, 0, old, 0, value.length);
-    } else if (entries.put(key, value.clone()) == null) {
-      index(key, 1);
+    } else {
+      put(key, value.clone());
     }
     changed.add(key);
   }
@@ -199,13 +198,15 @@ public final class KeyedState {
     }
   }
 
-  /** Accounts for a key that was added (1) or removed (-1). */
-  private void index(String key, int change) {
-    if (change > 0) {
-      keys.add(key);
-    } else {
-      keys.remove(key);
+  private void put(String key, byte[] value) {
+    sorted.put(key, value);
+    if (entries.put(key, value) == null) {
+      count(key, 1);
     }
+  }
+
+  /** Accounts for a key that was added (1) or removed (-1). */
+  private void count(String key, int change) {
     sizes.merge(key.substring(0, key.indexOf(' ')), change, Integer::sum);
   }
 
@@ -263,28 +264,29 @@ public final class KeyedState {
     if (old == null) {
       return null;
     }
-    KeyedEntries.Builder found = KeyedEntries.newBuilder();
-    String last = after;
-    String key = keyAfter(last, old.navigableKeySet());
-    for (int count = 0, bytes = 0; key != null && count < MAX_PIECE_ENTRIES; count++) {
-      byte[] value = old.containsKey(key) ? old.get(key) : entries.get(key);
-      if (value != null) {
-        KeyedEntry entry = entry(key, value);
-        bytes += entry.getSerializedSize() + Integer.BYTES;
-        if (bytes > MAX_BYTES && found.getEntriesCount() > 0) {
-          break;
-        }
-        found.addEntries(entry);
-      }
-      last = key;
-      key = keyAfter(last, old.navigableKeySet());
-    }
-    if (key != null) {
+    PieceWriter piece = new PieceWriter();
+    boolean isLast = fill(piece, after, old);
+    if (!isLast) {
       readings.put(id, new Reading(old, newestCut));
     }
-    return KeyedPiece.newBuilder()
-        .setEntries(found.build().toByteString())
-        .setContinuesAfter(key == null ? "" : last);
+    return piece.finish(isLast);
+  }
+
+  /**
+   * Merges the current entries with the old values, in the order of their keys. Returns whether all
+   * have fit into the piece.
+   */
+  private boolean fill(
+      PieceWriter piece, String after, NavigableMap<String, byte @Nullable []> old) {
+    String from = after;
+    for (Map.Entry<String, byte @Nullable []> next : old.tailMap(after, false).entrySet()) {
+      if (!piece.addAll(sorted.subMap(from, false, next.getKey(), false))
+          || !piece.add(next.getKey(), next.getValue())) {
+        return false;
+      }
+      from = next.getKey();
+    }
+    return piece.addAll(sorted.tailMap(from, false));
   }
 
   private NavigableMap<String, byte @Nullable []> oldValues(long cut) throws Store.StoreException {
@@ -323,7 +325,7 @@ public final class KeyedState {
       throw new Store.StoreException("the keyed state of snapshot " + id + " is no longer kept");
     } else {
       while (!entries.isEmpty()) {
-        set(keys.first(), null);
+        set(sorted.firstKey(), null);
       }
     }
     save();
@@ -357,13 +359,7 @@ public final class KeyedState {
   }
 
   public KeyedState load() throws Store.StoreException {
-    journal.scan(
-        ENTRY,
-        (stored, value) -> {
-          String key = stored.substring(ENTRY.length());
-          entries.put(key, value.clone());
-          index(key, 1);
-        });
+    journal.scan(ENTRY, (key, value) -> put(key.substring(ENTRY.length()), value.clone()));
     journal.scan(
         CUT,
         (key, id) -> {

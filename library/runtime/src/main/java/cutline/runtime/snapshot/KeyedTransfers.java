@@ -11,6 +11,7 @@ import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
+import cutline.runtime.channel.Session;
 import cutline.runtime.channel.Wire;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.KeyedEntries;
@@ -23,28 +24,53 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers the keyed state of a complete snapshot from all processes to the process that asks for
- * it. That process requests one piece at a time from each process, so the transfer neither fills a
- * channel nor holds up other work. A process that crashes answers after its restart.
+ * it. That process requests a few pieces at a time from each process, so the transfer neither fills
+ * a connection nor holds up other work.
+ *
+ * <p>Requests and pieces bypass the channel's log, which would write the whole state to disk once
+ * more. Instead, a request is repeated on each new connection. So a process that crashes answers
+ * after its restart.
  */
 public final class KeyedTransfers {
+
+  private static final int PIECES_PER_REQUEST = 8;
 
   private final Context<?, ?> context;
   private final PeerSet peers;
   private final Snapshots<?, ?> snapshots;
   private final Map<SnapshotId, Transfer> transfers = new LinkedHashMap<>();
 
+  /** How many requests of each peer have been answered in the current step. */
+  private final Map<String, Integer> answered = new TreeMap<>();
+
   /**
-   * @param awaited for each process that has more entries, the key that its next piece starts after
+   * @param awaited the processes that have more entries
    * @param entries for each process, the encoded entries that have arrived
    */
   private record Transfer(
       long deadline,
-      SortedMap<String, String> awaited,
+      SortedMap<String, Awaited> awaited,
       SortedMap<String, ByteString> entries,
       CompletableFuture<SortedMap<String, ByteString>> result) {}
+
+  private static final class Awaited {
+    /** The key that the next piece starts after. */
+    String after = "";
+
+    /** The connection on which the next piece was requested; {@code null} if it hasn't been. */
+    @Nullable Session session;
+
+    /**
+     * The pieces that haven't been added yet, by the key that they start after. Over UDP, they
+     * arrive in any order.
+     */
+    final Map<String, KeyedPiece> arrived = new TreeMap<>();
+  }
 
   public KeyedTransfers(Context<?, ?> context, PeerSet peers, Snapshots<?, ?> snapshots) {
     this.context = context;
@@ -64,40 +90,43 @@ public final class KeyedTransfers {
     long deadline = now + context.totalTimeout(timeout).toNanos();
     Transfer transfer = new Transfer(deadline, new TreeMap<>(), new TreeMap<>(), result);
     transfers.put(id, transfer);
-    context.topology().names().forEach(process -> request(id, transfer, process, ""));
-  }
-
-  private void request(SnapshotId id, Transfer transfer, String process, String after) {
-    transfer.awaited().put(process, after);
-    if (!process.equals(context.name())) {
-      KeyedRequest.Builder request =
-          KeyedRequest.newBuilder().setSnapshot(Wire.id(id)).setAfter(after);
-      peers.get(process).outbox.append(Entry.newBuilder().setKeyedRequest(request));
-    }
+    context.topology().names().forEach(process -> transfer.awaited().put(process, new Awaited()));
   }
 
   public void requestArrived(Peer peer, KeyedRequest request) throws MalformedException {
     SnapshotId id = Wire.id(request.getSnapshot());
     if (context.topology().index(id.initiator()) < 0
+        || Integer.toUnsignedLong(request.getMore()) >= PIECES_PER_REQUEST
         || request.getAfter().length() > KeyedState.MAX_KEY_LENGTH) {
       throw new MalformedException("an invalid request for keyed state");
     }
-    // A peer that doesn't acknowledge its pieces gets no more of them.
-    if (!peer.isLagging()) {
-      peer.outbox.append(Entry.newBuilder().setKeyedPiece(piece(id, request.getAfter())));
+    if (answered.merge(peer.name, 1, Integer::sum) > context.config().limits().maxSnapshots()) {
+      throw new MalformedException("too many requests for keyed state at once");
     }
+    answer(id, request, piece -> peer.signal(Entry.newBuilder().setKeyedPiece(piece)));
   }
 
-  private KeyedPiece piece(SnapshotId id, String after) {
-    KeyedPiece.Builder piece;
+  private void answer(SnapshotId id, KeyedRequest request, Consumer<KeyedPiece> receiver) {
+    String after = request.getAfter();
+    int more = request.getMore();
+    do {
+      KeyedPiece piece = piece(id, after).setRequest(request(id, after, more)).build();
+      receiver.accept(piece);
+      after = piece.getContinuesAfter();
+      more--;
+    } while (more >= 0 && !after.isEmpty());
+  }
+
+  private static KeyedRequest request(SnapshotId id, String after, int more) {
+    return KeyedRequest.newBuilder().setSnapshot(Wire.id(id)).setAfter(after).setMore(more).build();
+  }
+
+  private KeyedPiece.Builder piece(SnapshotId id, String after) {
     try {
-      piece = snapshots.piece(id, after);
+      return snapshots.piece(id, after);
     } catch (Store.StoreException e) {
-      piece = KeyedPiece.newBuilder().setFailed(Untrusted.line(e.getMessage() + ""));
+      return KeyedPiece.newBuilder().setFailed(Untrusted.line(e.getMessage() + ""));
     }
-    return piece
-        .setRequest(KeyedRequest.newBuilder().setSnapshot(Wire.id(id)).setAfter(after))
-        .build();
   }
 
   public void pieceArrived(Peer peer, KeyedPiece piece) throws MalformedException {
@@ -105,14 +134,30 @@ public final class KeyedTransfers {
       throw new MalformedException("a piece of keyed state with an invalid key");
     }
     Untrusted.parse(KeyedEntries.parser(), piece.getEntries().toByteArray());
-    add(Wire.id(piece.getRequest().getSnapshot()), peer.name, piece);
+    addInOrder(Wire.id(piece.getRequest().getSnapshot()), peer.name, piece);
   }
 
-  private void add(SnapshotId id, String process, KeyedPiece piece) {
+  private void addInOrder(SnapshotId id, String process, KeyedPiece piece) {
     Transfer transfer = transfers.get(id);
-    if (transfer == null || !transfer.awaited().remove(process, piece.getRequest().getAfter())) {
+    Awaited awaited = transfer == null ? null : transfer.awaited().get(process);
+    if (transfer == null || awaited == null || awaited.arrived.size() >= PIECES_PER_REQUEST) {
       return;
     }
+    awaited.arrived.put(piece.getRequest().getAfter(), piece);
+    KeyedPiece next;
+    while ((next = awaited.arrived.remove(awaited.after)) != null) {
+      awaited.after = next.getContinuesAfter();
+      if (next.getRequest().getMore() == 0) {
+        awaited.session = null;
+      }
+      if (!add(id, transfer, process, next)) {
+        return;
+      }
+    }
+  }
+
+  /** Returns whether more pieces are needed from this process. */
+  private boolean add(SnapshotId id, Transfer transfer, String process, KeyedPiece piece) {
     // Two encoded lists of entries, one after the other, are the encoding of the joined list.
     ByteString all = transfer.entries().merge(process, piece.getEntries(), ByteString::concat);
     if (!piece.getFailed().isEmpty()) {
@@ -123,24 +168,42 @@ public final class KeyedTransfers {
     } else if (all.size() > Parts.MAX_TOTAL) {
       fail(id, Kind.FAILED, "the keyed state of %s is larger than 256 MiB".formatted(process));
     } else if (!piece.getContinuesAfter().isEmpty()) {
-      request(id, transfer, process, piece.getContinuesAfter());
-    } else if (transfer.awaited().isEmpty()) {
-      transfers.remove(id);
-      context.afterCommit(() -> transfer.result().complete(transfer.entries()));
+      return true;
+    } else {
+      transfer.awaited().remove(process);
+      if (transfer.awaited().isEmpty()) {
+        transfers.remove(id);
+        context.afterCommit(() -> transfer.result().complete(transfer.entries()));
+      }
+    }
+    return false;
+  }
+
+  /** Requests the next pieces, unless they are in flight. This process answers itself at once. */
+  private void requestNext(SnapshotId id, String process, Awaited awaited) {
+    KeyedRequest request = request(id, awaited.after, PIECES_PER_REQUEST - 1);
+    if (process.equals(context.name())) {
+      answer(id, request, piece -> addInOrder(id, process, piece));
+      return;
+    }
+    Peer peer = peers.get(process);
+    if (peer.link.isConnected() && peer.link.session() != awaited.session) {
+      awaited.session = peer.link.session();
+      awaited.arrived.clear();
+      peer.signal(Entry.newBuilder().setKeyedRequest(request));
     }
   }
 
-  /** Reads one of this process's own pieces for each transfer, and handles expired deadlines. */
+  /** Ends a step: continues each transfer, and handles expired deadlines. */
   public void at(long now) {
+    answered.clear();
     if (transfers.isEmpty()) {
       return;
     }
     new LinkedHashMap<>(transfers)
         .forEach((id, transfer) -> {
-          String after = transfer.awaited().get(context.name());
-          if (after != null) {
-            add(id, context.name(), piece(id, after));
-          }
+          new TreeMap<>(transfer.awaited())
+              .forEach((process, awaited) -> requestNext(id, process, awaited));
           if (transfer.deadline() <= now) {
             fail(
                 id,

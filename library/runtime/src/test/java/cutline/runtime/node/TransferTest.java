@@ -15,8 +15,11 @@ import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.channel.Cursor;
 import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Wire;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
+import cutline.runtime.wire.KeyedRequest;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -170,6 +173,27 @@ class TransferTest {
   @Test
   void anEntryWithoutContentEndsTheConnection() {
     assertEndsTheConnection(entry(Entry.newBuilder().setNumber(2)), "an entry without content");
+  }
+
+  @Test
+  void aRequestForTooManyPiecesEndsTheConnection() {
+    assertEndsTheConnection(
+        entry(Entry.newBuilder().setNumber(2).setKeyedRequest(keyedRequest().setMore(8))),
+        "an invalid request for keyed state");
+  }
+
+  @Test
+  void aFloodOfRequestsForKeyedStateEndsTheConnection() {
+    Frame request = entry(Entry.newBuilder().setKeyedRequest(keyedRequest()));
+    PlayedPeer.connected(a, "B").says(Collections.nCopies(100, request).toArray(Frame[]::new));
+    assertThat(a.told.warnings)
+        .singleElement()
+        .asString()
+        .endsWith("too many requests for keyed state at once");
+  }
+
+  private static KeyedRequest.Builder keyedRequest() {
+    return KeyedRequest.newBuilder().setSnapshot(Wire.id(SnapshotId.parse("B.1.1")));
   }
 
   private void assertEndsTheConnection(Frame second, String why) {
