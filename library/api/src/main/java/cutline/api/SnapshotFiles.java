@@ -8,6 +8,7 @@ import cutline.runtime.wire.SnapshotFile;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 
 /** Reads and writes saved snapshots: a header line, a SHA-256 digest, and the content. */
 final class SnapshotFiles {
@@ -39,17 +41,29 @@ final class SnapshotFiles {
     Files.createDirectories(directory);
     Path partial = Files.createTempFile(directory, ".", ".partial");
     try {
-      try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
-        out.write(HEADER);
-        out.write(digest(content, new byte[0]));
-        content.writeTo(out);
-        out.getFD().sync();
-      }
+      writeAndSync(partial, content);
       Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(partial);
     }
     Directories.sync(directory);
+  }
+
+  /** Another thread computes the digest while the content is being written. */
+  private static void writeAndSync(Path file, SnapshotFile content) throws IOException {
+    CompletableFuture<byte[]> digest =
+        CompletableFuture.supplyAsync(
+            () -> digest(content, new byte[0]),
+            task -> Thread.ofPlatform().name("snapshot digest").daemon().start(task));
+    try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+      out.seek(CONTENT_START);
+      content.writeTo(new FileOutputStream(out.getFD()));
+      out.getFD().sync();
+      out.seek(0);
+      out.write(HEADER);
+      out.write(digest.join());
+      out.getFD().sync();
+    }
   }
 
   static SnapshotFile read(Path file) throws IOException {
@@ -78,9 +92,13 @@ final class SnapshotFiles {
   /**
    * Returns the digest of the encoded content and a suffix, without holding the encoding in memory.
    */
-  static byte[] digest(SnapshotFile content, byte[] suffix) throws IOException {
+  static byte[] digest(SnapshotFile content, byte[] suffix) {
     MessageDigest digest = sha256();
-    content.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    try {
+      content.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    } catch (IOException e) {
+      throw new AssertionError("this stream does no I/O", e);
+    }
     return digest.digest(suffix);
   }
 
