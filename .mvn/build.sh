@@ -69,13 +69,14 @@ launch_prepare() {
 
 # launch_tool MODULE CLASS ARGUMENT...: runs a program that uses Cutline's jars, but isn't in them.
 # Compiles the module with javac, because Maven would replace Cutline's jars too.
+# The jars lack the library's API, so javac also compiles the API classes that the module uses.
 launch_tool() {
   launch_prepare javac
   launch_classes=$root/$1/target/launcher
   if ! cmp -s "$root/cli/target/source-checksum" "$launch_classes/source-checksum"; then
     rm -rf "$launch_classes"
     find "$root/$1/src/main/java" -name '*.java' \
-      -exec "$JAVA_HOME/bin/javac" -nowarn -cp "$launch_jar" -d "$launch_classes" {} +
+      -exec "$JAVA_HOME/bin/javac" -nowarn -cp "$launch_jar:$root/library/api/src/main/java" -d "$launch_classes" {} +
     # There is no checksum if a file was edited during the build.
     cp "$root/cli/target/source-checksum" "$launch_classes" 2>/dev/null || true
   fi

@@ -20,6 +20,11 @@
       <artifactId>cutline-cli</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.cutline</groupId>
+      <artifactId>cutline-api</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>

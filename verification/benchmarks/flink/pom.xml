@@ -12,7 +12,7 @@
   <artifactId>cutline-peers-flink</artifactId>
 
   <name>Cutline: Apache Flink comparison</name>
-  <description>An Apache Flink job that `verification/bench peers` measures; not part of the product</description>
+  <description>Apache Flink jobs that `verification/bench` measures; not part of the product</description>
 
   <properties>
     <flink.version>2.3.0</flink.version>
@@ -31,6 +31,19 @@
   </dependencyManagement>
 
   <dependencies>
+    <dependency>
+      <!-- For KeyedLoad. `verification/bench` puts it on the class path. -->
+      <groupId>dev.cutline</groupId>
+      <artifactId>cutline-bench</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-runtime</artifactId>

@@ -77,7 +77,11 @@ public final class BenchCommand implements Callable<Integer> {
           new Benchmark(
               List.of("peers.flink"),
               "snapshots compared with Apache Flink's checkpoints",
-              FlinkComparison::measure));
+              FlinkComparison::measure),
+          new Benchmark(
+              List.of("library"),
+              "the library's messages, and snapshots of a million keys, compared with Flink",
+              LibraryComparison::measure));
 
   @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares snapshots with the checkpoints of the same bank as an Apache Flink job ({@code
@@ -32,15 +33,24 @@ final class FlinkComparison {
 
   private FlinkComparison() {}
 
-  static void measure(Setting setting) throws Exception {
+  /** Returns the jar with the Flink jobs. If it is missing, says so and returns {@code null}. */
+  static @Nullable Path jar() {
     Path jar =
         ThisProgram.repository()
             .map(root -> root.resolve("verification/benchmarks/flink/target/flink.jar"))
             .orElse(null);
     if (jar == null || !Files.isRegularFile(jar)) {
       System.err.println(
-          "peers.flink is skipped: to build it, run"
+          "Flink is skipped: to build it, run"
               + " `./mvnw -Ppeers -pl verification/benchmarks/flink -am package`");
+      return null;
+    }
+    return jar;
+  }
+
+  static void measure(Setting setting) throws Exception {
+    Path jar = jar();
+    if (jar == null) {
       return;
     }
     try (Child flink =

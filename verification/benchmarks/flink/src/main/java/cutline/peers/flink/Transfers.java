@@ -1,9 +1,9 @@
 package cutline.peers.flink;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ThreadLocalRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.apache.flink.streaming.api.functions.source.legacy.RichParallelSourceFunction;
 
 /**

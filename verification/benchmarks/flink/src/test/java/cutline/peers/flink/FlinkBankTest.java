@@ -19,7 +19,8 @@ class FlinkBankTest {
     PrintStream out = System.out;
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     try {
-      System.setIn(new ByteArrayInputStream("checkpoint\ncheckpoint\n".getBytes(StandardCharsets.UTF_8)));
+      System.setIn(
+          new ByteArrayInputStream("checkpoint\ncheckpoint\n".getBytes(StandardCharsets.UTF_8)));
       System.setOut(new PrintStream(said, true, StandardCharsets.UTF_8));
       FlinkBank.main(new String[] {"2", "100", "PT1S", directory.toString()});
     } finally {

@@ -1,0 +1,196 @@
+package cutline.bench;
+
+import static cutline.bench.KeyedBank.BRANCHES;
+
+import cutline.bench.KeyedBank.Deposit;
+import cutline.bench.KeyedBank.Totals;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Puts load on a {@link KeyedBank} in this JVM, and measures it. Both sides of {@link
+ * LibraryComparison} run this class.
+ */
+public final class KeyedLoad {
+
+  /** During a snapshot, each branch sends this many deposits in every {@link #BURST_INTERVAL}. */
+  private static final int BURST = 25;
+
+  private static final Duration BURST_INTERVAL = Duration.ofMillis(10);
+
+  /** At full speed, a branch sends this many deposits at once. */
+  private static final int BATCH = 1_000;
+
+  private static final int MAX_IN_FLIGHT = 50_000;
+  private static final Duration FULL_SPEED_ROUND = Duration.ofMillis(500);
+  private static final Duration LOAD_BEFORE_SNAPSHOT = Duration.ofMillis(200);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  // These are static, because Flink serializes the objects that receive the deposits.
+  private static final LongAdder ARRIVED = new LongAdder();
+  private static final LongAdder DOLLARS = new LongAdder();
+  private static final LongAccumulator LONGEST_DELAY = new LongAccumulator(Math::max, 0);
+
+  private final KeyedBank bank;
+  private final int accounts;
+  private final LongAdder sent = new LongAdder();
+  private long dollarsBeforeSnapshot;
+  private long dollarsAfterSnapshot;
+
+  public KeyedLoad(KeyedBank bank, int accounts) {
+    this.bank = bank;
+    this.accounts = accounts;
+  }
+
+  public static void arrived(Deposit deposit) {
+    LONGEST_DELAY.accumulate(System.nanoTime() - deposit.due());
+    DOLLARS.add(deposit.dollars());
+    ARRIVED.increment();
+  }
+
+  /** Answers each command on standard input with a number. Times are in nanoseconds. */
+  public void serve() throws Exception {
+    for (String command = IO.readln(); command != null; command = IO.readln()) {
+      long answer =
+          switch (command) {
+            case "open" -> openAccounts();
+            case "snapshot" -> snapshotUnderLoad();
+            case "pause" -> LONGEST_DELAY.get();
+            case "messages" -> rateAtFullSpeed(0);
+            case "updates" -> rateAtFullSpeed(1);
+            case "check" -> checkSnapshot();
+            default -> throw new IllegalArgumentException("unknown command: " + command);
+          };
+      IO.println(answer);
+    }
+  }
+
+  private long openAccounts() throws Exception {
+    for (int first = 0; first < accounts; first += BRANCHES * BATCH) {
+      Map<Integer, List<Deposit>> bySender =
+          IntStream.range(first, Math.min(first + BRANCHES * BATCH, accounts))
+              .mapToObj(account -> new Deposit(Integer.toString(account), 100, System.nanoTime()))
+              .collect(
+                  Collectors.groupingBy(each -> (bank.branchOf(each.account()) + 1) % BRANCHES));
+      for (var batch : bySender.entrySet()) {
+        send(batch.getKey(), batch.getValue());
+      }
+    }
+    awaitIdle();
+    return accounts;
+  }
+
+  private long snapshotUnderLoad() throws Exception {
+    long nanos;
+    try (var _ = steadyLoad()) {
+      Thread.sleep(LOAD_BEFORE_SNAPSHOT);
+      LONGEST_DELAY.reset();
+      dollarsBeforeSnapshot = DOLLARS.sum();
+      long start = System.nanoTime();
+      bank.saveSnapshot();
+      nanos = System.nanoTime() - start;
+      dollarsAfterSnapshot = DOLLARS.sum();
+    }
+    awaitIdle();
+    return nanos;
+  }
+
+  /** A branch that was held up sends all the bursts that it has missed. */
+  private Customers steadyLoad() {
+    long[] due = new long[BRANCHES];
+    Arrays.fill(due, System.nanoTime());
+    return new Customers(
+        BRANCHES,
+        branch -> {
+          TimeUnit.NANOSECONDS.sleep(due[branch] - System.nanoTime());
+          List<Deposit> deposits = new ArrayList<>();
+          for (; due[branch] <= System.nanoTime(); due[branch] += BURST_INTERVAL.toNanos()) {
+            deposits.addAll(randomDeposits(branch, BURST, 1, due[branch]));
+          }
+          send(branch, deposits);
+        });
+  }
+
+  private long rateAtFullSpeed(int dollars) throws Exception {
+    long before = ARRIVED.sum();
+    long start = System.nanoTime();
+    try (var _ =
+        new Customers(
+            BRANCHES,
+            branch -> send(branch, randomDeposits(branch, BATCH, dollars, System.nanoTime())))) {
+      Thread.sleep(FULL_SPEED_ROUND);
+    }
+    awaitInFlight(0);
+    long rate = Math.round((ARRIVED.sum() - before) * 1e9 / (System.nanoTime() - start));
+    awaitIdle();
+    return rate;
+  }
+
+  private List<Deposit> randomDeposits(int from, int count, int dollars, long due) {
+    List<Deposit> deposits = new ArrayList<>(count);
+    while (deposits.size() < count) {
+      String account = Integer.toString(ThreadLocalRandom.current().nextInt(accounts));
+      if (bank.branchOf(account) != from) {
+        deposits.add(new Deposit(account, dollars, due));
+      }
+    }
+    return deposits;
+  }
+
+  private void send(int branch, List<Deposit> deposits) throws Exception {
+    awaitInFlight(MAX_IN_FLIGHT);
+    sent.add(deposits.size());
+    bank.send(branch, deposits);
+  }
+
+  private void awaitInFlight(int max) throws InterruptedException, TimeoutException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (sent.sum() - ARRIVED.sum() > max) {
+      if (System.nanoTime() > deadline) {
+        throw new TimeoutException("only %s of %s deposits have arrived".formatted(ARRIVED, sent));
+      }
+      Thread.sleep(1);
+    }
+  }
+
+  /** Also waits for background work, which would otherwise slow down the other side's round. */
+  private void awaitIdle() throws InterruptedException, TimeoutException {
+    awaitInFlight(0);
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    long before;
+    do {
+      before = processorMillis();
+      Thread.sleep(50);
+    } while (processorMillis() - before > 10 && System.nanoTime() < deadline);
+    if (ARRIVED.sum() != sent.sum()) {
+      throw new IllegalStateException(
+          "%s deposits were sent, but %s have arrived".formatted(sent, ARRIVED));
+    }
+  }
+
+  private static long processorMillis() {
+    return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis();
+  }
+
+  private long checkSnapshot() throws Exception {
+    Totals saved = bank.readSnapshot();
+    if (saved.accounts() != accounts
+        || saved.dollars() < dollarsBeforeSnapshot
+        || saved.dollars() > dollarsAfterSnapshot) {
+      throw new IllegalStateException(
+          "the snapshot should have %d accounts with $%d to $%d, but has %s"
+              .formatted(accounts, dollarsBeforeSnapshot, dollarsAfterSnapshot, saved));
+    }
+    return saved.accounts();
+  }
+}
