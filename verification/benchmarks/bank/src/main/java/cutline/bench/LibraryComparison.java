@@ -14,7 +14,7 @@ import java.util.concurrent.Callable;
 final class LibraryComparison {
 
   private static final int ACCOUNTS = 1_000_000;
-  private static final int WARM_UP_ROUNDS = 3;
+  private static final int WARM_UP_ROUNDS = 2;
   private static final List<String> SIDES = List.of("cutline", "flink");
 
   private final Setting setting;

@@ -75,6 +75,8 @@ public final class FlinkKeyedBank implements KeyedBank {
 
   /** The arguments are the number of accounts and a working directory. */
   public static void main(String[] arguments) throws Exception {
+    // SLF4J would warn that Cutline's jars contain a second provider.
+    System.setProperty("slf4j.internal.verbosity", "ERROR");
     FlinkKeyedBank bank = new FlinkKeyedBank(Path.of(arguments[1]).toAbsolutePath());
     try (var _ = bank.cluster) {
       new KeyedLoad(bank, Integer.parseInt(arguments[0])).serve();
