@@ -61,7 +61,8 @@ class LauncherTest {
             "sed",
             "sh",
             "sleep",
-            "sort", "wc")) {
+            "sort",
+            "wc")) {
       for (Path program : onPath(tool)) {
         script(tools.resolve(tool), "exec " + program + " \"$@\"");
       }
@@ -552,7 +553,9 @@ class LauncherTest {
     @ValueSource(strings = {"rwxrwx---", "rwx---rwx"})
     void isIgnoredIfOthersCouldReplaceIt(String permissions) throws Exception {
       train();
-      for (Path up = cache.resolve("picocli.jar"); !up.equals(temp); up = Objects.requireNonNull(up.getParent())) {
+      for (Path up = cache.resolve("picocli.jar");
+          !up.equals(temp);
+          up = Objects.requireNonNull(up.getParent())) {
         Files.setPosixFilePermissions(up, PosixFilePermissions.fromString(permissions));
         assertThat(run("branch")).doesNotContain(cache.toString());
         Files.setPosixFilePermissions(up, PosixFilePermissions.fromString("rwx------"));

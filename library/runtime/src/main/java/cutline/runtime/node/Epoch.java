@@ -100,8 +100,8 @@ final class Epoch<S, M> {
     initiator.expire(now);
     snapshots.expire(now);
     restores.at(now);
-    transfers.at(now);
     handshakes.settle(now);
+    transfers.at(now);
   }
 
   public long nextStep(long now) {

@@ -150,8 +150,8 @@ public final class Node<S, M> {
   /** Once {@code isOutOfTime} returns true, leaves the remaining work to later steps. */
   void step(long time, BooleanSupplier isOutOfTime) {
     // A flood of tasks must leave time for the entries that are waiting.
-BooleanSupplier mustYield = () -> isOutOfTime.getAsBoolean() || epoch.inboxes.hasWork();
-step(time, () -> mailbox.drain(mustYield, this::apply), isOutOfTime);
+    BooleanSupplier mustYield = () -> isOutOfTime.getAsBoolean() || epoch.inboxes.hasWork();
+    step(time, () -> mailbox.drain(mustYield, this::apply), isOutOfTime);
   }
 
   /** For tests: handles this mail instead of the mailbox's. */

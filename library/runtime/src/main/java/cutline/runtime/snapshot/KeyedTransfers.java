@@ -18,6 +18,8 @@ import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.wire.KeyedRequest;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +47,16 @@ public final class KeyedTransfers {
   private final Snapshots<?, ?> snapshots;
   private final Map<SnapshotId, Transfer> transfers = new LinkedHashMap<>();
 
-  /** How many requests of each peer have been answered in the current step. */
-  private final Map<String, Integer> answered = new TreeMap<>();
+  /** The peers' requests, oldest first. Each step answers one, so that other work gets its turn. */
+  private final Deque<PeerRequest> unanswered = new ArrayDeque<>();
+
+  private record PeerRequest(
+      Peer peer, @Nullable Session session, SnapshotId id, KeyedRequest request) {
+    /** After a new connection, the peer asks again. */
+    boolean isObsolete() {
+      return peer.link.session() != session;
+    }
+  }
 
   /**
    * @param awaited the processes that have more entries
@@ -100,10 +110,11 @@ public final class KeyedTransfers {
         || request.getAfter().length() > KeyedState.MAX_KEY_LENGTH) {
       throw new MalformedException("an invalid request for keyed state");
     }
-    if (answered.merge(peer.name, 1, Integer::sum) > context.config().limits().maxSnapshots()) {
-      throw new MalformedException("too many requests for keyed state at once");
+    List<PeerRequest> earlier = unanswered.stream().filter(each -> each.peer() == peer).toList();
+    if (earlier.size() >= context.config().limits().maxSnapshots()) {
+      unanswered.remove(earlier.getFirst()); // The peer can't be waiting for that many transfers.
     }
-    answer(id, request, piece -> peer.signal(Entry.newBuilder().setKeyedPiece(piece)));
+    unanswered.add(new PeerRequest(peer, peer.link.session(), id, request));
   }
 
   private void answer(SnapshotId id, KeyedRequest request, Consumer<KeyedPiece> receiver) {
@@ -194,9 +205,15 @@ public final class KeyedTransfers {
     }
   }
 
-  /** Ends a step: continues each transfer, and handles expired deadlines. */
+  /** Ends a step: answers a request, continues each transfer, and handles expired deadlines. */
   public void at(long now) {
-    answered.clear();
+    PeerRequest next = unanswered.poll();
+    if (next != null && !next.isObsolete()) {
+      answer(
+          next.id(),
+          next.request(),
+          piece -> next.peer().signal(Entry.newBuilder().setKeyedPiece(piece)));
+    }
     if (transfers.isEmpty()) {
       return;
     }
@@ -215,7 +232,7 @@ public final class KeyedTransfers {
   }
 
   public long nextAction(long now) {
-    long next = Long.MAX_VALUE;
+    long next = unanswered.isEmpty() ? Long.MAX_VALUE : now + 1;
     for (Transfer transfer : transfers.values()) {
       boolean hasOwnPiece = transfer.awaited().containsKey(context.name());
       next = Math.min(next, hasOwnPiece ? now + 1 : transfer.deadline());

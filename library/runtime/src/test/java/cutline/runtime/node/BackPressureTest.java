@@ -1,6 +1,5 @@
 package cutline.runtime.node;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static cutline.runtime.node.PlayedPeer.coins;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +15,7 @@ import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class BackPressureTest {
@@ -100,10 +100,14 @@ class BackPressureTest {
     receiver.batchEnd();
     b.step();
     assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(Mailbox.BATCH);
-AtomicInteger tasks = new AtomicInteger();
-for (int i = 0; i < Mailbox.BATCH; i++) { b.node.post(_ -> tasks.incrementAndGet()); }
-b.node.step(b.now, () -> tasks.get() > 1_000);
-assertThat(b.purse.capture().receivedFrom("A")).as("tasks leave time for entries").isEqualTo(2 * Mailbox.BATCH);
+    AtomicInteger tasks = new AtomicInteger();
+    for (int i = 0; i < Mailbox.BATCH; i++) {
+      b.node.post(_ -> tasks.incrementAndGet());
+    }
+    b.node.step(b.now, () -> tasks.get() > 1_000);
+    assertThat(b.purse.capture().receivedFrom("A"))
+        .as("tasks leave time for entries")
+        .isEqualTo(2 * Mailbox.BATCH);
     stepThroughAll(b);
     assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(LIMIT);
   }

@@ -129,7 +129,7 @@ class ObserverTest {
     PlayedPeer b = PlayedPeer.connected(a, "B").says(marker(1, of, 0));
     told.clear();
     b.says(decision(2, of));
-a.soon();
+    a.soon();
     assertThat(told).isEmpty();
     Frame incomplete = decision(3, new SnapshotId("B", 1, 2));
     b.says(
@@ -139,7 +139,7 @@ a.soon();
                     incomplete.getEntry().getDecision().toBuilder()
                         .setStatus(Decision.Status.INCOMPLETE)
                         .setReason("no report from C"))));
-a.soon();
+    a.soon();
     assertThat(told)
         .containsExactly("SnapshotFailed[snapshot=B.1.2, reason=INCOMPLETE: no report from C]");
     a.initiate("request", Duration.ofSeconds(1));

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
+import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
@@ -183,13 +184,17 @@ class TransferTest {
   }
 
   @Test
-  void aFloodOfRequestsForKeyedStateEndsTheConnection() {
+  void onlyTheLatestRequestsForKeyedStateAreAnsweredAndOnePerStep() {
     Frame request = entry(Entry.newBuilder().setKeyedRequest(keyedRequest()));
-    PlayedPeer.connected(a, "B").says(Collections.nCopies(100, request).toArray(Frame[]::new));
-    assertThat(a.told.warnings)
-        .singleElement()
-        .asString()
-        .endsWith("too many requests for keyed state at once");
+    PlayedPeer b = PlayedPeer.connected(a, "B");
+    b.says(Collections.nCopies(100, request).toArray(Frame[]::new));
+    assertThat(b.entries()).hasSize(1);
+    assertThat(a.node.nextStep()).isEqualTo(a.now + 1);
+    for (int i = 0; i < 100; i++) {
+      a.after(1);
+    }
+    assertThat(b.entries()).hasSize(Limits.DEFAULT.maxSnapshots()).allMatch(Entry::hasKeyedPiece);
+    assertThat(a.told.warnings).isEmpty();
   }
 
   private static KeyedRequest.Builder keyedRequest() {
