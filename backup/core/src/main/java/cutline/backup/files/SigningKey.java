@@ -66,7 +66,7 @@ public record SigningKey(Path file) {
       }
     } catch (FileAlreadyExistsException e) { // Another program has just created it.
     } finally {
-      Files.delete(draft);
+      Files.deleteIfExists(draft);
     }
   }
 
