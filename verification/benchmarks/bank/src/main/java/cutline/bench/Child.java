@@ -40,8 +40,8 @@ final class Child implements AutoCloseable {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     // These flags are tuned for Cutline's commands.
-command.removeIf(flag -> flag.startsWith("-XX:AOTCache=") || flag.startsWith("-XX:Tier3"));
-command.addAll(List.of("-cp", classPath, main));
+    command.removeIf(flag -> flag.startsWith("-XX:AOTCache=") || flag.startsWith("-XX:Tier3"));
+    command.addAll(List.of("-cp", classPath, main));
     Stream.of(arguments).map(String::valueOf).forEach(command::add);
     return new ProcessBuilder(command);
   }

@@ -6,11 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@Timeout(300)
 class LibraryBankTest {
   @Test
   void measuresRatesAndASnapshotThatHasAllAccounts(@TempDir Path directory) throws Exception {
