@@ -121,7 +121,7 @@ public final class Recorder<S, M> {
   }
 
   public void begin(SnapshotId id, S state, boolean hasEntries) {
-    check(!isDecided(id), "the part of a decided snapshot is never replaced");
+    check(!id.equals(pinned), "a part is never replaced while it may be restored");
     byte[] encoded = context.codec().encodeState(state);
     journal.put(key(id, STATE), encoded);
     Part<S, M> part = part(id, context.codec().isProven() ? state : copy(encoded));
