@@ -15,6 +15,11 @@ public interface Store extends AutoCloseable {
   /** Calls {@code visitor} for each key that starts with {@code prefix}, in ascending order. */
   void scan(String prefix, BiConsumer<String, byte[]> visitor) throws StoreException;
 
+  /** Returns whether a commit waits for a disk, so that it pays to commit more at once. */
+  default boolean waitsForDisk() {
+    return true;
+  }
+
   @Override
   void close();
 

@@ -41,6 +41,10 @@ public final class Journal {
     batch.deletePrefix(prefix);
   }
 
+  public boolean waitsForDisk() {
+    return store.waitsForDisk();
+  }
+
   public boolean isEmpty() {
     return batch.isEmpty();
   }

@@ -40,5 +40,10 @@ public final class MemoryStore implements Store {
   }
 
   @Override
+  public boolean waitsForDisk() {
+    return false;
+  }
+
+  @Override
   public void close() {}
 }

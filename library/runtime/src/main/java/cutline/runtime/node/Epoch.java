@@ -87,7 +87,7 @@ final class Epoch<S, M> {
   }
 
   public void begin(long now, BooleanSupplier isOutOfTime) {
-    inboxes.beginStep(isOutOfTime);
+    inboxes.beginStep(context.journal().waitsForDisk(), isOutOfTime);
     calls.at(now);
     if (!begun) {
       begun = true;

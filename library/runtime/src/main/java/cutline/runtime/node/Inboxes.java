@@ -20,6 +20,9 @@ final class Inboxes {
   /** A step that is out of time ends after a multiple of this many entries. */
   private static final int STRIDE = 16;
 
+  /** If commits are cheap, early acknowledgements matter more: they keep the senders busy. */
+  private static final int BATCH_IN_MEMORY = 256;
+
   private record Inbox(Peer peer, Session session, Deque<Mail.Numbered> entries) {
     boolean isConnected() {
       return peer.link.session() == session;
@@ -40,9 +43,9 @@ final class Inboxes {
     this.handler = handler;
   }
 
-  void beginStep(BooleanSupplier isOutOfTime) {
+  void beginStep(boolean waitsForDisk, BooleanSupplier isOutOfTime) {
     this.isOutOfTime = isOutOfTime;
-    budget = Mailbox.BATCH;
+    budget = waitsForDisk ? Mailbox.BATCH : BATCH_IN_MEMORY;
   }
 
   void add(Peer peer, Session session, Mail.Numbered entry) {
