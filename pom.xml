@@ -835,10 +835,6 @@
     <profile>
       <id>mutation</id>
       <!-- For `verification/nightly mutants`. PIT runs the tests itself. -->
-      <properties>
-        <!-- The only seed for tests that usually try many; empty for all seeds. -->
-        <mutation.seed />
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -860,9 +856,11 @@
               <mutators>DEFAULTS,REMOVE_CONDITIONALS,-NEGATE_CONDITIONALS</mutators>
               <targetClasses>${mutation.classes}</targetClasses>
               <targetTests>${mutation.tests}</targetTests>
-              <jvmArgs>
-                <jvmArg>-Dcutline.seed=${mutation.seed}</jvmArg>
-              </jvmArgs>
+              <jvmArgs>${test.compiler},-XX:+UseSerialGC,-Xmx1g</jvmArgs>
+              <excludedGroups>long</excludedGroups>
+              <!-- Correct code behaves the same without its assertions. Each module's InvariantsTest tests them. -->
+              <avoidCallsTo>cutline.core.Invariant,cutline.runtime.Invariant</avoidCallsTo>
+              <excludedMethods>checkInvariants,checkPositions,checkHeld,checkQueues,checkCanRestore</excludedMethods>
               <timestampedReports>false</timestampedReports>
               <outputFormats>
                 <outputFormat>HTML</outputFormat>

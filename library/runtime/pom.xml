@@ -86,7 +86,7 @@
               <excludedTestClasses combine.self="override">
                 <param>cutline.runtime.node.CrashAtEveryCommitTest</param>
                 <param>cutline.runtime.node.CrashAtEveryRestoreCommitTest</param>
-                <param>cutline.runtime.node.NodeDriverTest</param>
+                <param>cutline.runtime.node.LyingPeerTest</param>
                 <param>cutline.runtime.node.RandomFaultsTest</param>
                 <param>cutline.runtime.node.RestoreWorldTest</param>
                 <param>cutline.runtime.node.StoreHygieneTest</param>

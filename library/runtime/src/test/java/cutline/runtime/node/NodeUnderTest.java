@@ -93,9 +93,10 @@ final class NodeUnderTest {
   }
 
   NodeUnderTest step() {
-    node.step(now); // Filling a channel takes 65,536 steps, and each check reads the whole channel.
+    node.step(now);
     steps++;
-    if (steps < 1_000 || steps % 1_000 == 0) {
+    // Filling a channel takes 65,536 steps, and each check reads the whole channel.
+    if (steps < 200 || steps % 1_000 == 0) {
       node.checkInvariants();
     }
     return this;
