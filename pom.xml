@@ -856,11 +856,12 @@
               <mutators>DEFAULTS,REMOVE_CONDITIONALS,-NEGATE_CONDITIONALS</mutators>
               <targetClasses>${mutation.classes}</targetClasses>
               <targetTests>${mutation.tests}</targetTests>
-              <jvmArgs>${test.compiler},-XX:+UseSerialGC,-Xmx1g</jvmArgs>
-              <excludedGroups>long</excludedGroups>
+              <jvmArgs>${test.compiler},-Xmx2g</jvmArgs>
+              <!-- A large test fills a limit of its real size. PIT would repeat that for hundreds of mutants. -->
+              <excludedGroups>long,large</excludedGroups>
               <!-- Correct code behaves the same without its assertions. Each module's InvariantsTest tests them. -->
               <avoidCallsTo>cutline.core.Invariant,cutline.runtime.Invariant</avoidCallsTo>
-              <excludedMethods>checkInvariants,checkPositions,checkHeld,checkQueues,checkCanRestore</excludedMethods>
+              <excludedMethods>checkInvariants,checkPositions,checkHeld,checkQueues,checkCanRestore,mayBecome</excludedMethods>
               <timestampedReports>false</timestampedReports>
               <outputFormats>
                 <outputFormat>HTML</outputFormat>

@@ -70,6 +70,11 @@ final class ScriptedMachine implements Effects<String> {
     return take();
   }
 
+  List<String> abandon(String id) {
+    machine.abandon(SnapshotId.parse(id), "too large");
+    return take();
+  }
+
   void restart() {
     machine =
         SavedPart.rebuild(machine, topology, self, limits, this, EnumSet.allOf(SavedPart.class));

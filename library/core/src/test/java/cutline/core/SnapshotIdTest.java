@@ -23,6 +23,13 @@ class SnapshotIdTest {
   }
 
   @Test
+  void idsAreEqualOnlyIfAllTheirPartsAre() {
+    assertThat(SnapshotId.parse("A.1.1"))
+        .hasSameHashCodeAs(new SnapshotId("A", 1, 1))
+        .isNotIn(new SnapshotId("B", 1, 1), new SnapshotId("A", 2, 1), new SnapshotId("A", 1, 2));
+  }
+
+  @Test
   void numbersAreComparedNumerically() {
     assertThat(Stream.of("A.1.10", "B.1.1", "A.1.9", "A.2.10", "A.11.9").map(SnapshotId::parse))
         .allSatisfy(id -> assertThat(id).isEqualByComparingTo(id));

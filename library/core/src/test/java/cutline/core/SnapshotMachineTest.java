@@ -99,6 +99,36 @@ class SnapshotMachineTest {
   }
 
   @Test
+  void abandonedSnapshotRecordsNothingMoreAndNeverCompletes() {
+    ScriptedMachine b = machine("ABC", FIFO, "B");
+    b.marker("A", "A.1.1", 0);
+
+    assertThat(b.abandon("A.1.1")).containsExactly("A.1.1: failed: too large");
+    assertThat(b.message("C", "m")).containsExactly("deliver m");
+    assertThat(b.marker("C", "A.1.1", 1)).isEmpty();
+  }
+
+  @Test
+  void unknownOrCompleteSnapshotCannotBeAbandoned() {
+    ScriptedMachine b = machine("AB", FIFO, "B");
+
+    assertThat(b.abandon("A.1.1")).isEmpty();
+    assertThat(b.marker("A", "A.1.1", 0)).endsWith("A.1.1: complete");
+    assertThat(b.abandon("A.1.1")).isEmpty();
+  }
+
+  @Test
+  void messagesAreCountedPerChannel() {
+    ScriptedMachine b = machine("ABC", FIFO, "B");
+    b.send("A");
+    b.send("A");
+    b.message("C", "m");
+
+    assertThat(List.of(0, 2)).map(b.machine()::sentTo).containsExactly(2L, 0L);
+    assertThat(List.of(0, 2)).map(b.machine()::receivedFrom).containsExactly(0L, 1L);
+  }
+
+  @Test
   void messageBehindAMarkerIsNotRecordedWhileOtherChannelsAreOpen() {
     ScriptedMachine b = machine("ABC", FIFO, "B");
     b.marker("A", "A.1.1", 0);

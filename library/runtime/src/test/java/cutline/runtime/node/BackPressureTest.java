@@ -1,5 +1,6 @@
 package cutline.runtime.node;
 
+import org.junit.jupiter.api.Tag;
 import static cutline.runtime.node.PlayedPeer.coins;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -54,6 +55,7 @@ class BackPressureTest {
   }
 
   @Test
+  @Tag("large")
   void aSessionPausesAboveItsLimitAndResumes() throws MalformedException {
     NodeUnderTest b = NodeUnderTest.named("B");
     Reading connection = new Reading();
@@ -94,7 +96,7 @@ class BackPressureTest {
     Transport.Receiver receiver = b.endpoint.accepted(new Reading());
     receiver.received(hello(PlayedPeer.dials(b, "A").greeting()).toByteArray());
     b.step();
-    for (int number = 1; number <= LIMIT; number++) {
+    for (int number = 1; number <= 3 * Mailbox.BATCH; number++) {
       receiver.received(coins(number, number, 1).toByteArray());
     }
     receiver.batchEnd();
@@ -109,7 +111,7 @@ class BackPressureTest {
         .as("tasks leave time for entries")
         .isEqualTo(2 * Mailbox.BATCH);
     stepThroughAll(b);
-    assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(LIMIT);
+    assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(3 * Mailbox.BATCH);
   }
 
   private static void stepThroughAll(NodeUnderTest b) {

@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import cutline.runtime.ChannelLimits;
+import org.junit.jupiter.api.Tag;
 import static cutline.runtime.node.PlayedPeer.acknowledgement;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,11 +22,15 @@ class FullChannelTest {
   private static final int MAX_MESSAGES = 65_536;
   private static final int WINDOW = 16_384;
 
-  private final NodeUnderTest a = NodeUnderTest.named("A");
+  private static final ChannelLimits SMALL = new ChannelLimits(20, 10, 10);
 
-  private void fill() {
+  private NodeUnderTest a = NodeUnderTest.named("A");
+
+  /** Restarts A with the limits, and fills its channel to B. */
+  private void fill(ChannelLimits limits) {
+    a = a.restarted(NodeUnderTest.config("A", limits));
     a.act(() -> {
-      for (int i = 0; i < MAX_MESSAGES; i++) {
+      for (int i = 0; i < limits.backlog(); i++) {
         assertThat(a.purse.pay("B", 1, 0, a.access())).isEmpty();
       }
     });
@@ -32,19 +38,20 @@ class FullChannelTest {
 
   @Test
   void aFullChannelRefusesMessagesAndChangesNothing() {
-    fill();
+    fill(SMALL);
     Purse.State before = a.purse.capture();
     Optional<String> refusal = a.pay("B", 1);
 
     assertThat(refusal.orElseThrow())
-        .hasToString("channel A→B is full: B has not acknowledged 65536 messages");
+        .hasToString("channel A→B is full: B has not acknowledged 10 messages");
     assertThat(a.purse.capture()).isEqualTo(before);
     assertThat(a.pay("C", 1)).isEmpty();
   }
 
   @Test
-  void aFullChannelHasRoomForMarkers() {
-    fill();
+  @Tag("large")
+  void aFullChannelHasRoomForMarkers() { fill(ChannelLimits.DEFAULT);
+ assertThat(a.pay("B", 1)).isPresent();
     a.initiate("request", TIMEOUT);
     PlayedPeer b = PlayedPeer.connected(a, "B");
     for (long received = WINDOW; received <= MAX_MESSAGES; received += WINDOW) {
@@ -58,13 +65,13 @@ class FullChannelTest {
   void markersTakeNoRoomFromMessages() {
     a.initiate("request", TIMEOUT);
     a.initiate("other", TIMEOUT);
-    fill();
+    fill(SMALL);
     assertThat(a.pay("B", 1)).isPresent();
   }
 
   @Test
   void anAcknowledgementMakesRoom() {
-    fill();
+    fill(SMALL);
     PlayedPeer b = PlayedPeer.connected(a, "B");
     assertThat(a.pay("B", 1)).isPresent();
     b.says(acknowledgement(1));
@@ -89,8 +96,8 @@ class FullChannelTest {
   }
 
   @Test
-  void transmissionDoesNotRunFarAhead() {
-    fill();
+  @Tag("large")
+  void transmissionDoesNotRunFarAhead() { fill(ChannelLimits.DEFAULT);
     PlayedPeer b = PlayedPeer.connected(a, "B");
     assertThat(b.entries()).hasSize(WINDOW);
     assertThat(a.node.nextStep()).isGreaterThan(a.now);
@@ -100,6 +107,7 @@ class FullChannelTest {
 
   /** If only the number of messages were limited, large messages could use too much memory. */
   @Test
+  @Tag("large")
   void transmissionDoesNotRunFarAheadInBytes() {
     PlayedPeer b = PlayedPeer.connected(a, "B");
     a.act(() -> {
@@ -123,13 +131,14 @@ class FullChannelTest {
 
   @Test
   void aFullChannelIsFullAfterARestart() {
-    fill();
-    NodeUnderTest later = a.restarted(NodeUnderTest.config("A", 2));
+    fill(SMALL);
+    NodeUnderTest later = a.restarted(NodeUnderTest.config("A", SMALL));
     assertThat(later.pay("B", 1)).isPresent();
     assertThat(later.pay("C", 1)).isEmpty();
   }
 
   @Test
+  @Tag("large")
   void aPeerWithAThousandUnacknowledgedControlEntriesGetsNoMore() {
     Limits limits = new Limits(2_000, 0, 2_000);
     NodeUnderTest bounded =
@@ -155,6 +164,7 @@ class FullChannelTest {
    * large messages to an offline peer could use too much memory.
    */
   @Test
+  @Tag("large")
   void largeMessagesFillAChannelSooner() {
     a.act(() -> {
       int sent = 0;

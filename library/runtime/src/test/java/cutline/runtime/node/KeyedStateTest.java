@@ -1,5 +1,6 @@
 package cutline.runtime.node;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -260,6 +261,7 @@ class KeyedStateTest {
   }
 
   @Test
+  @Tag("large")
   void keysThatComeAndGoPushOutTheOldestCuts() {
     change(map -> map.put("a", "1"));
     List<SnapshotId> ids = Stream.generate(this::snapshot).limit(16).toList();

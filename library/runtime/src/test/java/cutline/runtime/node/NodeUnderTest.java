@@ -1,5 +1,6 @@
 package cutline.runtime.node;
 
+import cutline.runtime.ChannelLimits;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
 import cutline.core.Initiation;
@@ -86,6 +87,11 @@ final class NodeUnderTest {
   static NodeConfig config(String name, Limits limits) {
     return new NodeConfig(
         "bank", name, World.complete("A", "B", "C"), () -> 1, limits, () -> 0, () -> Duration.ZERO);
+  }
+
+  static NodeConfig config(String name, ChannelLimits channels) {
+    Topology topology = World.complete("A", "B", "C");
+    return new NodeConfig("bank", name, topology, () -> 1, Limits.DEFAULT, () -> 0, () -> Duration.ZERO, channels);
   }
 
   NodeUnderTest restarted(NodeConfig config) {
