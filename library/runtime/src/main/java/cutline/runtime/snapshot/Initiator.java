@@ -195,17 +195,13 @@ public final class Initiator<S, M> {
       throw new AssertionError("our own report is invalid", e);
     }
     if (nextAction() <= now) {
-      for (SnapshotId id : List.copyOf(undecided.keySet())) {
-        Undecided<S, M> snapshot = undecided.get(id);
-        if (snapshot != null && snapshot.deadline() <= now) {
-          decide(
-              id,
-              snapshot
-                  .assembly()
-                  .decide(SnapshotStatus.INCOMPLETE, whyLate(snapshot.assembly().missing())),
-              now);
-        }
-      }
+      new LinkedHashMap<>(undecided)
+          .forEach((id, snapshot) -> {
+            if (snapshot.deadline() <= now) {
+              String reason = whyLate(snapshot.assembly().missing());
+              decide(id, snapshot.assembly().decide(SnapshotStatus.INCOMPLETE, reason), now);
+            }
+          });
       save(now);
     }
     peers.forEach(this::catchUp);
@@ -258,12 +254,8 @@ public final class Initiator<S, M> {
 
   void abortAll(SnapshotId restored, long now) {
     String reason = "a restore of snapshot %s has started".formatted(restored);
-    for (SnapshotId id : List.copyOf(undecided.keySet())) {
-      Undecided<S, M> snapshot = undecided.get(id);
-      if (snapshot != null) {
-        decide(id, snapshot.assembly().abort(reason), now);
-      }
-    }
+    new LinkedHashMap<>(undecided)
+        .forEach((id, snapshot) -> decide(id, snapshot.assembly().abort(reason), now));
   }
 
   private void decide(SnapshotId id, SnapshotResult<S, M> result, long now) {
@@ -352,9 +344,8 @@ public final class Initiator<S, M> {
           }
         });
     all.forEach((id, saved) -> {
-      Undecided<S, M> snapshot = undecided.get(id);
-      if (snapshot != null && saved.hasDecision()) {
-        undecided.remove(id);
+      if (saved.hasDecision()) {
+        Undecided<S, M> snapshot = Objects.requireNonNull(undecided.remove(id));
         past.put(saved.getRequest(), new Past<>(id, decided(saved, snapshot.assembly())));
       }
     });

@@ -283,10 +283,8 @@ public final class Recorder<S, M> {
 
   public void save() {
     unsaved.forEach((id, messages) -> {
-      Part<S, M> part = parts.get(id);
-      if (part != null) {
-        journal.put(key(id, Journal.padded(part.chunks++, 9)), messages.build());
-      }
+      Part<S, M> part = Objects.requireNonNull(parts.get(id));
+      journal.put(key(id, Journal.padded(part.chunks++, 9)), messages.build());
     });
     unsaved.clear();
   }

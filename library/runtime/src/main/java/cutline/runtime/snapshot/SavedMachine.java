@@ -73,10 +73,7 @@ public final class SavedMachine {
 
   void recordingEnded(SnapshotId id) {
     changedRecordings.add(id);
-    int initiator = topology.index(id.initiator());
-    if (initiator >= 0) {
-      changedDecisions.add(initiator);
-    }
+    changedDecisions.add(topology.index(id.initiator()));
   }
 
   void save(SnapshotMachine<?> machine) {
