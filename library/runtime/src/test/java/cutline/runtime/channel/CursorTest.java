@@ -25,11 +25,10 @@ class CursorTest {
     assertThat(cursor.count()).isEqualTo(base + numbers.size());
     assertThat(cursor.highest())
         .isEqualTo(numbers.isEmpty() ? base : Math.max(base, numbers.last()));
-    for (long number = Math.max(1, base - 3); number < base + 2L * Cursor.SPAN; number += 7) {
-      assertThat(cursor.contains(number))
-          .as("%d", number)
-          .isEqualTo(number <= base || numbers.contains(number));
-    }
+    LongStream samples =
+        LongStream.iterate(Math.max(1, base - 3), n -> n < base + 2L * Cursor.SPAN, n -> n + 7);
+    assertThat(samples.filter(n -> cursor.contains(n) != (n <= base || numbers.contains(n))))
+        .isEmpty();
   }
 
   @Test

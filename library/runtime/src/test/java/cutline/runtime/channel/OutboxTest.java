@@ -1,6 +1,7 @@
 package cutline.runtime.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import cutline.core.ChannelOrder;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class OutboxTest {
@@ -227,5 +229,59 @@ class OutboxTest {
       assertThat(sender.acknowledged()).isEqualTo(count);
       assertThat(sender.nextDue()).isEqualTo(Long.MAX_VALUE);
     }
+  }
+
+  @Test
+  void theDigestLeavesOutEntriesThatWereOvertaken() {
+    append(10, 0, 0, 0);
+    assertThat(outbox.digestOf(received(1, 3)))
+        .isEqualTo(Digest.of(frame(1, 10)) + Digest.of(frame(3, 10)));
+  }
+
+  @Test
+  void delayedMessagesAreNotInTransit() {
+    append(10, 0, 0, 50);
+    transmitted(0);
+    outbox.append(frame(4, 10), 0);
+    assertThat(outbox.inTransit()).isEqualTo(3);
+  }
+
+  @Test
+  void largeMessagesReachTheLimitsInBytes() {
+    byte[] mebibyte = new byte[1 << 20];
+    for (int count = 1; count <= 129; count++) {
+      outbox.append(mebibyte, 0);
+      outbox.release();
+      assertThat(outbox.loaded()).isEqualTo(Math.min(count, 16));
+      assertThat(outbox.hasRoomForMessage()).isEqualTo(count < 64);
+      assertThat(outbox.fitsIntoSnapshot()).isEqualTo(count <= 128);
+    }
+    outbox.resume(received(16));
+    assertThat(outbox.bytes(Outbox.Kind.MESSAGE)).isEqualTo(113 << 20);
+    append(10, 0);
+    assertThat(outbox.loaded()).as("the entries in the store come first").isEqualTo(16);
+  }
+
+  @Test
+  void smallMessagesReachTheLimitsInEntries() {
+    Outbox small = new Outbox("B", ChannelOrder.FIFO, new ChannelLimits(3, 2, 1));
+    for (int count = 1; count <= 5; count++) {
+      small.append(frame(count, 1), 0);
+      small.release();
+      assertThat(small.loaded()).isEqualTo(Math.min(count, 3));
+      assertThat(small.fitsIntoSnapshot()).isEqualTo(count <= 4);
+    }
+  }
+
+  @Test
+  void aCommitIsSplitIntoChunksByEntriesAndByBytes() {
+    Chunks chunks = new Chunks("B", new ChannelLimits(3, 1, 1));
+    List<Outgoing> entries =
+        Stream.of(1, 1, 1, 1, 1, 1, 1 << 19, 1 << 19, 1)
+            .map(size -> new Outgoing(1, new byte[size], 0, Outbox.Kind.MESSAGE))
+            .toList();
+    assertThat(chunks.split(entries)).map(List::size).containsExactly(3, 3, 2, 1);
+    assertThatThrownBy(() -> chunks.read(new Journal(new MemoryStore()), 1))
+        .hasMessageEndingWith("is missing");
   }
 }

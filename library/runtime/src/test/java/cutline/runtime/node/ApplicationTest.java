@@ -175,4 +175,20 @@ class ApplicationTest {
     assertThat(clockwork.state.balance()).isZero();
     node(store);
   }
+
+  @Test
+  void anotherThreadCannotSend() {
+    NodeUnderTest a = NodeUnderTest.named("A");
+    assertThatThrownBy(
+            CompletableFuture.runAsync(() -> a.access().send("B", new Coins(1, 1, 0)))::join)
+        .hasRootCauseMessage("A runs on another thread: use post or call");
+  }
+
+  @Test
+  void thereAreNoTicksWhileTheStateMayBeOutdated() throws Exception {
+    Node<State, Coins> node = node(new MemoryStore());
+    node.trustState(false);
+    node.step(7);
+    assertThat(ticks).isZero();
+  }
 }

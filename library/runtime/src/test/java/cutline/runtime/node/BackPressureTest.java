@@ -1,9 +1,11 @@
 package cutline.runtime.node;
 
-import org.junit.jupiter.api.Tag;
+import static cutline.runtime.node.PlayedPeer.abort;
 import static cutline.runtime.node.PlayedPeer.coins;
+import static cutline.runtime.node.PlayedPeer.entry;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 
 import com.google.protobuf.ByteString;
 import cutline.runtime.Connection;
@@ -17,7 +19,13 @@ import cutline.runtime.wire.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class BackPressureTest {
 
@@ -102,6 +110,7 @@ class BackPressureTest {
     receiver.batchEnd();
     b.step();
     assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(Mailbox.BATCH);
+    assertThat(b.node.nextStep()).isEqualTo(b.now);
     AtomicInteger tasks = new AtomicInteger();
     for (int i = 0; i < Mailbox.BATCH; i++) {
       b.node.post(_ -> tasks.incrementAndGet());
@@ -120,16 +129,24 @@ class BackPressureTest {
     }
   }
 
-  @Test
-  void largeEntriesCountAsMuchAsManySmallOnes() throws MalformedException {
+  static Stream<Named<IntFunction<Frame>>> largeEntries() {
+    ByteString large = ByteString.copyFrom(new byte[60 * 1024]);
+    return Stream.of(
+        named("messages", n -> entry(Entry.newBuilder().setNumber(n).setMessage(large))),
+        named("after a gap", n -> entry(Entry.newBuilder().setNumber(n + 1).setMessage(large))),
+        named("outside the log", _ -> abort(0, large.toStringUtf8())));
+  }
+
+  @ParameterizedTest
+  @MethodSource("largeEntries")
+  void largeEntriesCountAsMuchAsManySmallOnes(IntFunction<Frame> entries)
+      throws MalformedException {
     NodeUnderTest b = NodeUnderTest.named("B");
     Reading connection = new Reading();
     Transport.Receiver receiver = b.endpoint.accepted(connection);
     receiver.received(hello(PlayedPeer.dials(b, "A").greeting()).toByteArray());
-    ByteString large = ByteString.copyFrom(new byte[60 * 1024]);
-    Entry.Builder entry = Entry.newBuilder().setMessage(large);
     for (int number = 1; number <= 210; number++) {
-      receiver.received(Frame.newBuilder().setEntry(entry.setNumber(number)).build().toByteArray());
+      receiver.received(entries.apply(number).toByteArray());
     }
     receiver.batchEnd();
     assertThat(connection.calls).containsExactly("pause");

@@ -8,6 +8,7 @@ import cutline.runtime.MessageCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,10 +32,16 @@ class CheckedCodecTest {
 
   private int salt;
 
-  private static <T> byte[] encode(
-      T value, Function<? super T, String> encoder, Decoder<T> decoder) {
+  private Function<String, Optional<Object>> unordered = _ -> Optional.empty();
+
+  private <T> CheckedCodec<T, T> checked(Function<? super T, String> encoder, Decoder<T> decoder) {
     MessageCodec<T, T> codec =
         new MessageCodec<>() {
+          @Override
+          public Optional<Object> unordered(byte[] encoded) {
+            return unordered.apply(new String(encoded, StandardCharsets.UTF_8));
+          }
+
           @Override
           public byte[] encodeMessage(T message) {
             return encoder.apply(message).getBytes(StandardCharsets.UTF_8);
@@ -55,7 +62,11 @@ class CheckedCodecTest {
             return decodeMessage(bytes);
           }
         };
-    CheckedCodec<T, T> checked = new CheckedCodec<>(codec);
+    return new CheckedCodec<>(codec);
+  }
+
+  private <T> byte[] encode(T value, Function<? super T, String> encoder, Decoder<T> decoder) {
+    CheckedCodec<T, T> checked = checked(encoder, decoder);
     byte[] encoded = checked.encodeMessage(value);
     assertThat(checked.encodeState(value)).hasSameSizeAs(encoded);
     return encoded;
@@ -193,5 +204,31 @@ class CheckedCodecTest {
                   throw new StackOverflowError();
                 }))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aCheckIsSkippedOnlyIfBothTheValueAndItsBytesAreTheSame() {
+    CheckedCodec<String, String> initials = checked(text -> text.substring(0, 1), text -> text);
+    initials.encodeMessage("a");
+    assertThatThrownBy(() -> initials.encodeMessage("ab")).hasMessageContaining("is different");
+
+    CheckedCodec<Order, Order> orders = checked(order -> order.pieces, _ -> new Order("1"));
+    orders.encodeMessage(new Order("1"));
+    assertThatThrownBy(() -> orders.encodeMessage(new Order("2")))
+        .hasMessageContaining("is different");
+  }
+
+  @Test
+  void theCodecMayDecideWhetherOnlyTheOrderHasChanged() {
+    unordered = text -> Optional.of(text.chars().sorted().boxed().toList());
+    encode(new Order("12"), order -> order.pieces, _ -> new Order("21"));
+    assertThatThrownBy(() -> encode(new Order("12"), order -> order.pieces, _ -> new Order("13")))
+        .hasMessageContaining("is different");
+  }
+
+  @Test
+  void randomnessInTheBytesOrInEachCopyIsNoLoss() {
+    encode(new Order("a"), _ -> "" + salt++ % 10, Order::new);
+    encode(new Box("a"), _ -> "box", _ -> new Box("" + salt++));
   }
 }

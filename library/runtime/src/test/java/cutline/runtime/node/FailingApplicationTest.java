@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.core.Initiation;
-import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FailingApplicationTest {
@@ -286,6 +286,7 @@ class FailingApplicationTest {
   }
 
   @Test
+  @Tag("large")
   void aPeerWithTooManySuchMessagesIsIgnoredUntilTheNextStart() {
     Topology unordered = Topology.complete(List.of("A", "B", "C"), ChannelOrder.NON_FIFO);
     NodeConfig config = NodeConfig.of("bank", "A", unordered, () -> 1);
@@ -331,30 +332,19 @@ class FailingApplicationTest {
     assertThat(messages(c)).hasSize(1);
   }
 
-  @Test
-  void droppingAMessageMakesRoomForTheOnesThatWereIgnored() {
-    NodeUnderTest a = node(new FragileStore(), superstition);
-    PlayedPeer b = PlayedPeer.connected(a, "B");
-    for (int number = 1; number <= 1_001; number++) {
-      b.says(coins(number, 1, UNLUCKY));
-    }
-    a.act(() -> a.access().drop(a.access().setAside().getFirst().id()));
-    assertThat(b.acknowledgements()).endsWith(1_001L);
-    assertThat(a.store.count("replay")).isEqualTo(1_000);
-  }
-
   /**
    * If the node accepted nothing more from the coordinator, it would never learn the outcome of the
    * restore.
    */
   @Test
   void aRestoreCanEndAlthoughTooManyMessagesAreSetAside() {
-    NodeUnderTest a = node(new FragileStore(), superstition);
+    NodeConfig small = NodeUnderTest.config("A", new ChannelLimits(10, 10, 2));
+    NodeUnderTest a = new NodeUnderTest(small, new FragileStore(), null, superstition).step();
     PlayedPeer b = PlayedPeer.connected(a, "B");
     SnapshotId id = new SnapshotId("B", 1, 1);
     PlayedPeer.connected(a, "C").says(marker(1, id, 0));
     b.says(marker(1, id, 0), prepare(2, "B.1.1", 1, id));
-    for (int number = 3; number <= 1_003; number++) {
+    for (int number = 3; number <= 5; number++) {
       b.says(coins(number, 1, UNLUCKY));
     }
     assertThat(a.access().restoring()).isPresent();
@@ -382,16 +372,7 @@ class FailingApplicationTest {
 
   @Test
   void answersBeyondAFullChannelWaitInTheStore() {
-    NodeConfig tiny =
-        new NodeConfig(
-            "bank",
-            "A",
-            World.complete("A", "B", "C"),
-            () -> 1,
-            Limits.DEFAULT,
-            () -> 0,
-            () -> Duration.ZERO,
-            new ChannelLimits(2, 4, 1));
+    NodeConfig tiny = NodeUnderTest.config("A", new ChannelLimits(2, 4, 1));
     NodeUnderTest a = new NodeUnderTest(tiny, new FragileStore(), null, ANSWER).step();
     PlayedPeer first = PlayedPeer.connected(a, "B");
     IntStream.rangeClosed(1, 100).forEach(number -> first.says(coins(number, number, 1)));
@@ -419,16 +400,24 @@ class FailingApplicationTest {
         node(new FragileStore(), (purse, _, _, sender) -> purse.pay("C", 1, 0, sender));
     PlayedPeer b = PlayedPeer.connected(a, "B");
     PlayedPeer c = PlayedPeer.connected(a, "C");
-    c.says(
-        Frame.newBuilder()
-            .setAcknowledgement(Acknowledgement.newBuilder().setFullChannelDistance(1))
-            .build());
-    assertThat(a.pay("C", 1)).as("refusal").isPresent();
+    c.says(acknowledgement(Acknowledgement.newBuilder().setFullChannelDistance(1)));
+    assertThat(a.pay("C", 1))
+        .hasValue("messages to C lead to more messages on a channel that is full");
     b.says(coins(1, 1, 1));
     assertThat(messages(c)).hasSize(1);
     assertThat(b.heard().getLast().getAcknowledgement().getFullChannelDistance()).isEqualTo(2);
-    a.after(Duration.ofMinutes(1));
+    assertThat(a.node.nextStep()).isEqualTo(Duration.ofMillis(100).toNanos());
+    a.after(Duration.ofSeconds(5));
     assertThat(b.heard().getLast().getAcknowledgement().getFullChannelDistance()).isZero();
+    assertThat(a.pay("C", 1)).isEmpty();
+  }
+
+  /** Otherwise, the processes of a cycle would keep each other waiting forever. */
+  @Test
+  void backPressureThatHasPassedEveryProcessIsIgnored() {
+    NodeUnderTest a = NodeUnderTest.named("A");
+    PlayedPeer.connected(a, "C")
+        .says(acknowledgement(Acknowledgement.newBuilder().setFullChannelDistance(3)));
     assertThat(a.pay("C", 1)).isEmpty();
   }
 

@@ -1,19 +1,19 @@
 package cutline.runtime.node;
 
-import cutline.runtime.ChannelLimits;
-import org.junit.jupiter.api.Tag;
 import static cutline.runtime.node.PlayedPeer.acknowledgement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Initiation;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
+import cutline.runtime.ChannelLimits;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.ReportPart;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FullChannelTest {
@@ -50,8 +50,9 @@ class FullChannelTest {
 
   @Test
   @Tag("large")
-  void aFullChannelHasRoomForMarkers() { fill(ChannelLimits.DEFAULT);
- assertThat(a.pay("B", 1)).isPresent();
+  void aFullChannelHasRoomForMarkers() {
+    fill(ChannelLimits.DEFAULT);
+    assertThat(a.pay("B", 1)).isPresent();
     a.initiate("request", TIMEOUT);
     PlayedPeer b = PlayedPeer.connected(a, "B");
     for (long received = WINDOW; received <= MAX_MESSAGES; received += WINDOW) {
@@ -97,7 +98,8 @@ class FullChannelTest {
 
   @Test
   @Tag("large")
-  void transmissionDoesNotRunFarAhead() { fill(ChannelLimits.DEFAULT);
+  void transmissionDoesNotRunFarAhead() {
+    fill(ChannelLimits.DEFAULT);
     PlayedPeer b = PlayedPeer.connected(a, "B");
     assertThat(b.entries()).hasSize(WINDOW);
     assertThat(a.node.nextStep()).isGreaterThan(a.now);

@@ -5,6 +5,7 @@ import static cutline.runtime.node.PlayedPeer.coins;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.runtime.PeerStatus;
 import cutline.runtime.Warning;
@@ -88,6 +89,7 @@ class HandshakeTest {
   @Test
   void aProcessIsNotItsOwnPeer() {
     assertRefused(a(greetingOfA().setFrom("B")), Code.WRONG_IDENTITY, "B is not a peer of B");
+    assertThat(b.told.warnings).hasSize(1);
   }
 
   @Test
@@ -174,6 +176,7 @@ class HandshakeTest {
     b.step();
     assertRefused(a(greetingOfA().setIncarnation(2).setNonce(9)), Code.CONNECTED, other);
     assertAccepted(a(greetingOfA().setAcknowledged(0)));
+    assertThat(b.told.warnings).isEmpty();
   }
 
   /**
@@ -338,6 +341,9 @@ class HandshakeTest {
     PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
     assertThat(a.isClosed()).isTrue();
     assertThat(b.pay("A", 5)).isPresent();
+    assertThatThrownBy(b.access()::requireUpToDate).hasMessageEndingWith("we have received more");
+    assertThat(b.told.warningKinds)
+        .containsExactly(Warning.Kind.OUTDATED_STATE, Warning.Kind.REFUSED);
   }
 
   /**
@@ -346,9 +352,7 @@ class HandshakeTest {
    */
   @Test
   void noPaymentsAreMadeBeforeAllPeersAreAsked() throws Exception {
-    NodeUnderTest old = new NodeUnderTest(NodeUnderTest.config("A", 1), new FragileStore());
-    old.node.trustState(false);
-    old.step();
+    NodeUnderTest old = NodeUnderTest.distrustful("A");
     old.pay("B", 5);
     PlayedPeer b = PlayedPeer.connected(old, "B");
     assertThat(b.heard()).allMatch(Frame::hasHello);
@@ -359,9 +363,7 @@ class HandshakeTest {
 
   @Test
   void anUnreachablePeerDelaysPaymentsOnlyBriefly() {
-    NodeUnderTest late = new NodeUnderTest(NodeUnderTest.config("B", 1), new FragileStore());
-    late.node.trustState(false);
-    late.step();
+    NodeUnderTest late = NodeUnderTest.distrustful("B");
     late.pay("C", 5);
     PlayedPeer c = PlayedPeer.connected(late, "C");
     assertThat(late.node.nextStep()).isEqualTo(Handshakes.COMPARISON_TIMEOUT);
@@ -371,13 +373,12 @@ class HandshakeTest {
 
   @Test
   void aSilentPeerIsWaitedFor() {
-    NodeUnderTest old = new NodeUnderTest(NodeUnderTest.config("A", 1), new FragileStore());
-    old.node.trustState(false);
-    old.step();
+    NodeUnderTest old = NodeUnderTest.distrustful("A");
     old.pay("B", 5);
     PlayedPeer b = PlayedPeer.connected(old, "B");
     PlayedPeer c = PlayedPeer.accepts(old, "C");
-    old.after(Link.HELLO_TIMEOUT - 1);
+    assertThat(old.after(Handshakes.COMPARISON_TIMEOUT).node.nextStep()).isGreaterThan(old.now);
+    old.after(Link.HELLO_TIMEOUT - 1 - old.now);
     assertThat(b.numbers()).isEmpty();
     c.says(refusal(Code.OUTDATED, "we have received more"));
     old.after(Duration.ofHours(1));
@@ -420,7 +421,9 @@ class HandshakeTest {
     a.says(a.hello()).says(refusal(Code.CONNECTED, "another B is connected to A"));
     PlayedPeer c = PlayedPeer.connected(node, "C");
     assertThat(c.numbers()).isEmpty();
-    node.after(Duration.ofMinutes(1));
+    assertThat(node.node.nextStep()).isLessThan(Duration.ofMinutes(1).toNanos());
+    node.after(node.node.nextStep());
+    assertThat(node.node.nextStep()).isGreaterThan(node.now);
     assertThat(c.numbers()).containsExactly(1L);
   }
 
@@ -528,6 +531,7 @@ class HandshakeTest {
   @Test
   void aPeerThatDoesNotAnswerAHelloIsDisconnected() {
     PlayedPeer c = PlayedPeer.accepts(b, "C");
+    assertThat(b.node.nextStep()).isEqualTo(Link.HELLO_TIMEOUT);
     b.after(Link.HELLO_TIMEOUT - 1);
     assertThat(c.isClosed()).isFalse();
     b.after(1);
@@ -546,7 +550,9 @@ class HandshakeTest {
   @Test
   void theDiallerSaysHelloOnce() {
     PlayedPeer c = PlayedPeer.connected(b, "C");
-    assertThat(c.heard()).filteredOn(Frame::hasHello).hasSize(1);
+    assertThat(c.heard())
+        .extracting(Frame::getKindCase)
+        .containsExactly(Frame.KindCase.HELLO, Frame.KindCase.ACKNOWLEDGEMENT);
   }
 
   @Test
@@ -570,5 +576,42 @@ class HandshakeTest {
     Frame frame = hello(Hello.newBuilder().setSystem("bank").setFrom("AA").setTo("B"));
     PlayedPeer peer = PlayedPeer.dials(b, "AA").says(frame);
     assertRefused(peer, Code.WRONG_IDENTITY, "AA is not a peer of B");
+  }
+
+  @Test
+  void aPeerCannotCompleteAHandshakeThatWasNotAnswered() {
+    b.node.trustState(false);
+    PlayedPeer a = a(greetingOfA()).says(coins(1, 1, 5));
+    assertThat(a.heard()).isEmpty();
+    assertThat(b.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);
+  }
+
+  @Test
+  void repeatedRefusalsAreReportedOnce() {
+    for (int attempt = 0; attempt < 3; attempt++) {
+      a(greetingOfA().setSystem("other"));
+      PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
+      b.step().after(Link.MAX_REDIAL_DELAY);
+    }
+    assertThat(b.told.warnings).hasSize(3).doesNotHaveDuplicates();
+  }
+
+  /** At first, the other process may just be this one's previous incarnation. */
+  @Test
+  void aCopyWarnsOnlyIfTheOriginalStaysConnected() {
+    for (int attempt = 0; attempt < 2; attempt++) {
+      PlayedPeer.accepts(b, "C").says(refusal(Code.CONNECTED, "another B is connected to C"));
+      assertThat(b.told.warnings).hasSize(attempt);
+      b.step().after(Duration.ofSeconds(15));
+    }
+  }
+
+  @Test
+  void aHelloWhoseConnectionHasEndedIsNotAnswered() {
+    NodeUnderTest node = NodeUnderTest.distrustful("B");
+    PlayedPeer a = PlayedPeer.dials(node, "A");
+    a.says(a.hello()).close();
+    PlayedPeer.connected(node, "C");
+    assertThat(a.heard()).isEmpty();
   }
 }

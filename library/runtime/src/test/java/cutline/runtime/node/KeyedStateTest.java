@@ -1,6 +1,5 @@
 package cutline.runtime.node;
 
-import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,26 +13,27 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
-import cutline.runtime.snapshot.Immutable;
 import cutline.runtime.wire.KeyedEntries;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Random;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyedStateTest {
 
@@ -44,21 +44,31 @@ class KeyedStateTest {
   private Node<String, String> node = start();
   private int requests;
 
-  /** An application that has only keyed state, and a codec that counts what it encodes. */
+  /** An application that ignores messages, and a codec that counts its work. */
   private static final class Texts
       implements Application<String, String>, MessageCodec<String, String> {
     int encodings;
+    int decodings;
+    boolean isProven;
+    String state = "state";
+
+    @Override
+    public boolean isProven() {
+      return isProven;
+    }
 
     @Override
     public void deliver(String from, String message, Sender<String> sender) {}
 
     @Override
     public String capture() {
-      return "state";
+      return state;
     }
 
     @Override
-    public void restore(String state) {}
+    public void restore(String earlier) {
+      state = earlier;
+    }
 
     @Override
     public byte[] encodeMessage(String message) {
@@ -68,6 +78,7 @@ class KeyedStateTest {
 
     @Override
     public String decodeMessage(byte[] bytes) {
+      decodings++;
       return new String(bytes, UTF_8);
     }
 
@@ -164,8 +175,10 @@ class KeyedStateTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
-  void behavesLikeAMapThroughFailuresCrashesAndRestores(long seed) throws Exception {
+  @CsvSource({"1, false", "2, true", "3, true"})
+  void behavesLikeAMapThroughFailuresCrashesAndRestores(long seed, boolean isProven)
+      throws Exception {
+    codec.isProven = isProven;
     Random random = new Random(seed);
     SortedMap<String, String> model = new TreeMap<>();
     Map<SnapshotId, SortedMap<String, String>> cuts = new LinkedHashMap<>();
@@ -231,7 +244,11 @@ class KeyedStateTest {
   void mapsAreSeparateAndUsableOnlyDuringACall() {
     change(map -> map.put("", "1"));
     Map<String, String> kept = call(access -> access.keyedState("book2", String.class));
-    assertThatThrownBy(() -> kept.put("a", "1")).hasMessageContaining("only during the call");
+    List<Supplier<?>> uses =
+        List.of(() -> kept.put("a", "1"), kept::size, () -> kept.containsKey("a"), kept::toString);
+    uses.forEach(use -> assertThatThrownBy(use::get).hasMessageContaining("only during the call"));
+    assertThatThrownBy(() -> call(access -> access.keyedState("book", long.class)))
+        .hasMessageContaining("use a class such as Long");
     call(_ -> kept.merge("a", "2", String::concat));
     assertThat(entries()).containsOnlyKeys("");
   }
@@ -275,28 +292,64 @@ class KeyedStateTest {
     assertThat(entries()).containsOnlyKeys("a");
   }
 
-  /** Its {@code equals} ignores a field, as that of an entity often does. */
-  private record Order(int id, boolean isPaid) {
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Order order && order.id == id;
-    }
+  @Test
+  void aProvenCodecIsNotCheckedButFailedCallsAreStillUndone() {
+    codec.isProven = true;
+    node = start();
+    codec.decodings = 0;
+    change(map -> {
+      codec.state = "kept";
+      map.put("a", "1");
+    });
+    snapshot();
+    assertThatThrownBy(() ->
+            change(_ -> {
+              codec.state = "undone";
+              throw new IllegalStateException("planned");
+            }))
+        .hasRootCauseMessage("planned");
 
-    @Override
-    public int hashCode() {
-      return id;
-    }
+    assertThat(codec.state).isEqualTo("kept");
+    assertThat(codec.decodings).as("only the report is decoded").isOne();
   }
 
   @Test
-  void aChangeThatEqualsIgnoresCountsAsAChange() {
-    Order open = new Order(1, false);
-    Order paid = new Order(1, true);
-    assertThat(Immutable.is(Collections.unmodifiableList(new ArrayList<>()))).isFalse();
-    assertThat(Immutable.is(Collections.singletonList(null))).isFalse();
-    assertThat(Immutable.is(Set.of(open))).isTrue();
-    assertThat(Immutable.isSame(Set.of(open), Set.of(paid))).isFalse();
-    assertThat(Immutable.isSame(Map.of(open, 1), Map.of(paid, 1))).isFalse();
-    assertThat(Immutable.isSame(Map.of(open, 1), Map.of(new Order(1, false), 1))).isTrue();
+  void aChangeOfAnImmutableStateIsSaved() {
+    change(_ -> codec.state = "changed");
+    codec.state = "lost in a crash";
+    node = start();
+    assertThat(codec.state).isEqualTo("changed");
+  }
+
+  @Test
+  void aCallSeesItsOwnChanges() {
+    change(map -> map.putAll(Map.of("b", "1", "c", "2", "d", "3")));
+    call(access -> access.keyedState("book2", String.class).merge("a", "4", String::concat));
+    change(map -> {
+      assertThat(map.remove("b")).isEqualTo("1");
+      assertThat(map.remove("b")).isNull();
+      assertThat(map.put("c", "5")).isEqualTo("2");
+      assertThat(List.of("a", "b", "c", "d", 1))
+          .map(map::containsKey)
+          .containsExactly(false, false, true, true, false);
+      assertThat(List.of("a", "b", "c", "d", 1))
+          .map(map::get)
+          .containsExactly(null, null, "5", "3", null);
+      assertThat(map.keySet()).containsExactly("c", "d");
+      map.put("b", "6");
+      assertThat(map.keySet()).containsExactly("b", "c", "d");
+      assertThat(map.entrySet()).hasSize(3);
+    });
+  }
+
+  @Test
+  void iteratorsKeepTheirContract() {
+    change(map -> {
+      map.put("a", "1");
+      Iterator<Map.Entry<String, String>> entries = map.entrySet().iterator();
+      assertThatThrownBy(entries::remove).isInstanceOf(IllegalStateException.class);
+      assertThat(entries.next().setValue("2")).isEqualTo("1");
+      assertThatThrownBy(entries::next).isInstanceOf(NoSuchElementException.class);
+    });
   }
 }

@@ -1,12 +1,12 @@
 package cutline.runtime.node;
 
-import cutline.runtime.ChannelLimits;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
 import cutline.core.Initiation;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
+import cutline.runtime.ChannelLimits;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessObserver;
 import cutline.runtime.RefusedException;
@@ -57,6 +57,15 @@ final class NodeUnderTest {
       FragileStore store,
       @Nullable ProcessObserver<State, Coins> observer,
       Purse.Habit habit) {
+    this(config, store, habit, observer);
+    node.trustState(true);
+  }
+
+  private NodeUnderTest(
+      NodeConfig config,
+      FragileStore store,
+      Purse.Habit habit,
+      @Nullable ProcessObserver<State, Coins> observer) {
     told.observer = observer;
     this.name = config.name();
     this.store = store;
@@ -67,7 +76,6 @@ final class NodeUnderTest {
             from -> config.topology().channels().get(new Channel(from, name)) == ChannelOrder.FIFO);
     try {
       this.node = new Node<>(config, purse, new PurseCodec(0), store, dials::put, told, now);
-      node.trustState(true);
       node.post(given -> access = given);
     } catch (Store.StoreException e) {
       throw new AssertionError(e);
@@ -77,6 +85,16 @@ final class NodeUnderTest {
 
   static NodeUnderTest named(String name) {
     return new NodeUnderTest(config(name, 1), new FragileStore()).step();
+  }
+
+  /** Returns a node that compares its state with its peers' first, as a real one does. */
+  static NodeUnderTest distrustful(String name) {
+    return new NodeUnderTest(config(name, 1), new FragileStore(), Purse.Habit.KEEP, null).step();
+  }
+
+  static NodeUnderTest of(Topology topology) {
+    return new NodeUnderTest(NodeConfig.of("bank", "A", topology, () -> 1), new FragileStore())
+        .step();
   }
 
   static NodeConfig config(String name, long nonce) {
@@ -91,7 +109,8 @@ final class NodeUnderTest {
 
   static NodeConfig config(String name, ChannelLimits channels) {
     Topology topology = World.complete("A", "B", "C");
-    return new NodeConfig("bank", name, topology, () -> 1, Limits.DEFAULT, () -> 0, () -> Duration.ZERO, channels);
+    return new NodeConfig(
+        "bank", name, topology, () -> 1, Limits.DEFAULT, () -> 0, () -> Duration.ZERO, channels);
   }
 
   NodeUnderTest restarted(NodeConfig config) {

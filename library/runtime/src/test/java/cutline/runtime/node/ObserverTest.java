@@ -234,4 +234,15 @@ class ObserverTest {
     new ObservedNode(true, store).pay(1);
     assertThat(told).containsExactly("1 Resumed", "2 Sent");
   }
+
+  @Test
+  void anUndoneCallLeavesNoGapInTheNumbers() throws Exception {
+    ObservedNode running = new ObservedNode(true, store).pay(1);
+    running.node.post(access -> {
+      running.purse.pay("B", 1, 0, access);
+      throw new IllegalStateException("undo this");
+    });
+    running.pay(1);
+    assertThat(told).containsExactly("1 Sent", "2 Sent");
+  }
 }

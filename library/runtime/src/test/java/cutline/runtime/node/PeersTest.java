@@ -4,6 +4,7 @@ import static cutline.runtime.node.PlayedPeer.acknowledgement;
 import static cutline.runtime.node.PlayedPeer.coins;
 import static cutline.runtime.node.PlayedPeer.marker;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.OpenSnapshot;
@@ -86,6 +87,11 @@ class PeersTest {
         .extracting(Coins::amount)
         .containsExactly(5, 7);
     assertThat(a.access().unacknowledgedMessages("C")).isEmpty();
+    assertThat(a.access().inTransit("B")).isEqualTo(2);
+    for (String stranger : List.of("A", "X")) {
+      assertThatThrownBy(() -> a.access().unacknowledgedMessages(stranger))
+          .hasMessageStartingWith("A has no peer");
+    }
     peer.says(acknowledgement(1));
     assertThat(a.access().unacknowledgedMessages("B")).extracting(Coins::amount).containsExactly(7);
   }

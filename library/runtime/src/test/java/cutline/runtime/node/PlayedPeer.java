@@ -46,9 +46,14 @@ final class PlayedPeer implements Connection {
     return new PlayedPeer(under, name, true);
   }
 
+  /** Returns a peer that the node has dialed. The node notices in its next step. */
+  static PlayedPeer dialled(NodeUnderTest under, String name) {
+    return new PlayedPeer(under, name, false);
+  }
+
   /** Returns a peer that the node has dialed, and that hasn't sent anything yet. */
   static PlayedPeer accepts(NodeUnderTest under, String name) {
-    PlayedPeer peer = new PlayedPeer(under, name, false);
+    PlayedPeer peer = dialled(under, name);
     under.step();
     return peer;
   }
@@ -61,6 +66,12 @@ final class PlayedPeer implements Connection {
     }
     PlayedPeer peer = dials(under, name);
     return peer.says(peer.hello()).says(acknowledgement(0));
+  }
+
+  /** Answers the node's call as a peer that has sent this many entries, and received none. */
+  static PlayedPeer reconnected(NodeUnderTest under, String name, long sent) {
+    PlayedPeer peer = accepts(under, name);
+    return peer.says(hello(peer.greeting().setSent(sent)));
   }
 
   /** Delivers the frames together, and lets the node handle them. */
@@ -195,6 +206,10 @@ final class PlayedPeer implements Connection {
         .build();
   }
 
+  static Frame acknowledgement(Acknowledgement.Builder acknowledgement) {
+    return Frame.newBuilder().setAcknowledgement(acknowledgement).build();
+  }
+
   static Frame refusal(Refusal.Code code, String reason) {
     return Frame.newBuilder()
         .setRefusal(Refusal.newBuilder().setCode(code).setReason(reason))
@@ -219,6 +234,10 @@ final class PlayedPeer implements Connection {
         .map(frame -> frame.getAcknowledgement().getReceived())
         .filter(received -> received > 0)
         .toList();
+  }
+
+  Acknowledgement lastAcknowledgement() {
+    return heard.stream().filter(Frame::hasAcknowledgement).toList().getLast().getAcknowledgement();
   }
 
   Optional<Hello> helloHeard() {

@@ -19,7 +19,8 @@ import java.util.TreeSet;
  */
 record PurseCodec(int statePadding) implements MessageCodec<State, Coins> {
 
-  private static final int MAX_STATE = 16 * 1024;
+  /** Enough for the counts of a few peers. */
+  private static final int MAX_COUNTS = 512;
 
   @Override
   public byte[] encodeMessage(Coins coins) {
@@ -46,7 +47,8 @@ record PurseCodec(int statePadding) implements MessageCodec<State, Coins> {
 
   @Override
   public byte[] encodeState(State state) {
-    ByteBuffer out = ByteBuffer.allocate(MAX_STATE).putLong(state.balance());
+    int early = state.early().values().stream().mapToInt(SortedSet::size).sum();
+    ByteBuffer out = ByteBuffer.allocate(MAX_COUNTS + early * Long.BYTES).putLong(state.balance());
     put(out, state.sent());
     put(out, state.received());
     out.putInt(state.early().size());

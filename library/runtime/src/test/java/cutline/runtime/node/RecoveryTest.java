@@ -6,19 +6,30 @@ import static cutline.runtime.node.PlayedPeer.marker;
 import static cutline.runtime.node.PlayedPeer.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.Batch;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
+import cutline.runtime.saved.SavedEntries;
+import cutline.runtime.saved.SavedInitiation;
+import cutline.runtime.saved.SavedPeer;
+import cutline.runtime.saved.SavedRecording;
+import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Report;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecoveryTest {
@@ -80,6 +91,37 @@ class RecoveryTest {
     assertThatThrownBy(() -> restart(store))
         .isInstanceOf(Store.StoreException.class)
         .hasMessageStartingWith("the value of '" + key + "' is corrupt: ");
+  }
+
+  static Stream<Arguments> impossibleValues() {
+    List<Long> three = List.of(0L, 0L, 0L);
+    return Stream.of(
+        arguments("entries B ", SavedEntries.newBuilder(), "it has no entries"),
+        arguments(
+            "recording B", SavedRecording.newBuilder().addAllArrived(three), "number of processes"),
+        arguments(
+            "recording B",
+            SavedRecording.newBuilder().addAllAnnounced(three),
+            "number of processes"),
+        arguments(
+            "initiation A",
+            SavedInitiation.newBuilder().setDecision(Decision.getDefaultInstance()),
+            "an unknown status"),
+        arguments(
+            "peer B",
+            SavedPeer.newBuilder().setReceivedAbove(ByteString.fromHex("02")),
+            "is FIFO now"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("impossibleValues")
+  void anImpossibleValueIsExplained(String prefix, MessageLite.Builder value, String reason)
+      throws Exception {
+    FragileStore store = store();
+    Batch batch = new Batch();
+    batch.put(firstKey(store, prefix), value.build().toByteArray());
+    store.commit(batch);
+    assertThatThrownBy(() -> restart(store)).hasMessageEndingWith(reason);
   }
 
   @Test

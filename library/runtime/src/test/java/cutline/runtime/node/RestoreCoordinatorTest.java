@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
-import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.Sender;
@@ -118,9 +117,7 @@ class RestoreCoordinatorTest extends RestoreScene {
 
   @Test
   void aSingleProcessIsRestoredImmediately() {
-    Topology topology = World.complete("A");
-    NodeUnderTest alone =
-        new NodeUnderTest(NodeConfig.of("bank", "A", topology, () -> 1), new FragileStore()).step();
+    NodeUnderTest alone = NodeUnderTest.of(World.complete("A"));
     alone.initiate("first", TIMEOUT);
     alone.act(() -> alone.purse.restore(new State(3, new TreeMap<>(), new TreeMap<>())));
     assertThat(alone.restore("back", FIRST, Duration.ZERO)).isEmpty();
@@ -163,6 +160,8 @@ class RestoreCoordinatorTest extends RestoreScene {
       a.after(TIMEOUT);
       assertThat(a.access().part(id)).isPresent();
     }
+    assertThat(a.access().part(new SnapshotId("A", 1, 4))).isEmpty();
+    assertThat(a.access().part(new SnapshotId("A", 1, 5))).isPresent();
     assertThat(a.restore("first", FIRST, TIMEOUT)).isEmpty();
   }
 
@@ -172,16 +171,57 @@ class RestoreCoordinatorTest extends RestoreScene {
    */
   @Test
   void aRestoreWaitsForTheDecisionOnItsSnapshot() {
-    SnapshotId ofB = new SnapshotId("B", 1, 1);
-    b.says(marker(3, ofB, 0));
-    c.says(marker(4, ofB, 1));
+    SnapshotId ofB = planRestore();
     assertThat(a.restore("early", ofB, TIMEOUT)).isEmpty();
+    assertThat(a.restore("early", FIRST, TIMEOUT)).isPresent();
+    assertThat(a.restore("other", ofB, TIMEOUT)).isPresent();
     assertThat(a.restore("other", FIRST, TIMEOUT))
         .contains("a restore of snapshot B.1.1 is already planned");
     assertThat(a.access().restoring()).isEmpty();
     b.says(decision(4, ofB));
     assertThat(a.access().restoring()).contains(ofB);
     assertThat(c.entries().getLast().getRestorePrepare().getSnapshot()).isEqualTo(Wire.id(ofB));
+  }
+
+  private SnapshotId planRestore() {
+    SnapshotId ofB = new SnapshotId("B", 1, 1);
+    b.says(marker(3, ofB, 0));
+    c.says(marker(4, ofB, 1));
+    assertThat(a.restore("early", ofB, TIMEOUT)).isEmpty();
+    return ofB;
+  }
+
+  @Test
+  void aPlannedRestoreThatHasTimedOutNeverStarts() {
+    SnapshotId ofB = planRestore();
+    assertThat(a.access().restorable()).containsExactly(FIRST);
+    assertThat(a.after(TIMEOUT).told.restoreEnds)
+        .containsExactly(
+            new RestoreEnd("early", "A has not learned whether snapshot B.1.1 is complete"));
+    b.says(decision(4, ofB));
+    assertThat(a.access().restoring()).isEmpty();
+  }
+
+  @Test
+  void anotherCoordinatorEndsAPlannedRestoreAndRunningSnapshots() {
+    planRestore();
+    a.initiate("second", TIMEOUT);
+    b.says(prepare(4, OF_B, 1, FIRST));
+    assertThat(a.told.restoreEnds).containsExactly(new RestoreEnd("early", IN_PROGRESS));
+    assertThat(a.told.decisionsOn("second").getFirst().status()).isEqualTo(SnapshotStatus.ABORTED);
+  }
+
+  /** Otherwise, the caller would take the success of one restore for that of the other. */
+  @Test
+  void aRequestIdCannotBeReusedForAnotherSnapshotBeforeItsAnswer() {
+    SnapshotId other = new SnapshotId("B", 1, 1);
+    a.restore("back", FIRST, TIMEOUT);
+    assertThat(a.restore("back", other, TIMEOUT)).hasValue(IN_PROGRESS);
+    b.says(vote(3, ATTEMPT, ""));
+    c.arrive(vote(4, ATTEMPT, ""));
+    assertThat(a.restore("another", FIRST, TIMEOUT)).hasValue(IN_PROGRESS);
+    assertThat(a.restore("back", other, TIMEOUT))
+        .hasValue("an earlier restore for request back is in progress");
   }
 
   @Test
@@ -426,5 +466,18 @@ class RestoreCoordinatorTest extends RestoreScene {
     assertThat(b.entries())
         .extracting(Entry::getContentCase)
         .containsExactly(Entry.ContentCase.RESTORE_ABORT, Entry.ContentCase.RESTORE_PREPARE);
+  }
+
+  @Test
+  void theLastSixteenRestoresAreNotRepeated() {
+    NodeUnderTest alone = NodeUnderTest.of(World.complete("A"));
+    alone.initiate("first", TIMEOUT);
+    for (int number = 1; number <= 17; number++) {
+      alone.restore("request " + number, FIRST, TIMEOUT);
+    }
+    alone.restore("request 2", FIRST, TIMEOUT);
+    assertThat(alone.access().epoch()).isEqualTo(17);
+    alone.restore("request 1", FIRST, TIMEOUT);
+    assertThat(alone.access().epoch()).isEqualTo(18);
   }
 }

@@ -12,10 +12,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.runtime.Batch;
+import cutline.runtime.ProcessEvent;
 import cutline.runtime.Transport;
 import cutline.runtime.channel.Link;
 import cutline.runtime.wire.Refusal;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -203,5 +205,35 @@ class RestoredEpochTest extends RestoreScene {
     assertThatThrownBy(() -> a.restarted(NodeUnderTest.config("A", 2)))
         .hasRootCauseInstanceOf(Exception.class)
         .hasStackTraceContaining("the value of '" + key + "' is corrupt: ");
+  }
+
+  @Test
+  void aRestoreClosesTheHandshakesThatItInterrupts() {
+    NodeUnderTest member = NodeUnderTest.named("B");
+    PlayedPeer ofC = PlayedPeer.connected(member, "C").says(marker(1, FIRST, 0));
+    PlayedPeer.connected(member, "A").says(marker(1, FIRST, 0)).says(prepare(0, ATTEMPT, 1, FIRST));
+    ofC.close();
+    PlayedPeer silent = PlayedPeer.accepts(member.step().soon(), "C");
+    PlayedPeer answered = PlayedPeer.dials(member, "A");
+    answered.says(hello(answered.greeting().setSent(1)));
+    assertThat(List.of(silent, answered)).noneMatch(PlayedPeer::isClosed);
+
+    PlayedPeer restored = PlayedPeer.dials(member, "A");
+    restored.says(helloOf(restored, 1, ATTEMPT));
+    assertThat(List.of(silent, answered)).allMatch(PlayedPeer::isClosed);
+  }
+
+  @Test
+  void aRestoreIsReportedToTheObserverOnce() {
+    restoreFirst();
+    List<ProcessEvent<Purse.State, Purse.Coins>> events = new ArrayList<>();
+    for (int start = 0; start < 2; start++) {
+      new NodeUnderTest(NodeUnderTest.config("A", 2), a.store, (_, event) -> events.add(event))
+          .step();
+    }
+    assertThat(events)
+        .containsExactly(
+            new ProcessEvent.Resumed<>(a.purse.capture(), FIRST),
+            new ProcessEvent.Resumed<>(a.purse.capture(), null));
   }
 }

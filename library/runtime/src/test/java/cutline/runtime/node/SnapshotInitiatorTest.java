@@ -2,6 +2,7 @@ package cutline.runtime.node;
 
 import static cutline.runtime.node.PlayedPeer.acknowledgement;
 import static cutline.runtime.node.PlayedPeer.coins;
+import static cutline.runtime.node.PlayedPeer.decision;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.marker;
 import static cutline.runtime.node.PlayedPeer.part;
@@ -17,7 +18,6 @@ import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
 import cutline.runtime.Decided;
-import cutline.runtime.NodeConfig;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
@@ -136,7 +136,8 @@ class SnapshotInitiatorTest extends SnapshotScene {
    */
   @Test
   void theLastMessageInTheStepOfTheDeadlineCounts() {
-    NodeUnderTest node = of(Topology.complete(List.of("A", "B"), ChannelOrder.NON_FIFO));
+    NodeUnderTest node =
+        NodeUnderTest.of(Topology.complete(List.of("A", "B"), ChannelOrder.NON_FIFO));
     PlayedPeer b = PlayedPeer.connected(node, "B");
     node.initiate("request", TIMEOUT);
     b.says(marker(1, FIRST, 1), report(2, FIRST, local(7, "A")));
@@ -148,20 +149,16 @@ class SnapshotInitiatorTest extends SnapshotScene {
   @Test
   void aCancelledSnapshotEndsAtOnce() {
     a.initiate("request", TIMEOUT);
+    a.initiate("other", TIMEOUT);
     a.act(() -> a.access().cancel("request"));
     assertThat(onlyDecision().status()).isEqualTo(SnapshotStatus.INCOMPLETE);
   }
 
   @Test
   void aSingleProcessNeedsNoTime() {
-    NodeUnderTest node = of(Topology.complete(List.of("A"), ChannelOrder.FIFO));
+    NodeUnderTest node = NodeUnderTest.of(Topology.complete(List.of("A"), ChannelOrder.FIFO));
     node.initiate("request", Duration.ZERO);
     assertThat(node.told.decisionsOn("request").getFirst().isComplete()).isTrue();
-  }
-
-  private static NodeUnderTest of(Topology topology) {
-    return new NodeUnderTest(NodeConfig.of("bank", "A", topology, () -> 1), new FragileStore())
-        .step();
   }
 
   @Test
@@ -295,12 +292,19 @@ class SnapshotInitiatorTest extends SnapshotScene {
   @Test
   void aMemberThatWasOfflineForLongGetsAllDecisionsAtOnce() {
     PlayedPeer b = PlayedPeer.connected(a, "B");
-    for (int number = 1; number <= 600; number++) {
+    a.initiate("slow", TIMEOUT);
+    for (int filler = 0; filler < 998; filler++) {
+      a.access().outbox("B").append(decision(0, FIRST).getEntry().toBuilder());
+    }
+    for (int number = 2; number <= 5; number++) {
       a.initiate("request " + number, Duration.ZERO);
     }
-    assertThat(b.entries()).hasSizeLessThan(1_010);
-    b.says(acknowledgement(b.entries().size()));
-    assertThat(b.entries().getLast().getDecision().getDecidedUpTo()).isEqualTo(600);
+    assertThat(b.entries()).hasSize(1_001);
+    b.says(acknowledgement(1_001));
+    assertThat(b.entries()).as("the first snapshot is undecided").hasSize(1_001);
+    a.after(TIMEOUT).step();
+    assertThat(b.entries()).hasSize(1_003);
+    assertThat(b.entries().getLast().getDecision().getDecidedUpTo()).isEqualTo(5);
   }
 
   @Test
@@ -401,5 +405,46 @@ class SnapshotInitiatorTest extends SnapshotScene {
     }
     assertThat(a.initiate("long", Duration.ofDays(1))).isInstanceOf(Initiation.Started.class);
     assertThat(a.initiate("short", Duration.ZERO)).isInstanceOf(Initiation.Started.class);
+  }
+
+  @Test
+  void aMissedDeadlineNamesOnlyTheLateMemberAndItsBacklog() {
+    PlayedPeer b = PlayedPeer.connected(a, "B");
+    PlayedPeer c = PlayedPeer.connected(a, "C");
+    a.pay("C", 5);
+    a.initiate("request", TIMEOUT);
+    b.says(marker(1, FIRST, 0), report(2, FIRST, local(7, "A", "C")));
+    a.after(TIMEOUT);
+    assertThat(onlyDecision().reason()).isEqualTo("no report from C (backlog from A: 1)");
+
+    c.close();
+    a.initiate("offline", Duration.ZERO);
+    assertThat(a.told.decisionsOn("offline").getFirst().reason()).isEqualTo("no report from C");
+  }
+
+  @Test
+  void theReportsOfForgottenSnapshotsAreDeleted() {
+    NodeUnderTest alone = NodeUnderTest.of(World.complete("A"));
+    for (int number = 1; number <= 17; number++) {
+      alone.initiate("request " + number, TIMEOUT);
+    }
+    assertThat(alone.store.count("report ")).isEqualTo(16);
+  }
+
+  @Test
+  void aMissedDeadlineNamesTheInitiatorIfAllMembersHaveReported() {
+    NodeUnderTest node =
+        NodeUnderTest.of(Topology.complete(List.of("A", "B"), ChannelOrder.NON_FIFO));
+    node.initiate("request", TIMEOUT);
+    PlayedPeer.connected(node, "B").says(report(2, FIRST, local(7, "A")));
+    assertThat(node.after(TIMEOUT).told.decisionsOn("request").getFirst().reason())
+        .startsWith("A is still handling messages");
+  }
+
+  @Test
+  void aFailureMayBypassTheLog() {
+    a.initiate("request", TIMEOUT);
+    assertAborted(
+        a, PlayedPeer.connected(a, "B").says(report(0, FIRST, failed("B is full"))), "B is full");
   }
 }

@@ -8,19 +8,25 @@ import static cutline.runtime.node.PlayedPeer.marker;
 import static cutline.runtime.node.PlayedPeer.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.Parts;
 import cutline.runtime.Untrusted;
+import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Wire;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Report;
+import cutline.runtime.wire.ReportPart;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -286,5 +292,57 @@ class SnapshotMemberTest extends SnapshotScene {
           .isEqualTo(number >= from);
     }
     assertThat(node.store.count("part ")).isEqualTo(2 * 16);
+  }
+
+  @Test
+  @Tag("large")
+  void aMemberDeclinesWhileItsEarlierReportsFillTheChannel() {
+    NodeUnderTest member = NodeUnderTest.named("B");
+    ReportPart.Builder large =
+        ReportPart.newBuilder().setData(ByteString.copyFrom(new byte[60_000]));
+    Outbox toA = member.access().outbox("A");
+    while (toA.bytes(Outbox.Kind.REPORT) <= Parts.MAX_TOTAL) {
+      toA.append(Entry.newBuilder().setReport(large));
+    }
+    PlayedPeer.connected(member, "C").says(marker(1, FIRST, 0));
+    assertThat(member.told.warnings)
+        .singleElement()
+        .asString()
+        .endsWith("A has not acknowledged earlier reports from B");
+  }
+
+  @Test
+  void aPartKeepsItsStateAndTheOrderOfItsMessagesAcrossRestarts() throws Exception {
+    PlayedPeer.connected(a, "B").says(marker(1, OF_B, 0));
+    NodeUnderTest member = a;
+    for (int sent = 0; sent < 6; sent += 3) {
+      PlayedPeer c = PlayedPeer.reconnected(member, "C", sent);
+      IntStream.rangeClosed(sent + 1, sent + 3)
+          .forEach(number -> c.says(coins(number, number, number)));
+      member = member.restarted(NodeUnderTest.config("A", 2));
+    }
+    PlayedPeer.reconnected(member, "C", 6).says(marker(7, OF_B, 6));
+
+    assertThat(member.access().part(OF_B).orElseThrow().channels().get("C"))
+        .extracting(Coins::amount)
+        .containsExactly(1, 2, 3, 4, 5, 6);
+    Entry report = PlayedPeer.reconnected(member, "B", 1).entries().getLast();
+    assertThat(Report.parseFrom(report.getReport().getData()).getLocal().getState())
+        .isEqualTo(state(1_000));
+  }
+
+  @Test
+  void newPartsDisplaceNeitherUndecidedOnesNorThoseOfAnotherInitiator() {
+    SnapshotId ofC = new SnapshotId("C", 1, 1);
+    PlayedPeer b = PlayedPeer.connected(a, "B").says(marker(1, ofC, 0), marker(2, OF_B, 0));
+    PlayedPeer c =
+        PlayedPeer.connected(a, "C").says(marker(1, ofC, 0), marker(2, OF_B, 0), decision(3, ofC));
+    for (int number = 2; number <= 18; number++) {
+      SnapshotId id = new SnapshotId("B", 1, number);
+      c.says(marker(number + 2, id, 0));
+      b.says(marker(2L * number - 1, id, 0), decision(2L * number, id));
+    }
+    assertThat(a.access().part(ofC)).isPresent();
+    assertThat(a.access().part(OF_B)).isPresent();
   }
 }

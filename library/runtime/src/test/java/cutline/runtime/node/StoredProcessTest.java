@@ -1,21 +1,33 @@
 package cutline.runtime.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
+import cutline.core.Topology;
+import cutline.runtime.NodeConfig;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.node.World.Mix;
+import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedEntry;
+import cutline.runtime.wire.ProcessPart;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Simulates a user who restores a system by hand after one process has lost its data. */
 class StoredProcessTest {
 
   private static final Mix TRAFFIC = new Mix(500, 0, 0, 0, 0);
 
+  /** Simulates a user who restores a system by hand after one process has lost its data. */
   @Test
   void allCanBeRestoredWithAnOldCopyOfOne() throws Exception {
     World world = World.of(3, "A", "B", "C").run(30, TRAFFIC);
@@ -59,5 +71,39 @@ class StoredProcessTest {
     assertThat(
             world.complete().getLast().states().values().stream().mapToLong(State::balance).sum())
         .isEqualTo(3L * World.SHARE);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aNewProcessStartsWithTheStateMessagesAndEntriesOfItsPart(ChannelOrder order)
+      throws Exception {
+    ByteString five = PlayedPeer.coins(1, 1, 5).getEntry().getMessage();
+    KeyedEntry entry = StoredProcess.entry("book", "key", "value".getBytes(UTF_8));
+    ProcessPart.Builder part = ProcessPart.newBuilder().setProcess("A");
+    part.setEntries(KeyedEntries.newBuilder().addEntries(entry).build().toByteString());
+    part.getLocalBuilder()
+        .setState(SnapshotScene.state(70))
+        .addChannelsBuilder()
+        .setFrom("B")
+        .addMessages(five);
+
+    NodeUnderTest a = create(order, part);
+    assertThat(a.purse.capture().balance()).isEqualTo(75);
+    a.act(() ->
+        assertThat(a.access().keyedState("book", String.class)).isEqualTo(Map.of("key", "value")));
+    assertThat(create(order, part.clearLocal()).purse.capture().balance())
+        .isEqualTo(NodeUnderTest.SHARE);
+  }
+
+  private static NodeUnderTest create(ChannelOrder order, ProcessPart.Builder part)
+      throws Exception {
+    FragileStore store = new FragileStore();
+    assertThat(StoredProcess.systemOf(store)).isEmpty();
+    assertThatThrownBy(() -> StoredProcess.read(store)).hasMessageContaining("doesn't contain");
+    StoredProcess.create(store, "bank", order, part.build());
+    assertThat(StoredProcess.systemOf(store)).hasValue("bank");
+    return new NodeUnderTest(
+            NodeConfig.of("bank", "A", Topology.complete(List.of("A", "B"), order)), store)
+        .step();
   }
 }

@@ -1,8 +1,11 @@
 package cutline.runtime.node;
 
 import static cutline.runtime.node.PlayedPeer.coins;
+import static cutline.runtime.node.PlayedPeer.decision;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.marker;
+import static cutline.runtime.node.PlayedPeer.report;
+import static cutline.runtime.node.PlayedPeer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +16,7 @@ import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.ChannelOrderException;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.ProcessEvent;
 import cutline.runtime.channel.Cursor;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.wire.Acknowledgement;
@@ -23,6 +27,7 @@ import cutline.runtime.wire.Refusal;
 import cutline.runtime.wire.RestoreAbort;
 import cutline.runtime.wire.RestorePrepare;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
@@ -60,25 +65,17 @@ class UnorderedChannelTest {
     return coins.toBuilder().setEntry(entry).build();
   }
 
-  private Acknowledgement lastAcknowledgement() {
-    return b.heard().stream()
-        .filter(Frame::hasAcknowledgement)
-        .toList()
-        .getLast()
-        .getAcknowledgement();
-  }
-
   @Test
   void anEarlyMessageIsDeliveredOnce() {
     b.says(coins(3, 3, 5), coins(1, 1, 6)).says(coins(3, 3, 5));
     assertThat(a.purse.capture().balance()).isEqualTo(1_011);
-    assertThat(lastAcknowledgement().getReceived()).isEqualTo(1);
-    assertThat(lastAcknowledgement().getReceivedAbove())
+    assertThat(b.lastAcknowledgement().getReceived()).isEqualTo(1);
+    assertThat(b.lastAcknowledgement().getReceivedAbove())
         .isEqualTo(ByteString.copyFrom(new byte[] {2}));
     b.says(coins(2, 2, 7), coins(1, 1, 6));
     assertThat(a.purse.capture().balance()).isEqualTo(1_018);
-    assertThat(lastAcknowledgement().getReceived()).isEqualTo(3);
-    assertThat(lastAcknowledgement().getReceivedAbove().isEmpty()).isTrue();
+    assertThat(b.lastAcknowledgement().getReceived()).isEqualTo(3);
+    assertThat(b.lastAcknowledgement().getReceivedAbove().isEmpty()).isTrue();
   }
 
   @Test
@@ -337,5 +334,32 @@ class UnorderedChannelTest {
                             .encodeState(new Purse(1_000, Purse.Habit.KEEP).capture())))
                 .addChannels(cutline.runtime.wire.ChannelState.newBuilder().setFrom("A")))
         .build();
+  }
+
+  @Test
+  void aMessageIsReportedAfterTheCutThatItCausesAndBeforeThePartThatItCompletes() {
+    List<ProcessEvent<Purse.State, Purse.Coins>> events = new ArrayList<>();
+    a.act(() -> a.access().observe(events::add));
+    Purse.State before = a.purse.capture();
+    b.says(late(coins(3, 2, 5), 1), marker(2, OF_B, 1), coins(1, 1, 6), coins(4, 3, 7));
+
+    assertThat(events.getFirst())
+        .isEqualTo(
+            new ProcessEvent.StateRecorded<>(OF_B, before, new ProcessEvent.Cause("B", "0.3")));
+    assertThat(events)
+        .map(event -> event.getClass().getSimpleName())
+        .endsWith("MarkerReceived", "Received", "ChannelClosed", "PartComplete", "Received");
+  }
+
+  @Test
+  void aMessageThatNamesASnapshotOfAnEarlierEpochLeavesItsPartAlone() {
+    b.says(marker(1, OF_B, 0), decision(2, OF_B));
+    a.restore("back", OF_B, Duration.ofSeconds(1));
+    b.says(vote(0, RestoreScene.ATTEMPT, ""));
+    PlayedPeer again = PlayedPeer.accepts(a.step().soon(), "B");
+    again.says(RestoreScene.helloOf(again, 1, RestoreScene.ATTEMPT), late(coins(1, 1, 5), 1, 2));
+
+    assertThat(a.access().restorable()).containsExactly(OF_B);
+    assertThat(a.access().openSnapshots()).map(open -> open.id().number()).containsExactly(2L);
   }
 }

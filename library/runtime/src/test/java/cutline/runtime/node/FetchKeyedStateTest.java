@@ -1,0 +1,136 @@
+package cutline.runtime.node;
+
+import static cutline.runtime.node.PlayedPeer.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import cutline.core.Initiation;
+import cutline.core.SnapshotId;
+import cutline.runtime.channel.Wire;
+import cutline.runtime.wire.Entry;
+import cutline.runtime.wire.Frame;
+import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedEntry;
+import cutline.runtime.wire.KeyedPiece;
+import cutline.runtime.wire.KeyedRequest;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FetchKeyedStateTest extends RestoreScene {
+
+  private final CompletableFuture<SortedMap<String, ByteString>> fetched = fetch(FIRST);
+
+  private CompletableFuture<SortedMap<String, ByteString>> fetch(SnapshotId id) {
+    CompletableFuture<SortedMap<String, ByteString>> result = new CompletableFuture<>();
+    a.act(() -> a.access().fetchKeyedState(id, TIMEOUT, result));
+    return result;
+  }
+
+  private static KeyedRequest.Builder request(SnapshotId id, String after, int more) {
+    return KeyedRequest.newBuilder().setSnapshot(Wire.id(id)).setAfter(after).setMore(more);
+  }
+
+  private static Frame asks(SnapshotId id, String after, int more) {
+    return entry(Entry.newBuilder().setKeyedRequest(request(id, after, more)));
+  }
+
+  /** Returns a piece with one entry, whose key is {@code after}. */
+  private static Frame piece(String after, String next, int more) {
+    KeyedEntries entries =
+        KeyedEntries.newBuilder().addEntries(KeyedEntry.newBuilder().setKey(after)).build();
+    return entry(
+        Entry.newBuilder()
+            .setKeyedPiece(
+                KeyedPiece.newBuilder()
+                    .setRequest(request(FIRST, after, more))
+                    .setEntries(entries.toByteString())
+                    .setContinuesAfter(next)));
+  }
+
+  private static List<String> requests(PlayedPeer peer) {
+    return peer.entries().stream()
+        .filter(Entry::hasKeyedRequest)
+        .map(entry -> entry.getKeyedRequest().getAfter())
+        .toList();
+  }
+
+  @Test
+  void reorderedAndRepeatedPiecesAreAddedOnceAndInOrder() throws Exception {
+    b.says(piece("y", "z", 0), piece("", "x", 2));
+    assertThat(requests(b)).containsExactly("");
+    b.says(piece("x", "y", 1));
+    assertThat(requests(b)).containsExactly("", "z");
+    b.says(piece("", "x", 2), piece("z", "", 7), piece("z", "", 7));
+    assertThat(fetched).isNotDone();
+    c.says(piece("", "", 7), piece("", "", 7));
+
+    assertThat(fetched).isCompleted();
+    assertThat(KeyedEntries.parseFrom(fetched.join().get("B")).getEntriesList())
+        .map(KeyedEntry::getKey)
+        .containsExactly("", "x", "y", "z");
+  }
+
+  @Test
+  void aPeerThatSendsMorePiecesThanRequestedIsNamedAtTheDeadline() {
+    b.says(piece("", "", 7));
+    IntStream.range(0, 8).forEach(key -> c.says(piece("" + key, "", 0)));
+    c.says(piece("", "", 7));
+    assertThat(a.soon().node.nextStep()).isEqualTo(TIMEOUT.toNanos());
+    a.after(TIMEOUT.toNanos() - a.now);
+
+    assertThat(fetched.exceptionNow()).hasMessage("the keyed state of C didn't arrive in time");
+  }
+
+  @Test
+  void aRestoreEndsTheTransfer() {
+    restoreFirst();
+    assertThat(fetched.exceptionNow()).hasMessage("snapshot A.1.1 was restored meanwhile");
+  }
+
+  @Test
+  void aSnapshotIsFetchedOnceAtATimeAndWithAtMost63Others() {
+    for (int number = 1; number <= 65; number++) {
+      assertThat(fetch(new SnapshotId("A", 1, number))).isNotDone();
+      assertThat(a.told.failures).hasSize(number < 65 ? 1 : 2);
+    }
+  }
+
+  @Test
+  void aLargeStateIsReadAFewPiecesPerStep() {
+    a.act(() ->
+        IntStream.range(0, 9)
+            .forEach(key ->
+                a.access().keyedState("book", String.class).put("" + key, " ".repeat(30_000))));
+    SnapshotId id = ((Initiation.Started) a.initiate("second", TIMEOUT)).id();
+    assertThat(b.says(asks(id, "", 2)).entries()).filteredOn(Entry::hasKeyedPiece).hasSize(3);
+    assertThat(c.says(asks(id, "book 7", 2)).entries()).filteredOn(Entry::hasKeyedPiece).hasSize(1);
+
+    assertThat(fetch(id)).isNotDone();
+    assertThat(a.node.nextStep()).isEqualTo(a.now + 1);
+  }
+
+  @Test
+  void aFloodOfRequestsDoesNotDisplaceThoseOfAnotherPeer() {
+    b.arrive(asks(FIRST, "", 0));
+    c.says(Collections.nCopies(70, asks(FIRST, "", 0)).toArray(Frame[]::new));
+    assertThat(b.entries().getLast().hasKeyedPiece()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {512, 513})
+  void aKeyThatIsTooLongEndsTheConnection(int length) {
+    assertThat(b.says(asks(FIRST, "k".repeat(length), 0)).isClosed()).isEqualTo(length > 512);
+    assertThat(c.says(piece("", "k".repeat(length), 0)).isClosed()).isEqualTo(length > 512);
+  }
+
+  @Test
+  void anUnknownInitiatorEndsTheConnection() {
+    assertThat(b.says(asks(new SnapshotId("X", 1, 1), "", 0)).isClosed()).isTrue();
+  }
+}

@@ -1,0 +1,85 @@
+package cutline.runtime.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
+
+import cutline.core.ChannelOrder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** If a changed value counted as unchanged, the change would never be saved. */
+class ImmutableTest {
+
+  /** Its {@code equals} ignores its content, as that of an entity often does. */
+  private record Order(@Nullable Object content) {
+    static final List<Order> RECENT = new ArrayList<>();
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Order;
+    }
+
+    @Override
+    public int hashCode() {
+      return 0;
+    }
+  }
+
+  static Stream<Named<UnaryOperator<Object>>> containers() {
+    return Stream.of(
+        named("record", Order::new),
+        named("list", each -> List.of(0, each)),
+        named("set", each -> Set.of(each)),
+        named("key", each -> Map.of(each, 0)),
+        named("value", each -> Map.of(0, each)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("containers")
+  void aContainerIsImmutableOnlyIfItsContentIs(UnaryOperator<Object> container) {
+    assertThat(List.of("a", 1L, Duration.ZERO, ChannelOrder.FIFO, new Order(null)))
+        .map(container)
+        .allMatch(Immutable::is);
+    assertThat(
+            List.of(
+                new int[0],
+                new HashMap<>(),
+                Collections.unmodifiableList(Order.RECENT),
+                Collections.singletonList(null)))
+        .map(container)
+        .noneMatch(Immutable::is);
+  }
+
+  @ParameterizedTest
+  @MethodSource("containers")
+  void aChangeThatEqualsIgnoresCountsAsAChange(UnaryOperator<Object> container) {
+    Supplier<List<Object>> values =
+        () ->
+            Stream.of(null, 1_000, 1_001, 1_000L, List.of(1), List.of(1, 2), Set.of(1))
+                .map(Order::new)
+                .map(container)
+                .toList();
+    List<Object> originals = values.get();
+    List<Object> copies = values.get();
+
+    for (int i = 0; i < originals.size(); i++) {
+      for (int j = 0; j < copies.size(); j++) {
+        assertThat(Immutable.isSame(originals.get(i), copies.get(j)))
+            .as("%s and %s", originals.get(i), copies.get(j))
+            .isEqualTo(i == j);
+      }
+    }
+  }
+}
