@@ -283,6 +283,9 @@ public abstract class TransportContract {
                 connection.send(large);
               }
             });
+    for (int i = 0; i < 200; i++) { // One deadline for all frames would require a minimum speed.
+      pair.dialed().take();
+    }
     pair.dialed().awaitClosed();
     assertThat(pair.dialed().received()).isEqualTo(200);
     pair.assertPromisesKept();
