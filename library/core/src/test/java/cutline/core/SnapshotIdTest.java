@@ -26,7 +26,11 @@ class SnapshotIdTest {
   void idsAreEqualOnlyIfAllTheirPartsAre() {
     assertThat(SnapshotId.parse("A.1.1"))
         .hasSameHashCodeAs(new SnapshotId("A", 1, 1))
-        .isNotIn(new SnapshotId("B", 1, 1), new SnapshotId("A", 2, 1), new SnapshotId("A", 1, 2));
+        .isNotIn(
+            "A.1.1",
+            new SnapshotId("B", 1, 1),
+            new SnapshotId("A", 2, 1),
+            new SnapshotId("A", 1, 2));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package cutline.runtime.channel;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -126,6 +127,8 @@ class OutboxTest {
     assertThat(transmitted(0)).isEmpty();
     outbox.acknowledge(received(3));
     assertThat(transmitted(0)).hasSize(3);
+    outbox.resume(received(3));
+    assertThat(transmitted(0)).hasSize(Outbox.WINDOW);
   }
 
   @Test
@@ -283,5 +286,11 @@ class OutboxTest {
     assertThat(chunks.split(entries)).map(List::size).containsExactly(3, 3, 2, 1);
     assertThatThrownBy(() -> chunks.read(new Journal(new MemoryStore()), 1))
         .hasMessageEndingWith("is missing");
+  }
+
+  /** Digests are stored. If they changed, an upgraded process would look like an old copy. */
+  @Test
+  void digestsNeverChange() {
+    assertThat(Digest.of("123456789".getBytes(UTF_8))).isEqualTo(0xa1982590116e8599L);
   }
 }

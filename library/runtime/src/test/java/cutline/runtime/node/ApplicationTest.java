@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class ApplicationTest {
 
+  private final Told listener = new Told();
   private int ticks;
 
   private class Clockwork implements Application<State, Coins> {
@@ -57,11 +58,10 @@ class ApplicationTest {
     return node(store, new Clockwork());
   }
 
-  private static Node<State, Coins> node(Store store, Clockwork clockwork)
-      throws Store.StoreException {
+  private Node<State, Coins> node(Store store, Clockwork clockwork) throws Store.StoreException {
     NodeConfig config = NodeUnderTest.config("A", 1);
     Node<State, Coins> node =
-        new Node<>(config, clockwork, new PurseCodec(0), store, (_, _) -> {}, new Told(), 0);
+        new Node<>(config, clockwork, new PurseCodec(0), store, (_, _) -> {}, listener, 0);
     node.trustState(true);
     node.step(0);
     return node;
@@ -112,6 +112,7 @@ class ApplicationTest {
     node.step(8);
     assertThat(ticks).isOne();
     assertThat(clockwork.state.balance()).isZero();
+    assertThat(listener.failures).singleElement().asString().endsWith("was undone: no time");
     assertThat(node.nextStep()).isEqualTo(7 + 1_000_000_000);
     node.step(node.nextStep());
     assertThat(ticks).isEqualTo(2);

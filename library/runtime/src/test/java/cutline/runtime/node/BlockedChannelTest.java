@@ -187,4 +187,12 @@ class BlockedChannelTest {
     assertThat(b.acknowledgements()).endsWith(LIMIT + 1L);
     assertThat(store.count("replay")).isEqualTo(LIMIT);
   }
+
+  @Test
+  void aStoppedChannelHoldsUpNoOther() {
+    b.says(messages(1, LIMIT + 1));
+    isBroken = false;
+    c.says(messages(1, 1));
+    assertThat(delivered).containsExactly("C");
+  }
 }

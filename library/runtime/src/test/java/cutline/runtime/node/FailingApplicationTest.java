@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -240,6 +241,7 @@ class FailingApplicationTest {
     b.says(unreadable(1), coins(2, 1, 5), marker(3, during, 2));
     assertThat(inFlightFromB(c, 2)).containsExactly(UNREADABLE, "$5");
     assertThat(a.access().part(during)).as("a part with a gap").isEmpty();
+    assertThat(a.access().setAside().getFirst().reason()).isEqualTo("not coins");
     NodeUnderTest again = node(store, Purse.Habit.KEEP);
     assertThat(again.access().peers().getFirst().messagesSetAside()).isEqualTo(2);
     c = PlayedPeer.accepts(again, "C");
@@ -433,5 +435,27 @@ class FailingApplicationTest {
               Entry.newBuilder().setNumber(number).setMessage(ByteString.copyFrom(large))));
     }
     assertThat(a.told.decisionsOn("request").getFirst().reason()).contains("64 MiB");
+  }
+
+  @Test
+  void aMessageThatFailsIsTriedOnce() {
+    AtomicInteger attempts = new AtomicInteger();
+    NodeUnderTest a =
+        node(
+            new FragileStore(),
+            (_, _, _, _) -> {
+              throw new IllegalStateException("attempt " + attempts.incrementAndGet());
+            });
+    PlayedPeer.connected(a, "B").says(coins(1, 1, 5), coins(2, 2, 5));
+    assertThat(attempts).hasValue(1);
+  }
+
+  @Test
+  void aSnapshotWithAnUndecodableMessageCannotBeRestored() {
+    NodeUnderTest a = NodeUnderTest.named("A");
+    SnapshotId id = new SnapshotId("C", 1, 1);
+    PlayedPeer.connected(a, "B").says(unreadable(1), marker(2, id, 1));
+    PlayedPeer.connected(a, "C").says(marker(1, id, 0), PlayedPeer.decision(2, id));
+    assertThat(a.access().restorable()).isEmpty();
   }
 }

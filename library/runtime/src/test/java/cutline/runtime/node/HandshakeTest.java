@@ -264,6 +264,15 @@ class HandshakeTest {
   }
 
   @Test
+  void aFencedProcessCommitsNothingOfItsLastStep() {
+    PlayedPeer c = PlayedPeer.connected(b, "C");
+    int commits = b.store.commits();
+    b.node.post(access -> b.purse.pay("A", 5, 0, access));
+    c.says(refusal(Code.FENCED, "a later incarnation of B is known"));
+    assertThat(b.store.commits()).isEqualTo(commits);
+  }
+
+  @Test
   void anAbandonedConnectionFencesNobody() {
     PlayedPeer c = PlayedPeer.accepts(b, "C");
     b.after(Link.HELLO_TIMEOUT);
@@ -389,6 +398,7 @@ class HandshakeTest {
   void anOutdatedProcessStaysOutdatedAfterARestart() {
     PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
     NodeUnderTest later = b.restarted(NodeUnderTest.config("B", 2));
+    assertThat(later.pay("A", 5)).isPresent();
     PlayedPeer a = PlayedPeer.dials(later, "A");
     a.says(a.hello());
     assertThat(a.heard()).isEmpty();
@@ -613,5 +623,14 @@ class HandshakeTest {
     a.says(a.hello()).close();
     PlayedPeer.connected(node, "C");
     assertThat(a.heard()).isEmpty();
+  }
+
+  @Test
+  void aStrangerCannotCompleteTheHandshakeOfAPeer() {
+    a(greetingOfA());
+    PlayedPeer.dials(b, "A").says(hello(greetingOfA().setSystem("other")), acknowledgement(0));
+    assertThat(b.access().isConnected("A")).isFalse();
+    agreed(greetingOfA());
+    assertThat(b.access().isConnected("A")).isTrue();
   }
 }

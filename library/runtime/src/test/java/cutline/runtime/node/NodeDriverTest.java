@@ -259,9 +259,8 @@ class NodeDriverTest {
 
   @Test
   void aWaitingNodeWakesUpForPostedActions() throws InterruptedException {
-    Spender idle = new Spender(topology, "A");
-    idle.spending = false;
-    Node<State, Coins> node = node("A", idle);
+    // With peers, the node would also wake up to dial them.
+    Node<State, Coins> node = node("A", World.complete("A"), new Purse(0, Purse.Habit.KEEP));
     drivers.add(new NodeDriver("A", node, ticker));
     for (int i = 0; i < 100; i++) {
       awaitTurn(node);

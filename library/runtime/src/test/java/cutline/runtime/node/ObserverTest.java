@@ -245,4 +245,11 @@ class ObserverTest {
     running.pay(1);
     assertThat(told).containsExactly("1 Sent", "2 Sent");
   }
+
+  @Test
+  void anUnobservedFirstIncarnationTakesANumber() throws Exception {
+    new ObservedNode(false, store).pay(1);
+    new ObservedNode(true, store);
+    assertThat(told).containsExactly("2 Resumed");
+  }
 }

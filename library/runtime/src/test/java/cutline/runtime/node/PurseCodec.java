@@ -7,6 +7,7 @@ import cutline.runtime.node.Purse.State;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -47,7 +48,7 @@ record PurseCodec(int statePadding) implements MessageCodec<State, Coins> {
 
   @Override
   public byte[] encodeState(State state) {
-    int early = state.early().values().stream().mapToInt(SortedSet::size).sum();
+    int early = state.early().values().stream().mapToInt(Set::size).sum();
     ByteBuffer out = ByteBuffer.allocate(MAX_COUNTS + early * Long.BYTES).putLong(state.balance());
     put(out, state.sent());
     put(out, state.received());

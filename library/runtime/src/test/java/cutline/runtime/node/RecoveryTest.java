@@ -14,6 +14,7 @@ import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.Batch;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.OtherProcessException;
 import cutline.runtime.Store;
 import cutline.runtime.saved.SavedEntries;
 import cutline.runtime.saved.SavedInitiation;
@@ -174,7 +175,7 @@ class RecoveryTest {
   void aStoreBelongsToOneProcess(String system, String name) {
     NodeUnderTest a = NodeUnderTest.named("A");
     NodeConfig other = NodeConfig.of(system, name, World.complete("A", "B", "C"), () -> 2);
-    assertThatThrownBy(() -> a.restarted(other)).hasCauseInstanceOf(Store.StoreException.class);
+    assertThatThrownBy(() -> a.restarted(other)).hasCauseInstanceOf(OtherProcessException.class);
   }
 
   /**

@@ -246,7 +246,7 @@ class RestoreMemberTest extends RestoreScene {
     b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
     b.says(helloOf(b, 1, "C.1.2"));
     assertThat(a.access().epoch()).isOne();
-    assertThat(a.access().part(id)).isPresent();
+    assertThat(a.access().restorable()).contains(id);
     assertThat(a.restarted(NodeUnderTest.config("A", 2)).access().part(id)).isPresent();
   }
 

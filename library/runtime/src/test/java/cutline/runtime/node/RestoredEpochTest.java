@@ -236,4 +236,17 @@ class RestoredEpochTest extends RestoreScene {
             new ProcessEvent.Resumed<>(a.purse.capture(), FIRST),
             new ProcessEvent.Resumed<>(a.purse.capture(), null));
   }
+
+  @Test
+  void noHandshakeSucceedsBetweenTheDecisionAndTheNewEpoch() {
+    prepared();
+    b.close();
+    c.close();
+    b = PlayedPeer.accepts(a.step().soon(), "B");
+    c = PlayedPeer.accepts(a, "C");
+    b.arrive(helloOf(b, 1, OF_B));
+    c.says(hello(c.greeting().setSent(3)));
+    assertThat(a.told.connections).containsOnlyOnce("C is there");
+    assertThat(c.heard()).hasSize(1);
+  }
 }

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotMemberTest extends SnapshotScene {
@@ -175,6 +176,21 @@ class SnapshotMemberTest extends SnapshotScene {
                 .setDecision(Decision.newBuilder().setSnapshot(Wire.id(OF_B)))));
     assertThat(b.isClosed()).isTrue();
     assertThat(a.told.warnings.getFirst()).endsWith("entry 1: a decision with an unknown status");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 1, 1, 0", "B, 0, 1, 0", "B, 1, 0, 0", "B, 1, 1, -1"})
+  void anInvalidMarkerEndsTheConnection(
+      String initiator, long incarnation, long number, long messages) {
+    Entry.Builder entry = Entry.newBuilder().setNumber(1);
+    entry
+        .getMarkerBuilder()
+        .setMessagesBefore(messages)
+        .getSnapshotBuilder()
+        .setInitiator(initiator)
+        .setIncarnation(incarnation)
+        .setNumber(number);
+    assertThat(PlayedPeer.connected(a, "B").says(PlayedPeer.entry(entry)).isClosed()).isTrue();
   }
 
   @Test

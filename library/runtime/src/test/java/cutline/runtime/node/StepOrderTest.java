@@ -264,4 +264,11 @@ class StepOrderTest {
     }
     assertThat(c.acknowledgements()).containsExactly(100L);
   }
+
+  @Test
+  void aCallDoesNotWaitForAPostponedCommit() {
+    PlayedPeer.connected(a, "B").says(decision(1, new SnapshotId("B", 1, 1)));
+    a.act(() -> a.access().afterCommit(() -> order.add("action")));
+    assertThat(order).containsExactly("action");
+  }
 }

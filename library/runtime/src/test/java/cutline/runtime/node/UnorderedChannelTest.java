@@ -14,6 +14,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
+import cutline.runtime.ChannelLimits;
 import cutline.runtime.ChannelOrderException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
@@ -361,5 +362,27 @@ class UnorderedChannelTest {
 
     assertThat(a.access().restorable()).containsExactly(OF_B);
     assertThat(a.access().openSnapshots()).map(open -> open.id().number()).containsExactly(2L);
+  }
+
+  @Test
+  void anOverloadedMemberDeclinesASnapshotThatAMessageCarries() {
+    NodeConfig tiny =
+        new NodeConfig(
+            "bank",
+            "A",
+            PAIR,
+            () -> 1,
+            Limits.DEFAULT,
+            () -> 0,
+            () -> Duration.ZERO,
+            new ChannelLimits(9, 1, 1));
+    Purse.Habit answer = (purse, from, _, sender) -> purse.pay(from, 1, 0, sender);
+    NodeUnderTest member = new NodeUnderTest(tiny, store(), null, answer).step();
+    PlayedPeer.connected(member, "B")
+        .says(coins(1, 1, 5), coins(2, 2, 5), coins(3, 3, 5), late(coins(5, 4, 5), 1));
+
+    assertThat(member.told.warnings).singleElement().asString().contains("has a backlog of 3");
+    assertThat(member.access().openSnapshots()).isEmpty();
+    assertThat(member.purse.capture().balance()).isEqualTo(1_016);
   }
 }
