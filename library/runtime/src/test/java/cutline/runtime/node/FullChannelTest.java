@@ -132,9 +132,10 @@ class FullChannelTest {
   }
 
   @Test
+  @Tag("large")
   void aFullChannelIsFullAfterARestart() {
-    fill(SMALL);
-    NodeUnderTest later = a.restarted(NodeUnderTest.config("A", SMALL));
+    fill(ChannelLimits.DEFAULT);
+    NodeUnderTest later = a.restarted(NodeUnderTest.config("A", 2));
     assertThat(later.pay("B", 1)).isPresent();
     assertThat(later.pay("C", 1)).isEmpty();
   }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,15 +58,15 @@ final class NodeUnderTest {
       FragileStore store,
       @Nullable ProcessObserver<State, Coins> observer,
       Purse.Habit habit) {
-    this(config, store, habit, observer);
-    node.trustState(true);
+    this(config, store, observer, habit, node -> node.trustState(true));
   }
 
   private NodeUnderTest(
       NodeConfig config,
       FragileStore store,
+      @Nullable ProcessObserver<State, Coins> observer,
       Purse.Habit habit,
-      @Nullable ProcessObserver<State, Coins> observer) {
+      Consumer<Node<State, Coins>> prepare) {
     told.observer = observer;
     this.name = config.name();
     this.store = store;
@@ -76,6 +77,7 @@ final class NodeUnderTest {
             from -> config.topology().channels().get(new Channel(from, name)) == ChannelOrder.FIFO);
     try {
       this.node = new Node<>(config, purse, new PurseCodec(0), store, dials::put, told, now);
+      prepare.accept(node);
       node.post(given -> access = given);
     } catch (Store.StoreException e) {
       throw new AssertionError(e);
@@ -89,7 +91,8 @@ final class NodeUnderTest {
 
   /** Returns a node that compares its state with its peers' first, as a real one does. */
   static NodeUnderTest distrustful(String name) {
-    return new NodeUnderTest(config(name, 1), new FragileStore(), Purse.Habit.KEEP, null).step();
+    return new NodeUnderTest(config(name, 1), new FragileStore(), null, Purse.Habit.KEEP, _ -> {})
+        .step();
   }
 
   static NodeUnderTest of(Topology topology) {
@@ -121,7 +124,7 @@ final class NodeUnderTest {
     node.step(now);
     steps++;
     // Filling a channel takes 65,536 steps, and each check reads the whole channel.
-    if (steps < 200 || steps % 1_000 == 0) {
+    if (steps < 1_000 || steps % 1_000 == 0) {
       node.checkInvariants();
     }
     return this;

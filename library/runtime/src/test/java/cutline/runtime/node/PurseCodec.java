@@ -20,8 +20,8 @@ import java.util.TreeSet;
  */
 record PurseCodec(int statePadding) implements MessageCodec<State, Coins> {
 
-  /** Enough for the counts of a few peers. */
-  private static final int MAX_COUNTS = 512;
+  /** Enough for one name with its count, or for the balance. */
+  private static final int MAX_FIELD = 256;
 
   @Override
   public byte[] encodeMessage(Coins coins) {
@@ -49,7 +49,9 @@ record PurseCodec(int statePadding) implements MessageCodec<State, Coins> {
   @Override
   public byte[] encodeState(State state) {
     int early = state.early().values().stream().mapToInt(Set::size).sum();
-    ByteBuffer out = ByteBuffer.allocate(MAX_COUNTS + early * Long.BYTES).putLong(state.balance());
+    int fields = 1 + state.sent().size() + state.received().size() + state.early().size();
+    ByteBuffer out =
+        ByteBuffer.allocate(fields * MAX_FIELD + early * Long.BYTES).putLong(state.balance());
     put(out, state.sent());
     put(out, state.received());
     out.putInt(state.early().size());
