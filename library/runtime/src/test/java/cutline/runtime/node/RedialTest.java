@@ -1,0 +1,96 @@
+package cutline.runtime.node;
+
+import static cutline.runtime.node.PlayedPeer.refusal;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.runtime.channel.Link;
+import cutline.runtime.wire.Refusal.Code;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class RedialTest extends HandshakeFixture {
+
+  @Test
+  void aPeerThatIsNotReadyIsRetried() {
+    PlayedPeer c = PlayedPeer.accepts(b, "C");
+    c.says(refusal(Code.NOT_READY, "it is not part of a system yet"));
+    assertThat(c.isClosed()).isTrue();
+    assertThat(b.told.warnings).isEmpty();
+    b.step().after(Link.MIN_REDIAL_DELAY);
+    assertThat(b.isDialling("C")).isTrue();
+    assertAccepted(PlayedPeer.connected(b, "C"));
+  }
+
+  @Test
+  void delaysBetweenAttemptsGrowUpToALimit() {
+    long wait = Link.MIN_REDIAL_DELAY;
+    for (int attempt = 0; attempt < 100; attempt++) {
+      b.takeDial("C").failed("connection refused");
+      b.step();
+      assertThat(b.node.nextStep()).isEqualTo(b.now + wait);
+      b.after(wait - 1);
+      assertThat(b.isDialling("C")).isFalse();
+      b.after(1);
+      assertThat(b.isDialling("C")).isTrue();
+      wait = Math.min(2 * wait, Link.MAX_REDIAL_DELAY);
+    }
+    assertThat(b.told.warnings).containsExactly("B cannot reach C: connection refused");
+  }
+
+  @Test
+  void anEntryResetsTheDelay() {
+    for (int attempt = 0; attempt < 10; attempt++) {
+      b.takeDial("C").failed("connection refused");
+      b.step().after(Link.MAX_REDIAL_DELAY);
+    }
+    PlayedPeer.connected(b, "C").says(PlayedPeer.coins(1, 1, 10)).close();
+    b.step();
+    assertThat(b.node.nextStep()).isEqualTo(b.now + Link.MIN_REDIAL_DELAY);
+  }
+
+  @Test
+  void aPeerThatKeepsBreakingTheRulesIsRetriedLessOften() {
+    for (int attempt = 0; attempt < 10; attempt++) {
+      PlayedPeer.connected(b, "C").says(PlayedPeer.coins(2, 2, 10)).close();
+      b.step().after(Link.MAX_REDIAL_DELAY);
+    }
+    PlayedPeer.connected(b, "C").says(PlayedPeer.coins(2, 2, 10)).close();
+    b.step();
+    assertThat(b.node.nextStep()).isEqualTo(b.now + Link.MAX_REDIAL_DELAY);
+  }
+
+  @Test
+  void aPeerThatDoesNotAnswerAHelloIsDisconnected() {
+    PlayedPeer c = PlayedPeer.accepts(b, "C");
+    assertThat(b.node.nextStep()).isEqualTo(Link.HELLO_TIMEOUT);
+    b.after(Link.HELLO_TIMEOUT - 1);
+    assertThat(c.isClosed()).isFalse();
+    b.after(1);
+    assertThat(c.isClosed()).isTrue();
+    b.step().after(Link.MAX_REDIAL_DELAY);
+    assertThat(b.isDialling("C")).isTrue();
+  }
+
+  @Test
+  void aPeerThatHasAnsweredAHelloMayBeSilent() {
+    PlayedPeer c = PlayedPeer.connected(b, "C");
+    b.after(Duration.ofDays(1));
+    assertThat(c.isClosed()).isFalse();
+  }
+
+  @Test
+  void onlyOneOfTwoDials() {
+    assertThat(b.isDialling("A")).isFalse();
+    PlayedPeer.connected(b, "A").close();
+    b.step().after(Duration.ofMinutes(1));
+    assertThat(b.isDialling("A")).isFalse();
+    assertThat(b.isDialling("C")).isTrue();
+  }
+
+  @Test
+  void aConnectionThatEndsWithoutAHelloIsRetried() {
+    PlayedPeer.accepts(b, "C").close();
+    b.step().after(Link.MIN_REDIAL_DELAY);
+    assertThat(b.isDialling("C")).isTrue();
+  }
+}
