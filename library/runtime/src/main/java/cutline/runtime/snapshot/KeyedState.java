@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import static cutline.runtime.Invariant.check;
+
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
@@ -224,6 +226,7 @@ public final class KeyedState {
   }
 
   private void addCut(String id) {
+    check(!cuts.containsKey(id), "a cut is never replaced");
     if (cuts.size() == KEPT) {
       if (cuts.firstEntry().getKey().equals("" + pinned)) {
         return; // There is no room for the cut, so its snapshot can't be restored.

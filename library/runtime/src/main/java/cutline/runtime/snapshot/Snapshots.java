@@ -94,7 +94,7 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
   }
 
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> ids) {
-    List<SnapshotId> carried = withoutDecided(ids);
+    List<SnapshotId> carried = withoutPast(ids);
     Arrival<M> arrival =
         Arrival.decode(peer.name, entry.getNumber(), carried, entry.getMessage(), context.codec());
     int waiting = undelivered.count(peer.name);
@@ -112,29 +112,35 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     events.endReceipt();
   }
 
-  /**
-   * A restore makes the machine forget its decisions. If a faulty peer then named an old snapshot,
-   * the machine would record it again, over the part that is stored.
-   */
-  private List<SnapshotId> withoutDecided(List<SnapshotId> ids) {
+  private List<SnapshotId> withoutPast(List<SnapshotId> ids) {
     for (int i = 0; i < ids.size(); i++) {
-      if (recorder.isDecided(ids.get(i))) {
-        return ids.stream().filter(id -> !recorder.isDecided(id)).toList();
+      if (isPast(ids.get(i))) {
+        return ids.stream().filter(id -> !isPast(id)).toList();
       }
     }
     return ids;
   }
 
+  /**
+   * A restore makes the machine forget all snapshots. If a faulty peer then named an old one, the
+   * machine would record it again, over the stored part or the cut of the keyed state.
+   */
+  private boolean isPast(SnapshotId id) {
+    return !machine.undecided().contains(id) && (recorder.isDecided(id) || keyed.hasCut(id));
+  }
+
   public void markerArrived(Peer peer, long number, Marker marker) {
     SnapshotId id = marker.id();
     int initiator = context.topology().index(id.initiator());
+    if (initiator < 0) {
+      return;
+    }
     events.report(new ProcessEvent.MarkerReceived<>(peer.name, events.id(number), id));
-    if (recorder.isDecided(id)) {
-      return; // See withoutDecided.
+    if (isPast(id)) {
+      return;
     }
     declineIfOverloaded(id);
-    if (initiator >= 0
-        && initiator != context.self()
+    if (initiator != context.self()
         && peers.get(initiator).outbox.bytes(Outbox.Kind.REPORT) > MAX_REPORT_BYTES) {
       machine.decline(
           id, id.initiator() + " has not acknowledged earlier reports from " + context.name());
@@ -356,7 +362,6 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
   }
 
   public void load() throws Store.StoreException {
-
     machine.undecided().stream()
         .filter(id -> !machine.isComplete(id))
         .forEach(this::expectDecision);

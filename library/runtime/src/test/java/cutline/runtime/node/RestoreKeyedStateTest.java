@@ -54,5 +54,23 @@ class RestoreKeyedStateTest extends RestoreScene {
     c.says(vote(0, ATTEMPT, ""));
 
     a.act(() -> assertThat(book()).containsEntry("key", "at the cut"));
+    assertThat(a.told.failures).isEmpty();
+  }
+
+  @Test
+  void aMarkerFromAnEarlierEpochReplacesNoCut() {
+    SnapshotId undecided = new SnapshotId("B", 1, 2);
+    b.says(marker(5, undecided, 0));
+    a.restore("back", WITH_ENTRY, TIMEOUT);
+    b.says(vote(0, ATTEMPT, ""));
+    c.says(vote(0, ATTEMPT, ""));
+    b = PlayedPeer.accepts(a.step().soon(), "B");
+    b.says(helloOf(b, 1, ATTEMPT));
+    a.act(() -> book().put("key", "after the restore"));
+
+    b.says(marker(1, undecided, 0));
+
+    assertThat(a.soon().access().openSnapshots()).isEmpty();
+    assertThat(b.acknowledgements()).containsExactly(1L);
   }
 }
