@@ -260,7 +260,7 @@ final class BankMessages {
             .setTookNanos(decided.took().toNanos());
     String reason = snapshot.reason();
     if (reason != null) {
-      message.setReason(reason);
+      message.setReason(Untrusted.line(reason)); // It must fit into a frame beside a part.
     }
     List<byte[]> parts = Parts.split(whole.build().toByteArray());
     message.setParts(parts.size());

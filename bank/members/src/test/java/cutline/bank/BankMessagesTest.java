@@ -64,6 +64,21 @@ class BankMessagesTest {
   }
 
   @Test
+  void aLongReasonIsShortenedToFitIntoAFrame() {
+    SnapshotResult<BranchState, Transfer> late =
+        new SnapshotResult<>(
+            ID,
+            "A",
+            SnapshotStatus.INCOMPLETE,
+            "x".repeat(20_000),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            0);
+    Reply reply = BankMessages.decided("late", new Decided<>(late, Duration.ZERO)).getFirst();
+    assertThat(reply.getSnapshotDecided().getReason()).hasSize(1_000);
+  }
+
+  @Test
   void nestingIsLimited() {
     byte[] start = new byte[1_000];
     byte[] groups = new byte[2_000];

@@ -1,5 +1,6 @@
 package cutline.runtime;
 
+import cutline.core.ChannelOrder;
 import cutline.core.Limits;
 import cutline.core.Topology;
 import java.security.SecureRandom;
@@ -26,6 +27,9 @@ public record NodeConfig(
     Supplier<Duration> largestDelay,
     ChannelLimits channels) {
 
+  /** This many snapshot ids fit into a frame beside the largest message. */
+  private static final int MAX_CARRIED = 128;
+
   /** Creates a configuration with the default limits for channels. */
   public NodeConfig(
       String system,
@@ -49,10 +53,18 @@ public record NodeConfig(
         system, name, topology, random, Limits.DEFAULT, () -> 0, () -> Duration.ZERO);
   }
 
-  /** Throws an {@link IllegalArgumentException} if the topology doesn't contain the name. */
+  /**
+   * Throws an {@link IllegalArgumentException} if the topology doesn't contain the name, or if the
+   * limits allow more than 128 snapshots at once on non-FIFO channels.
+   */
   public NodeConfig {
     if (topology.index(name) < 0) {
       throw new IllegalArgumentException(name + " is not one of " + topology.names());
+    }
+    if (topology.order() == ChannelOrder.NON_FIFO && limits.maxSnapshots() > MAX_CARRIED) {
+      throw new IllegalArgumentException(
+          "non-FIFO channels allow at most %d snapshots at once, not %d"
+              .formatted(MAX_CARRIED, limits.maxSnapshots()));
     }
   }
 }

@@ -19,6 +19,7 @@ import cutline.runtime.ChannelOrderException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.channel.Cursor;
+import cutline.runtime.channel.Wire;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
@@ -29,6 +30,7 @@ import cutline.runtime.wire.RestoreAbort;
 import cutline.runtime.wire.RestorePrepare;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
@@ -384,5 +386,18 @@ class UnorderedChannelTest {
     assertThat(member.told.warnings).singleElement().asString().contains("has a backlog of 3");
     assertThat(member.access().openSnapshots()).isEmpty();
     assertThat(member.purse.capture().balance()).isEqualTo(1_016);
+  }
+
+  @Test
+  void theLimitsMustLeaveRoomForTheLargestMessage() {
+    Topology topology = Topology.complete(List.of("A", "B"), ChannelOrder.NON_FIFO);
+    List<SnapshotId> ids =
+        Collections.nCopies(128, new SnapshotId("B", Long.MAX_VALUE, Long.MAX_VALUE));
+    assertThat(Wire.message(topology, Long.MAX_VALUE, ids, new byte[60 * 1024]).length)
+        .isLessThan(64 * 1024);
+    Limits limits = new Limits(129, 1_000, 1_024);
+    assertThatThrownBy(() ->
+            new NodeConfig("bank", "A", topology, () -> 1, limits, () -> 0, () -> Duration.ZERO))
+        .hasMessage("non-FIFO channels allow at most 128 snapshots at once, not 129");
   }
 }
