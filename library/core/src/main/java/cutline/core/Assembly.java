@@ -70,14 +70,6 @@ public final class Assembly<S, M> {
     return decide(SnapshotStatus.COMPLETE, null);
   }
 
-  /**
-   * Ends the snapshot as {@link SnapshotStatus#INCOMPLETE}. The reason names the members that
-   * haven't reported.
-   */
-  public SnapshotResult<S, M> deadlinePassed() {
-    return decide(SnapshotStatus.INCOMPLETE, "no report from " + String.join(", ", missing));
-  }
-
   /** Ends the snapshot as {@link SnapshotStatus#ABORTED}. {@code reason} is a sentence. */
   public SnapshotResult<S, M> abort(String reason) {
     return decide(SnapshotStatus.ABORTED, reason);

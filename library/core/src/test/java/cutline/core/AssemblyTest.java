@@ -62,9 +62,9 @@ class AssemblyTest {
     assembly.report(part("B", 2));
 
     assertThat(assembly.missing()).containsExactly("A", "C");
-    SnapshotResult<Integer, String> snapshot = assembly.deadlinePassed();
+    SnapshotResult<Integer, String> snapshot = assembly.decide(INCOMPLETE, "too late");
     assertThat(snapshot.status()).isEqualTo(INCOMPLETE);
-    assertThat(snapshot.reason()).isEqualTo("no report from A, C");
+    assertThat(snapshot.reason()).isEqualTo("too late");
     assertThat(snapshot.states()).containsExactly(Map.entry("B", 2));
   }
 

@@ -172,7 +172,9 @@ final class Branch implements Effects<Money> {
     List<Assembly<Integer, Money>> all = List.copyOf(assemblies.values());
     Assembly<Integer, Money> assembly = all.get(choices.below(all.size()));
     decide(
-        choices.below(2) == 0 ? assembly.deadlinePassed() : assembly.abort("aborted on request"));
+        choices.below(2) == 0
+            ? assembly.decide(SnapshotStatus.INCOMPLETE, "the deadline has passed")
+            : assembly.abort("aborted on request"));
   }
 
   private void decide(SnapshotResult<Integer, Money> snapshot) {
