@@ -85,6 +85,7 @@ class BackupDirectoryTest {
     Backup old = write(4, "db");
     Backup previous = write(5, "db");
     Backup newest = write(6, "db");
+    assertThatThrownBy(() -> newest.keep(0)).hasMessageContaining("at least one backup");
     assertThat(newest.keep(2)).containsExactly(old);
     assertThat(Backup.list(directory))
         .containsExactly(newest, previous, staging, unsigned, renamed);

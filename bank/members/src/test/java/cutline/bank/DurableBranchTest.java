@@ -10,6 +10,7 @@ import cutline.bank.wire.Status;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -111,6 +112,22 @@ class DurableBranchTest {
       other.useStore("B", store);
       assertThatThrownBy(() -> other.restart("B"))
           .hasRootCauseMessage("it belongs to branch A, not B");
+    }
+  }
+
+  @Test
+  void aBranchThatIsReservedForOneBankJoinsNoOther() throws Exception {
+    Request deal = Request.newBuilder().setInitBranch(bank.initBranch("A")).build();
+    try (MemoryBank other = new MemoryBank()) {
+      for (String reserved : List.of("another", bank.id())) {
+        other.restart("A", reserved);
+        try (Asker asker = new Asker(other.transport("asker"), "A")) {
+          assertThat(asker.ask(deal).hasRefused()).isEqualTo(reserved.equals("another"));
+        }
+        other.kill("A");
+      }
+      assertThatThrownBy(() -> other.restart("A", "another"))
+          .hasRootCauseMessage("it belongs to bank %s, not another", bank.id());
     }
   }
 

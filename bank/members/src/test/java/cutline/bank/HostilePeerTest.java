@@ -87,7 +87,10 @@ class HostilePeerTest {
     }
 
     void send(Frame frame) {
-      connection.join().send(List.of(frame.toByteArray()));
+      connection
+          .orTimeout(MemoryBank.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+          .join()
+          .send(List.of(frame.toByteArray()));
     }
 
     void send(Entry.Builder entry) {

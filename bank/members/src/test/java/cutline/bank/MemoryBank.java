@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 final class MemoryBank implements AutoCloseable {
 
@@ -68,8 +69,12 @@ final class MemoryBank implements AutoCloseable {
   }
 
   void restart(String name) {
+    restart(name, null);
+  }
+
+  void restart(String name, @Nullable String onlyBank) {
     try {
-      BranchServer branch = BranchServer.start(name, environment(name), null);
+      BranchServer branch = BranchServer.start(name, environment(name), onlyBank);
       branches.put(name, branch);
       network.listen(name, branch.acceptor());
     } catch (Store.StoreException e) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,6 +176,10 @@ class NewSystemTest {
     stop();
     assertThatThrownBy(() -> start(fresh("A", "A").from(file)))
         .hasMessageContaining("contains the state of B, which would be lost");
+    assertThatThrownBy(() -> saved.without("B", "B", Long::sum))
+        .hasMessage("B can't be its own heir");
+    assertThatThrownBy(() -> saved.without("B", "X", Long::sum))
+        .hasMessage("B and X must both be in [A, B]");
     assertThatThrownBy(() -> saved.without("B", "A", Long::sum))
         .hasMessageStartingWith("B and A both have the entry 'savings Ann'");
     assertThatThrownBy(() -> saved.withKeyedState("A", "my savings", Long.class, Map.of("Ann", 5L)))
@@ -244,6 +249,9 @@ class NewSystemTest {
     bytes[bytes.length - 1]++;
     Files.write(file, bytes);
     assertThatThrownBy(() -> GlobalSnapshot.load(file, newer)).hasMessageContaining("is damaged");
+    Files.write(file, Arrays.copyOf(bytes, 40));
+    assertThatThrownBy(() -> GlobalSnapshot.load(file, newer))
+        .hasMessageContaining("is not a snapshot");
   }
 
   @Test

@@ -149,6 +149,28 @@ class DamageTest {
         .contains(log + " is corrupt at offset " + lastCommit);
   }
 
+  /** A log's first commit is empty, so this removes the first two. */
+  @Test
+  void aMissingCommitIsDetected() throws Exception {
+    int second = 7 + Byte.toUnsignedInt(image.get(log)[4]);
+    int third = second + 7 + Byte.toUnsignedInt(image.get(log)[second + 4]);
+    Opening opening = open(image.with(log, bytes -> Arrays.copyOfRange(bytes, third, 1_000)));
+    assertThat(opening.error()).contains("commits are missing before commit");
+  }
+
+  @Test
+  void filesOfAnotherStoreAreDetected() throws Exception {
+    Image other;
+    try (RocksDbStore store = Opening.quietly(temp.resolve("other"))) {
+      new History().commit(store, 50);
+      other = Image.of(temp.resolve("other"));
+    }
+    for (String kind : List.of(".log", "IDENTITY")) {
+      Opening opening = open(image.with(only(image, kind), _ -> other.get(only(other, kind))));
+      assertThat(opening.error()).as(kind).contains("from another directory");
+    }
+  }
+
   @Test
   void aFlippedBitInATableIsDetected() throws Exception {
     List<String> tables = image.names(".sst");
@@ -201,7 +223,8 @@ class DamageTest {
   @Test
   void missingFilesAreDetected() throws Exception {
     for (String file :
-        List.of(log, "CURRENT", only(image, "MANIFEST"), image.names(".sst").getFirst())) {
+        List.of(
+            log, "CURRENT", "IDENTITY", only(image, "MANIFEST"), image.names(".sst").getFirst())) {
       assertThat(open(image.without(file)).error())
           .as("without %s", file)
           .contains(temp.toString());
