@@ -36,8 +36,8 @@ class WarehouseTest {
     nodes.clear();
   }
 
-  private GlobalSnapshot<Warehouse.Status, Warehouse.Parcel> snapshot(String by) {
-    var snapshot = nodes.get(by).snapshot(TIMEOUT).join();
+  private GlobalSnapshot<Warehouse.Status, Warehouse.Parcel> snapshot(String by) throws Exception {
+    var snapshot = nodes.get(by).snapshot(TIMEOUT).get();
     assertThat(Warehouse.count(snapshot)).isEqualTo(300);
     return snapshot;
   }
@@ -53,7 +53,7 @@ class WarehouseTest {
     for (String name : List.of("Basel", "Genoa", "Lyon")) {
       start(name);
     }
-    nodes.get("Basel").run(Warehouse::stockOnce).join();
+    nodes.get("Basel").run(Warehouse::stockOnce).get();
     GlobalSnapshot<Warehouse.Status, Warehouse.Parcel> first;
     do {
       for (int i = 0; i < 50; i++) {
@@ -67,8 +67,8 @@ class WarehouseTest {
     ship("Basel", "Genoa");
     start("Genoa");
     snapshot("Genoa");
-    nodes.get("Basel").awaitPeers(TIMEOUT).join();
-    nodes.get("Basel").restore(first.id()).join();
+    nodes.get("Basel").awaitPeers(TIMEOUT).get();
+    nodes.get("Basel").restore(first.id()).get();
     snapshot("Basel");
 
     Path saved = data.resolve("saved");

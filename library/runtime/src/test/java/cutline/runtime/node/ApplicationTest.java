@@ -128,7 +128,7 @@ class ApplicationTest {
     Node<State, Coins> prepared = node(a.store);
     CompletableFuture<Optional<SnapshotId>> restoring = prepared.call(NodeAccess::restoring);
     prepared.step(0);
-    assertThat(restoring.join()).hasValue(id);
+    assertThat(restoring.resultNow()).hasValue(id);
     assertThat(ticks).isZero();
     assertThat(prepared.nextStep()).isGreaterThan(7);
   }

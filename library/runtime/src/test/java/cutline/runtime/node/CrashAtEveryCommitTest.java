@@ -134,7 +134,7 @@ class CrashAtEveryCommitTest {
     world.run(60, payments).settle();
     assertThat(fetched).isCompleted();
     for (String name : List.of("A", "B", "C")) {
-      assertThat(KeyedEntries.parseFrom(fetched.join().get(name)).getEntriesList())
+      assertThat(KeyedEntries.parseFrom(fetched.resultNow().get(name)).getEntriesList())
           .extracting(KeyedEntry::getKey)
           .containsExactlyElementsOf(receipts(Objects.requireNonNull(snapshot.states().get(name))));
       Set<String> stored = new TreeSet<>();

@@ -71,7 +71,7 @@ class FetchKeyedStateTest extends RestoreScene {
     c.says(piece("", "", 7), piece("", "", 7));
 
     assertThat(fetched).isCompleted();
-    assertThat(KeyedEntries.parseFrom(fetched.join().get("B")).getEntriesList())
+    assertThat(KeyedEntries.parseFrom(fetched.resultNow().get("B")).getEntriesList())
         .map(KeyedEntry::getKey)
         .containsExactly("", "x", "y", "z");
   }
@@ -99,6 +99,7 @@ class FetchKeyedStateTest extends RestoreScene {
       assertThat(fetch(new SnapshotId("A", 1, number))).isNotDone();
       assertThat(a.told.failures).hasSize(number < 65 ? 1 : 2);
     }
+    assertThat(a.told.failures).allMatch(failure -> failure.endsWith("is still in flight"));
   }
 
   @Test

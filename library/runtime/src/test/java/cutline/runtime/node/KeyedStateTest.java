@@ -120,6 +120,7 @@ class KeyedStateTest {
   private <T> T call(Function<NodeAccess<String, String>, T> action) {
     CompletableFuture<T> result = node.call(action);
     node.step(0);
+    assertThat(result).isDone();
     return result.join();
   }
 

@@ -49,7 +49,7 @@ class KeyedTransfersTest {
     world.run(300, new World.Mix(0, 0, 50, 0, 0)).settle();
 
     assertThat(fetched).isCompleted();
-    assertThat(KeyedEntries.parseFrom(fetched.join().get("B")).getEntriesList())
+    assertThat(KeyedEntries.parseFrom(fetched.resultNow().get("B")).getEntriesList())
         .extracting(entry -> entry.getKey().substring("book ".length()))
         .isEqualTo(keys);
   }

@@ -92,6 +92,7 @@ class SnapshotMemberTest extends SnapshotScene {
     later.after(Duration.ofDays(2));
     assertThat(later.told.warnings).isEmpty();
     assertThat(later.access().openSnapshots()).isEmpty();
+    assertThat(later.soon().store.count("recording ")).isZero();
   }
 
   @Test

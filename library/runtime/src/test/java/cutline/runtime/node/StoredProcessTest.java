@@ -91,6 +91,7 @@ class StoredProcessTest {
     assertThat(a.purse.capture().balance()).isEqualTo(75);
     a.act(() ->
         assertThat(a.access().keyedState("book", String.class)).isEqualTo(Map.of("key", "value")));
+    assertThat(a.told.failures).isEmpty();
     assertThat(create(order, part.clearLocal()).purse.capture().balance())
         .isEqualTo(NodeUnderTest.SHARE);
   }

@@ -136,6 +136,7 @@ final class World {
       CompletableFuture<Optional<SnapshotId>> answer = node().call(NodeAccess::restoring);
       collect(this);
       node().step(now, List.of(pending.removeLast()));
+      assertThat(answer).isDone();
       return answer.join();
     }
 
