@@ -859,7 +859,7 @@
               <jvmArgs>${test.compiler},-Xmx2g</jvmArgs>
               <!-- A large test fills a limit of its real size. PIT would repeat that for hundreds of mutants. -->
               <excludedGroups>long,large</excludedGroups>
-              <!-- Correct code behaves the same without its assertions. Each module's InvariantsTest tests them. -->
+              <!-- Correct code behaves the same without its assertions. InvariantsTest tests a selection. -->
               <avoidCallsTo>cutline.core.Invariant,cutline.runtime.Invariant</avoidCallsTo>
               <excludedMethods>checkInvariants,checkPositions,checkHeld,checkQueues,checkCanRestore,mayBecome</excludedMethods>
               <timestampedReports>false</timestampedReports>

@@ -28,7 +28,6 @@ record ChaosAudit(
     List<String> open) {
 
   static ChaosAudit of(List<String> names, Map<String, Status> statuses) {
-
     long transfers = 0;
     long lost = 0;
     long duplicated = 0;

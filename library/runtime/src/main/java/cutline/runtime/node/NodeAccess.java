@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +56,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    *     times the largest message delay is added
    */
   public Initiation initiate(String request, Duration timeout) {
+    Objects.requireNonNull(request, "a snapshot needs a request id");
     try {
       return epoch.get().initiator.initiate(request, timeout, settle(timeout));
     } catch (AssertionError e) {
