@@ -85,6 +85,19 @@ class ObserverTest {
             "1 Sent", "2 Sent", "3 StateRecorded", "4 MarkerSent", "5 Resumed", "6 Sent");
   }
 
+  /** Its name could be too long for an observer's connection, or forge a line in the log. */
+  @Test
+  void anUnknownInitiatorIsNotReported() {
+    NodeUnderTest a =
+        new NodeUnderTest(
+                NodeUnderTest.config("A", 1),
+                new FragileStore(),
+                (_, event) -> told.add(event.toString()))
+            .step();
+    PlayedPeer.connected(a, "B").says(marker(1, new SnapshotId("X\n", 1, 1), 0), coins(2, 1, 5));
+    assertThat(told).singleElement().asString().startsWith("Received");
+  }
+
   @Test
   void allEventsOfASnapshotAreReported() {
     SnapshotId of = new SnapshotId("B", 1, 1);
