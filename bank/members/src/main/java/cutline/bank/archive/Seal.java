@@ -4,6 +4,7 @@ import cutline.bank.config.ConfigurationException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
 final class Seal {
 
   private static final Pattern SEALED =
-      Pattern.compile("(.*),\"sha256\":\"([0-9a-f]{64})\"}\n", Pattern.DOTALL);
+      Pattern.compile("(.*),\"sha256\":\"[0-9a-f]{64}\"}\n", Pattern.DOTALL);
 
   private Seal() {}
 
@@ -30,11 +31,13 @@ final class Seal {
       throw new ConfigurationException(
           file + " does not end with a checksum; it is truncated, or not an archived snapshot");
     }
-    if (!digest(sealed.group(1)).equals(sealed.group(2))) {
+    String object = sealed.group(1) + "}";
+    // Compare bytes, because different invalid bytes decode to the same text.
+    if (!Arrays.equals(seal(object), line)) {
       throw new ConfigurationException(
           file + " does not match its checksum; it was damaged or changed");
     }
-    return sealed.group(1) + "}";
+    return object;
   }
 
   static String digest(String open) {

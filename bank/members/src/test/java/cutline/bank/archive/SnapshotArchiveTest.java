@@ -382,4 +382,12 @@ class SnapshotArchiveTest {
     }
     assertThat(ids(archive())).containsExactly("A.1.7");
   }
+
+  @Test
+  void theChecksumCoversTheBytesAndNotJustTheirText() {
+    byte[] line = Seal.seal("{\"\uFFFD\":1}");
+    line[2] = (byte) 0xf0; // An incomplete character, which also decodes to U+FFFD.
+    assertThatThrownBy(() -> Seal.open("x.json", line))
+        .hasMessageContaining("does not match its checksum");
+  }
 }
