@@ -23,7 +23,8 @@ public final class BranchesFile {
       number++;
       String content = line.replaceFirst("(?s)#.*", "").replace("\uFEFF", "").strip();
       if (!content.isEmpty()) {
-        members.add(file, number, process(file + ":" + number + ": ", content));
+        String where = file + ":" + number;
+        members.add(where, number, process(where + ": ", content));
       }
     }
     if (members.all(file).isEmpty()) {

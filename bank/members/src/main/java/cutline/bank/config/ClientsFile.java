@@ -43,7 +43,7 @@ public final class ClientsFile {
     JsonValue root = JsonValue.read(file, text);
     root.requireOnly(KEYS);
     return new ClientsConfig(
-        clients(file, root.get("clients"), root.find("balance", ClientsFile::dollars, 1_000L)),
+        clients(root.get("clients"), root.find("balance", ClientsFile::dollars, 1_000L)),
         root.find("interval", ClientsFile::interval, Duration.ofSeconds(10)),
         root.find("probability", value -> value.number(0, 1).doubleValue(), 0.2),
         root.find("delay", ClientsFile::delay, exactly(Duration.ofSeconds(5))),
@@ -60,7 +60,7 @@ public final class ClientsFile {
     return value.wholeNumber(0, Long.MAX_VALUE);
   }
 
-  private static List<Client> clients(String file, JsonValue array, long openingBalance)
+  private static List<Client> clients(JsonValue array, long openingBalance)
       throws ConfigurationException {
     MemberList members = new MemberList();
     List<Client> clients = new ArrayList<>();
@@ -68,7 +68,7 @@ public final class ClientsFile {
     for (JsonValue each : array.items()) {
       each.requireOnly(CLIENT_KEYS);
       Member member = member(each);
-      members.add(file, each.place().line(), List.of(member));
+      members.add(each.place().toString(), each.place().line(), List.of(member));
       Client client =
           new Client(member, each.find("balance", ClientsFile::dollars, openingBalance));
       clients.add(client);
@@ -80,7 +80,7 @@ public final class ClientsFile {
     if (together.bitLength() >= Long.SIZE) {
       throw array.error("have balances that add up to more than " + Long.MAX_VALUE);
     }
-    members.all(file);
+    members.all(array.place().toString());
     return clients;
   }
 

@@ -18,28 +18,28 @@ final class MemberList {
   private final List<Member> members = new ArrayList<>();
   private final Map<String, Integer> lines = new HashMap<>();
 
-  void add(String file, int line, List<Member> process) throws ConfigurationException {
+  void add(String where, int line, List<Member> process) throws ConfigurationException {
     for (Member member : process) {
-      once("the name " + member.name(), file, line);
+      once("the name " + member.name(), where, line);
     }
     Member any = process.getFirst();
-    once("the address %s %d".formatted(any.host(), any.port()), file, line);
+    once("the address %s %d".formatted(any.host(), any.port()), where, line);
     members.addAll(process);
   }
 
-  private void once(String what, String file, int line) throws ConfigurationException {
+  private void once(String what, String where, int line) throws ConfigurationException {
     Integer earlier = lines.putIfAbsent(what, line);
     if (earlier != null) {
       throw new ConfigurationException(
-          "%s:%d: %s was already used on line %d".formatted(file, line, what, earlier));
+          "%s: %s was already used on line %d".formatted(where, what, earlier));
     }
   }
 
-  List<Member> all(String file) throws ConfigurationException {
+  List<Member> all(String where) throws ConfigurationException {
     if (members.size() > Bank.MAX_MEMBERS) {
       throw new ConfigurationException(
           "%s: found %d members, but the maximum is %d"
-              .formatted(file, members.size(), Bank.MAX_MEMBERS));
+              .formatted(where, members.size(), Bank.MAX_MEMBERS));
     }
     int together = 0;
     for (Member member : members) {
@@ -47,7 +47,7 @@ final class MemberList {
     }
     if (together > MAX_TOGETHER) {
       throw new ConfigurationException(
-          file + ": all names and hosts together are longer than 48 KiB (names count twice)");
+          where + ": all names and hosts together are longer than 48 KiB (names count twice)");
     }
     return members;
   }

@@ -6,7 +6,12 @@ public record Place(String file, int line, int column) {
   private static final int MAX_QUOTED = 40;
 
   public ConfigurationException error(String message) {
-    return new ConfigurationException("%s:%d:%d: %s".formatted(file, line, column, shown(message)));
+    return new ConfigurationException(this + ": " + shown(message));
+  }
+
+  @Override
+  public String toString() {
+    return file + ":" + line + ":" + column;
   }
 
   static String quoted(String text) {

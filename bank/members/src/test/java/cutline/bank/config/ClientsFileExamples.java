@@ -72,7 +72,7 @@ final class ClientsFileExamples {
             ":2:1: unknown key \"probabilty\"; did you mean \"probability\"?"),
         wrong(and("\"\\n\\u001b\": 1"), ":2:1: unknown key \"\\u000a\\u001b\"; known keys are "),
         wrong("{\"clients\": {}}", ":1:2: \"clients\" must be an array"),
-        wrong(many(257, "h"), ": found 257 members, but the maximum is 256"),
+        wrong(many(257, "h"), ":1:2: found 257 members, but the maximum is 256"),
         wrong(clients("7"), ":2:1: an entry of \"clients\" must be an object"),
         wrong(
             clients("{\"port\": 1, \"host\": \"h\"}"),
@@ -104,10 +104,10 @@ final class ClientsFileExamples {
     return Stream.of(
         wrong(
             clients(first + "{\"id\": \"1\", \"host\": \"h\", \"port\": 2}"),
-            ":3: the name 1 was already used on line 2"),
+            ":3:1: the name 1 was already used on line 2"),
         wrong(
             clients(first + "{\"id\": 2, \"host\": \"h\", \"port\": 7}"),
-            ":3: the address h 7 was already used on line 2"),
+            ":3:1: the address h 7 was already used on line 2"),
         wrong(
             clients(first + "{\"id\": 2, \"host\": \"h\", \"port\": 2}"),
             ":1:2: \"clients\" have balances that add up to more than 9223372036854775807"),
