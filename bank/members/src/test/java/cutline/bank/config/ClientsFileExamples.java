@@ -111,7 +111,9 @@ final class ClientsFileExamples {
         wrong(
             clients(first + "{\"id\": 2, \"host\": \"h\", \"port\": 2}"),
             ":1:2: \"clients\" have balances that add up to more than 9223372036854775807"),
-        wrong(many(256, "h".repeat(200)), ": all names and hosts together are longer than 48 KiB"),
+        wrong(
+            many(256, "h".repeat(200)),
+            ":1:2: all names and hosts together are longer than 48 KiB"),
         wrong(and("\"interval\": 1e-10"), ":2:1: \"interval\" must be more than 0"),
         wrong(
             and("\"delay\": \"5s..1s\""),
