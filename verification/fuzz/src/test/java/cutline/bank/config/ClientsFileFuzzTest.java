@@ -18,7 +18,7 @@ class ClientsFileFuzzTest {
         Stream.of(
                 """
                 {"$schema": "s", "clients": [{"id": "Zürich", "host": "::1", "port": 65535}],
-                 "balance": 10, "interval": 0.25, "probability": 1e-9, "delay": "0s..5s",
+                 "balance": 10, "interval": 0.25, "probability": 1e-9, "delay": "0s..5s", "tls": "t",
                  "maxAmount": 9223372036854775807, "seed": -9223372036854775808, "transport": "tcp"}
                 """,
                 "{\"clients\": [{\"balance\": 0, \"port\": 9.1e3, \"host\": \"h\", \"id\": 7.0}]}",
@@ -58,7 +58,7 @@ class ClientsFileFuzzTest {
                         client.member().port(),
                         client.balance()))
             .collect(Collectors.joining(","));
-    return "{\"clients\":[%s],\"interval\":\"%s\",\"delay\":\"%s..%s\",\"probability\":%s,\"maxAmount\":%d%s%s}"
+    return "{\"clients\":[%s],\"interval\":\"%s\",\"delay\":\"%s..%s\",\"probability\":%s,\"maxAmount\":%d%s%s%s}"
         .formatted(
             clients,
             Durations.text(config.interval()),
@@ -67,7 +67,8 @@ class ClientsFileFuzzTest {
             config.probability(),
             config.maxAmount(),
             config.seed().isPresent() ? ",\"seed\":" + config.seed().getAsLong() : "",
-            config.order().map(ClientsFileFuzzTest::transport).orElse(""));
+            config.order().map(ClientsFileFuzzTest::transport).orElse(""),
+            config.tls().map(path -> ",\"tls\":\"%s\"".formatted(escaped(path))).orElse(""));
   }
 
   private static String transport(ChannelOrder order) {
