@@ -15,7 +15,6 @@ import cutline.bank.wire.Incoming;
 import cutline.bank.wire.InitBranch;
 import cutline.bank.wire.Inquiry;
 import cutline.bank.wire.LedgerEntry;
-import cutline.bank.wire.MemberBalance;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Refused;
 import cutline.bank.wire.Reply;
@@ -239,11 +238,7 @@ final class BankMessages {
   static List<Reply> decided(String request, Decided<BranchState, Transfer> decided) {
     SnapshotResult<BranchState, Transfer> snapshot = decided.snapshot();
     WholeSnapshot.Builder whole = WholeSnapshot.newBuilder();
-    snapshot
-        .states()
-        .forEach((name, state) ->
-            whole.addBalances(
-                MemberBalance.newBuilder().setName(name).setBalance(state.balance())));
+    snapshot.states().forEach((name, state) -> whole.putBalances(name, state.balance()));
     snapshot
         .channels()
         .forEach((channel, transfers) ->
@@ -284,9 +279,9 @@ final class BankMessages {
     SortedMap<Channel, List<Transfer>> channels = new TreeMap<>();
     WholeSnapshot recorded = Untrusted.parse(WholeSnapshot.parser(), whole);
     try {
-      for (MemberBalance each : recorded.getBalancesList()) {
-        states.put(each.getName(), new BranchState(each.getBalance()));
-      }
+      recorded
+          .getBalancesMap()
+          .forEach((name, balance) -> states.put(name, new BranchState(balance)));
       for (InFlight each : recorded.getInFlightList()) {
         channels.put(
             new Channel(each.getFrom(), each.getTo()),

@@ -11,7 +11,6 @@ import cutline.bank.domain.Traffic;
 import cutline.bank.wire.BranchSnapshot;
 import cutline.bank.wire.InFlight;
 import cutline.bank.wire.Incoming;
-import cutline.bank.wire.MemberBalance;
 import cutline.bank.wire.Refused;
 import cutline.bank.wire.Reply;
 import cutline.bank.wire.Request;
@@ -192,8 +191,7 @@ class LyingBranchTest {
   }
 
   private static WholeSnapshot.Builder balance(long balance) {
-    return WholeSnapshot.newBuilder()
-        .addBalances(MemberBalance.newBuilder().setName("A").setBalance(balance));
+    return WholeSnapshot.newBuilder().putBalances("A", balance);
   }
 
   private static WholeSnapshot.Builder inFlight(String from, long amount) {
@@ -207,12 +205,7 @@ class LyingBranchTest {
         List.of(
             decided -> decided.setData(ByteString.EMPTY),
             decided -> decided.setData(balance(-1).build().toByteString()),
-            decided ->
-                decided.setData(
-                    balance(1)
-                        .addBalances(MemberBalance.newBuilder().setName("B").setBalance(999))
-                        .build()
-                        .toByteString()),
+            decided -> decided.setData(balance(1).putBalances("B", 999).build().toByteString()),
             decided -> decided.setData(inFlight("A", -100).build().toByteString()),
             decided -> decided.setData(inFlight("B", 100).build().toByteString()),
             decided -> decided.setData(ByteString.copyFromUtf8("x")),

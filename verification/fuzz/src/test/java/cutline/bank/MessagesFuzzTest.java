@@ -11,7 +11,6 @@ import cutline.bank.domain.Transfer;
 import cutline.bank.wire.Events;
 import cutline.bank.wire.InFlight;
 import cutline.bank.wire.InitSnapshot;
-import cutline.bank.wire.MemberBalance;
 import cutline.bank.wire.ObservationStart;
 import cutline.bank.wire.Reply;
 import cutline.bank.wire.Request;
@@ -77,15 +76,11 @@ class MessagesFuzzTest {
             .build()
             .toByteArray(),
         WholeSnapshot.newBuilder()
-            .addBalances(MemberBalance.newBuilder().setName("A").setBalance(5))
+            .putBalances("A", 5)
             .addInFlight(InFlight.newBuilder().setFrom("B").setTo("A").addAmounts(1).addAmounts(2))
             .build()
             .toByteArray(),
-        WholeSnapshot.newBuilder()
-            .addBalances(
-                MemberBalance.newBuilder().setName("A\u0005\n".repeat(9_000)).setBalance(1))
-            .build()
-            .toByteArray(),
+        WholeSnapshot.newBuilder().putBalances("A\u0005\n".repeat(9_000), 1).build().toByteArray(),
         CODEC.encodeMessage(new Transfer(9, 1, 2, 3)),
         CODEC.encodeState(new BranchState(9)));
   }
