@@ -11,9 +11,11 @@
   <artifactId>cutline-cli</artifactId>
 
   <name>Cutline: command line</name>
-  <description>The `cutline` command, which combines all modules</description>
+  <description>The program `cutline`: the bank, the simulator and the grader</description>
 
   <properties>
+    <program.phase>package</program.phase>
+    <archive.skip>false</archive.skip>
     <!-- Even in the long tests, other processes do most of the work. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
   </properties>
@@ -60,21 +62,8 @@
       <artifactId>cutline-grader</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.cutline</groupId>
-      <artifactId>cutline-backup-demo</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.cutline</groupId>
-      <artifactId>cutline-backup</artifactId>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <!-- The launchers in verification compile against this module's jar. -->
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>
@@ -91,6 +80,7 @@
   </dependencies>
 
   <build>
+    <finalName>cutline</finalName>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -102,16 +92,17 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
           <!-- Many tests just wait for processes that they started. -->
           <forkCount>3</forkCount>
           <!-- Keeps the slowest tests from running last. -->
           <runOrder>reversealphabetical</runOrder>
-          <environmentVariables>
-            <!-- Separates the banks of each fork from each other and from the user's. -->
-            <CUTLINE_RUNTIME_DIR>${project.build.directory}/runtime-${surefire.forkNumber}</CUTLINE_RUNTIME_DIR>
-            <!-- Only tests of the archive create one. -->
-            <CUTLINE_ARCHIVE>none</CUTLINE_ARCHIVE>
-          </environmentVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -121,8 +112,6 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <!-- Otherwise, the manifest might still name a dependency's old version. -->
-              <forceCreation>true</forceCreation>
               <archive>
                 <manifest>
                   <mainClass>cutline.cli.Main</mainClass>
@@ -148,96 +137,10 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <configuration>
-          <executable>sh</executable>
-          <environmentVariables>
-            <JAVA_HOME>${java.home}</JAVA_HOME>
-          </environmentVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <id>collect-jars</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <arguments>
-                <argument>${maven.multiModuleProjectDirectory}/.mvn/collect-jars.sh</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                <classpath />
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <profile>
-      <id>release</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>archive-files</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <commandlineArgs>src/assembly/generate.sh</commandlineArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>checksums</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>sha256sum</executable>
-                  <workingDirectory>${project.build.directory}</workingDirectory>
-                  <commandlineArgs>cutline-${project.version}.tar.gz cutline-${project.version}.zip</commandlineArgs>
-                  <outputFile>${project.build.directory}/SHA256SUMS</outputFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <version>3.8.0</version>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/archive.xml</descriptor>
-              </descriptors>
-              <finalName>cutline-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-            <executions>
-              <execution>
-                <id>archive</id>
-                <!-- After its files are generated, and before its checksums. -->
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>single</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- Test dependencies, which users who only run Cutline need not download. -->
       <id>tests</id>
@@ -254,32 +157,9 @@
         </dependency>
         <dependency>
           <groupId>dev.cutline</groupId>
-          <artifactId>cutline-api</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>dev.cutline</groupId>
           <artifactId>cutline-tcp</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>dev.cutline</groupId>
-          <artifactId>cutline-console</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.microsoft.playwright</groupId>
-          <artifactId>playwright</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.tngtech.archunit</groupId>
-          <artifactId>archunit</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -18,6 +18,8 @@
     <module.internal>false</module.internal>
     <!-- This module gives its SQL names. -->
     <lint.options>-Xep:InlineFormatString:OFF</lint.options>
+    <!-- Even in the long tests, other processes do most of the work. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
   </properties>
 
   <dependencies>
@@ -65,11 +67,6 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>org.apache.kafka</groupId>
-          <artifactId>kafka_2.13</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
           <groupId>dev.cutline</groupId>
           <artifactId>cutline-backup-servers</artifactId>
           <scope>test</scope>
@@ -80,6 +77,40 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <!-- Each fork has its own servers, and mostly waits for them. -->
+              <forkCount>2</forkCount>
+              <!-- The broker isn't an ordinary dependency, because the compiler would warn about its name. -->
+              <additionalClasspathDependencies>
+                <dependency>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka_2.13</artifactId>
+                  <version>${kafka.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>org.slf4j</groupId>
+                      <artifactId>slf4j-api</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>org.jspecify</groupId>
+                      <artifactId>jspecify</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>com.fasterxml.jackson.core</groupId>
+                      <artifactId>jackson-annotations</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </dependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -15,8 +15,7 @@
   <description>A web page that shows a live bank, a log or a simulation</description>
 
   <properties>
-    <!-- Even in the long tests, other processes do most of the work. -->
-    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <test.parallel>true</test.parallel>
   </properties>
 
   <dependencies>
@@ -62,62 +61,5 @@
         <targetPath>cutline/console/lessons</targetPath>
       </resource>
     </resources>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The cli module waits for this one, and a single browser mostly waits for its pages. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The browser helpers, which the tests of the demo need too. -->
-            <id>browser</id>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>cutline/console/browser/Browser.class</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Test dependencies, which users who only run Cutline need not download. -->
-      <id>tests</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>dev.cutline</groupId>
-          <artifactId>cutline-prerequisites</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.deque.html.axe-core</groupId>
-          <artifactId>playwright</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.microsoft.playwright</groupId>
-          <artifactId>playwright</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

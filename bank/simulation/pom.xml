@@ -15,8 +15,7 @@
   <description>The real runtime in virtual time, with injected faults and a search for failures</description>
 
   <properties>
-    <!-- The full JIT compiler pays off here: the tests try many schedules. -->
-    <test.compiler />
+    <test.parallel>true</test.parallel>
   </properties>
 
   <dependencies>

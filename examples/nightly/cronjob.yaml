@@ -18,14 +18,14 @@ spec:
           securityContext: {runAsUser: 1000, fsGroup: 1000}
           containers:
             - name: backup
-              # Build this from cli/Containerfile, and push it to your registry.
-              image: cutline
+              # Build this from backup/cli/Containerfile, and push it to your registry.
+              image: cutline-backup
               command: [sh, -ec]
               # pg_dump ignores a password file that its group can read, so it gets a private copy.
               args:
                 - |
                   install -m 600 /etc/cutline/pgpass "$PGPASSFILE"
-                  exec cutline backup take --config /etc/cutline/backup.json --to /backups --keep 14
+                  exec cutline-backup take --config /etc/cutline/backup.json --to /backups --keep 14
               env:
                 - {name: CUTLINE_KEY, value: /etc/cutline/key}
                 - {name: PGPASSFILE, value: /tmp/pgpass}

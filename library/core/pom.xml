@@ -17,9 +17,8 @@
   <properties>
     <module.internal>false</module.internal>
     <maven.compiler.release>21</maven.compiler.release>
-    <!-- The full JIT compiler pays off here: the tests try many schedules. -->
-    <test.compiler />
     <mutation.classes>cutline.core.*</mutation.classes>
     <mutation.tests>cutline.core.*</mutation.tests>
+    <test.parallel>true</test.parallel>
   </properties>
 </project>

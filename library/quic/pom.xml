@@ -97,8 +97,6 @@
         <configuration>
           <!-- These tests spend most of their time waiting. -->
           <forkCount>2</forkCount>
-          <!-- The tests provoke errors, which are logged. The logs go to target/surefire-reports. -->
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
       </plugin>
     </plugins>

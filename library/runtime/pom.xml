@@ -18,6 +18,7 @@
     <module.internal>false</module.internal>
     <maven.compiler.release>21</maven.compiler.release>
     <mutation.tests>cutline.runtime.*</mutation.tests>
+    <test.parallel>true</test.parallel>
   </properties>
 
   <dependencies>
@@ -39,14 +40,6 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Nearly all other modules wait for this one. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
@@ -56,6 +49,11 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <archive>
+                <manifestEntries>
+                  <Automatic-Module-Name>cutline.runtime.tests</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
               <includes>
                 <include>cutline/runtime/contract/*.class</include>
               </includes>

@@ -82,6 +82,11 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <archive>
+                <manifestEntries>
+                  <Automatic-Module-Name>cutline.tcp.tests</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
               <includes>
                 <include>cutline/tcp/Relay.class</include>
                 <include>cutline/tcp/Relay$*.class</include>

@@ -14,6 +14,10 @@
   <name>Cutline: chaos</name>
   <description>Kills the processes of a real bank; verification/chaos runs it</description>
 
+  <properties>
+    <program.phase>package</program.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>

@@ -95,7 +95,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto -Xmx1g ${test.compiler}</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:off -Xmx1g ${test.compiler}</argLine>
           <redirectTestOutputToFile>${fuzz.isQuiet}</redirectTestOutputToFile>
           <!-- The fuzzer saves its corpus and findings here. -->
           <workingDirectory>${project.build.directory}</workingDirectory>

@@ -12,7 +12,7 @@
   <artifactId>cutline-backup-servers-programs</artifactId>
 
   <name>Cutline: servers' programs</name>
-  <description>PostgreSQL and Kafka for `cutline demo --services`, which downloads them when needed</description>
+  <description>PostgreSQL and Kafka for `cutline-backup demo`, which downloads them when needed</description>
 
   <dependencies>
     <dependency>

@@ -14,6 +14,10 @@
   <name>Cutline: bench</name>
   <description>Benchmarks of whole banks, which verification/bench runs</description>
 
+  <properties>
+    <program.phase>package</program.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>
@@ -23,6 +27,10 @@
       <groupId>dev.cutline</groupId>
       <artifactId>cutline-api</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.cutline</groupId>
+      <artifactId>cutline-backup-servers</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

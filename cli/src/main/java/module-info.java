@@ -1,7 +1,5 @@
 // This module is open because picocli and Jackson use reflection.
 open module cutline.cli {
-  requires cutline.backup;
-  requires cutline.backupdemo;
   requires cutline.bank;
   requires cutline.console;
   requires cutline.core;

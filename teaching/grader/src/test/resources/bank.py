@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A small bank to grade. MistakesTest lists the variants and their right verdicts.
+"""A small bank to grade. MistakesIT lists the variants and their right verdicts.
 bank.py VARIANT[,VARIANT] branch NAME PORT INTERVAL_MS | bank.py VARIANT[,VARIANT] controller TOTAL FILE"""
 import json, os, random, socket, sys, threading, time
 

@@ -1,6 +1,5 @@
 package cutline.cli;
 
-import cutline.cli.backup.BackupCommand;
 import cutline.cli.branch.BranchCommand;
 import cutline.cli.certificates.CertificatesCommand;
 import cutline.cli.client.ClientCommand;
@@ -36,7 +35,6 @@ final class Commands {
                   CertificatesCommand.class)),
           new Group(
               "Work with a running bank", List.of(StatusCommand.class, SnapshotCommand.class)),
-          new Group("Back up", List.of(BackupCommand.class)),
           new Group("Teach", List.of(GradeCommand.class, GenerateCommand.class)),
           new Group(
               "Simulations and event logs",

@@ -1,12 +1,10 @@
 package cutline.cli;
 
-import cutline.backup.model.BackupException;
 import cutline.bank.ControllerException;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.DidYouMean;
 import cutline.bank.config.Durations;
 import cutline.bank.domain.DurationRange;
-import cutline.cli.backup.BackupCommand;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.LibraryLog;
@@ -51,6 +49,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     footer = {
       "",
       "New here? Try ./cutline demo. For help on a command: ./cutline help COMMAND",
+      "To back up PostgreSQL and Kafka, use ./cutline-backup.",
       "",
       "Exit codes: 0 success; 1 inconsistent; 2 invalid command; 3 incomplete or",
       "aborted; 4 network; 5 configuration; 70 a bug; 130 Ctrl-C; 143 terminated."
@@ -113,6 +112,10 @@ public final class Main implements Runnable {
     System.setErr(err);
     Locale.setDefault(Locale.ROOT);
     LibraryLog.to(err::println);
+    if (args.length > 0 && args[0].equals("backup")) {
+      err.println("cutline: backups have their own program: run ./cutline-backup instead");
+      return ExitCode.USAGE;
+    }
     commandLine
         .setDefaultValueProvider(new EnvironmentDefaults(System.getenv()))
         .registerConverter(Duration.class, converter(Durations::parse))
@@ -155,7 +158,8 @@ public final class Main implements Runnable {
     return new CommandLine.RunLast().execute(parsed);
   }
 
-  private static CommandLine commandLine(String... args) {
+  /** Returns the parser of the command that {@code args} names, or else of all commands. */
+  public static CommandLine commandLine(String... args) {
     CommandLine whole = new CommandLine(new Main());
     whole
         .getCommandSpec()
@@ -238,7 +242,6 @@ public final class Main implements Runnable {
           case CommandException known -> known.exitCode();
           case UnavailableException _ -> ExitCode.NETWORK;
           case ConfigurationException _, EventLogException _ -> ExitCode.CONFIGURATION;
-          case BackupException known -> BackupCommand.exitCode(known);
           case ControllerException known ->
               switch (known.kind()) {
                 case UNREACHABLE -> ExitCode.NETWORK;
@@ -249,8 +252,6 @@ public final class Main implements Runnable {
     if (exitCode == ExitCode.BUG) {
       command.getErr().println(name + ": this is a bug in Cutline, please report it:");
       e.printStackTrace(command.getErr());
-    } else if (e instanceof BackupException failure) {
-      BackupCommand.printReasons(failure, command);
     } else {
       command.getErr().println(Untrusted.line(name + ": " + e.getMessage()));
     }

@@ -1,7 +1,6 @@
 package cutline.cli;
 
 import cutline.cli.command.ExitCode;
-import cutline.cli.command.ThisProgram;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,8 +14,8 @@ import java.util.List;
  * Runs a small bank, so that the JVM can record what the start-up cache should contain. Run it in
  * an empty directory, with its own {@code CUTLINE_KEY} and {@code CUTLINE_RUNTIME_DIR}.
  *
- * <p>One branch is a separate process, which can record a smaller cache for branches alone. The
- * bank uses only TCP: with UDP in a cache, every start would verify Bouncy Castle's signed jars.
+ * <p>The bank uses only TCP: with UDP in a cache, every start would verify Bouncy Castle's signed
+ * jars.
  */
 final class StartUpTraining {
   /** Only a terminal would make the commands load these classes. */
@@ -25,38 +24,22 @@ final class StartUpTraining {
 
   private StartUpTraining() {}
 
-  /** The arguments are more JVM options for the separate branch. */
-  static void main(String[] options) throws Exception {
+  static void main() throws Exception {
     for (String name : TERMINAL_CLASSES) {
       Class.forName(name);
     }
     int a = freePort();
     int b = freePort();
-    int c = freePort();
-    Files.write(
-        Path.of("branches.txt"),
-        List.of("A 127.0.0.1 " + a, "B 127.0.0.1 " + b, "C 127.0.0.1 " + c));
-    Process separate = startBranch(b, options); // The branch in the middle both dials and accepts.
+    Files.write(Path.of("branches.txt"), List.of("A 127.0.0.1 " + a, "B 127.0.0.1 " + b));
     Thread.ofPlatform().daemon().start(() -> run("branch A " + a));
-    Thread.ofPlatform().daemon().start(() -> run("branch C " + c));
+    Thread.ofPlatform().daemon().start(() -> run("branch B " + b));
     run(
-        "controller 4000 branches.txt --every 20ms --delay 0ms..2ms --interval 1ms --seed 1 --count 20");
+        "controller 4000 branches.txt --every 20ms --delay 0ms..2ms --interval 1ms --seed 1 --count 5");
     run("snapshot --json --bank 127.0.0.1:" + a);
     run("status --bank 127.0.0.1:" + a);
-    separate.getOutputStream().close();
     runClient();
     run("--help");
-    System.exit(separate.waitFor());
-  }
-
-  private static Process startBranch(int port, String[] options) throws IOException {
-    List<String> command = ThisProgram.command("branch", "B", "" + port, "--until-end-of-input");
-    command.removeIf(option -> option.startsWith("-XX:AOTCacheOutput="));
-    command.addAll(1, List.of(options));
-    return new ProcessBuilder(command)
-        .inheritIO()
-        .redirectInput(ProcessBuilder.Redirect.PIPE)
-        .start();
+    System.exit(ExitCode.OK);
   }
 
   private static void runClient() throws IOException {

@@ -2,15 +2,12 @@ package cutline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.cli.command.ExitCode;
-import cutline.cli.testing.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -45,14 +42,5 @@ class EnvironmentDefaultsTest {
   @Test
   void ignoresEmptyVariables() {
     assertThat(setBy("")).isEmpty();
-  }
-
-  @Test
-  void aVariableGivesNoConsent(@TempDir Path directory) throws Exception {
-    List<String> command = Program.command("branch", "A", "0", "--bind", "0.0.0.0");
-    try (Program branch = Program.start(directory, Map.of("CUTLINE_INSECURE", "true"), command)) {
-      assertThat(branch.exitCode()).isEqualTo(ExitCode.USAGE);
-      assertThat(branch.err()).anyMatch(line -> line.contains("--insecure"));
-    }
   }
 }

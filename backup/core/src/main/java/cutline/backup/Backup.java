@@ -223,7 +223,7 @@ public record Backup(Path directory) {
   private String text() throws BackupException {
     if (Files.notExists(files().file(Manifest.FILE))) {
       throw BackupException.refused(
-          "%s is not a backup, because it has no %s: \"cutline backup list\" shows the backups in a directory"
+          "%s is not a backup, because it has no %s: \"cutline-backup list\" shows the backups in a directory"
               .formatted(directory, Manifest.FILE));
     }
     try {

@@ -1,5 +1,7 @@
 package cutline.backup;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.awaitility.Awaitility.await;
 
 import cutline.servers.KafkaCluster;
@@ -9,6 +11,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -48,13 +51,17 @@ final class KafkaConnect implements AutoCloseable {
             "../../mvnw",
             "-B",
             "-q",
+            "-Dmaven.test.skip",
             "-f",
             PROJECT.toString(),
             "-Dconnect.version=" + release.connect,
             "-Ddebezium.version=" + release.debezium,
             "validate");
     if (!DOWNLOADED.contains(release)) {
-      new Child(PostgresCluster.program(maven).start()).assertSucceeds();
+      try (FileChannel file = FileChannel.open(Path.of("target/connect.lock"), CREATE, WRITE)) {
+        file.lock(); // Another fork may want the same files.
+        new Child(PostgresCluster.program(maven).start()).assertSucceeds();
+      }
       DOWNLOADED.add(release);
     }
   }

@@ -16,8 +16,12 @@ public final class KafkaCluster implements Closeable {
 
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
   private static final String KILL = "kill -9 $server; wait $server; true";
+
+  /** The user's JVM options are meant for Cutline, and may clash with these. */
   private static final String JAVA =
-      "\"$2\" -Xmx400m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp \"$3\" ";
+      "env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "
+          + "\"$2\" -Xmx400m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp \"$3\" ";
+
   private static final String START = JAVA + "kafka.Kafka server.properties & server=$!";
 
   @SuppressWarnings("InlineFormatString")

@@ -1,6 +1,9 @@
 package cutline.servers;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.Set;
@@ -10,7 +13,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Ports on the loopback interface. */
 public final class Ports {
 
-  private static final Set<Integer> TAKEN = ConcurrentHashMap.newKeySet();
+  /** Holding the UDP port of the same number reserves a port, also against other JVMs. */
+  private static final Set<DatagramSocket> RESERVATIONS = ConcurrentHashMap.newKeySet();
 
   private Ports() {}
 
@@ -18,9 +22,19 @@ public final class Ports {
   public static int free() {
     while (true) {
       int port = ThreadLocalRandom.current().nextInt(10_000, 20_000);
-      if (TAKEN.add(port) && !isListening(port)) {
+      if (reserve(port) && !isListening(port)) {
         return port;
       }
+    }
+  }
+
+  private static boolean reserve(int port) {
+    try {
+      return RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+    } catch (BindException e) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,8 @@ class RunningBanksTest {
   }
 
   @Test
+  @Tag("root")
+  @Tag("long")
   void refusesADirectoryOfAnotherUser() throws Exception {
     Path theirs = Files.createDirectory(directory.resolve("theirs"));
     assumeTrue("root".equals(System.getProperty("user.name")), "only root gives a directory away");

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ForkJoinPool;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeterminismTest {
@@ -39,6 +40,7 @@ class DeterminismTest {
   }
 
   @Test
+  @Tag("long")
   void runsAreIdenticalInTwoJvms() throws Exception {
     List<String> command =
         new ArrayList<>(

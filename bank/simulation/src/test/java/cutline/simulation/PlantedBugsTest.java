@@ -143,6 +143,7 @@ class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void everyBugIsFoundOnNonFifoChannelsToo(Bug bug) {
     Optional<String> reason = bug.cannotShowOn(Channels.NON_FIFO);
     if (reason.isEmpty()) {

@@ -1,7 +1,5 @@
 package cutline.cli.command;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -20,8 +18,12 @@ public final class LibraryLog extends Handler {
     System.setProperty("java.util.logging.SimpleFormatter.format", "%5$s%6$s");
   }
 
-  /** The JDK forgets a logger's level unless somebody holds on to the logger. */
-  private static final Set<Logger> MUTED = ConcurrentHashMap.newKeySet();
+  /**
+   * Warns if the machine has no network card. It is a field because the JDK forgets a logger's
+   * level unless somebody holds on to the logger.
+   */
+  private static final Logger MAC_ADDRESS =
+      Logger.getLogger("io.netty.util.internal.MacAddressUtil");
 
   private final Consumer<String> lines;
 
@@ -31,23 +33,10 @@ public final class LibraryLog extends Handler {
 
   public static void to(Consumer<String> lines) {
     LogManager.getLogManager().reset();
-    mute("io.netty.util.internal.MacAddressUtil"); // It warns if the machine has no network card.
-    MUTED.forEach(logger -> logger.setLevel(Level.OFF)); // The reset has cleared all levels.
+    MAC_ADDRESS.setLevel(Level.OFF);
     Logger root = Logger.getLogger("");
     root.setLevel(Level.WARNING);
     root.addHandler(new LibraryLog(lines));
-  }
-
-  /**
-   * Turns off the loggers of noisy libraries, such as those that log every failed attempt to
-   * connect.
-   */
-  public static void mute(String... names) {
-    for (String name : names) {
-      Logger logger = Logger.getLogger(name);
-      logger.setLevel(Level.OFF);
-      MUTED.add(logger);
-    }
   }
 
   @Override

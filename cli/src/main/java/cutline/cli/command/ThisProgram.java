@@ -26,8 +26,6 @@ public final class ThisProgram {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.add("-XX:+ExitOnOutOfMemoryError");
-    command.add("-XX:+VerifySharedSpaces"); // No launcher checks the start-up cache this time.
     command.addAll(List.of("-cp", System.getProperty("java.class.path", ""), MAIN));
     command.addAll(List.of(arguments));
     return command;

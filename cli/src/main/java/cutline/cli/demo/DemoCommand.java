@@ -1,15 +1,10 @@
 package cutline.cli.demo;
 
-import cutline.backupdemo.ServicesDemo;
 import cutline.bank.BankDefinition;
 import cutline.bank.ControllerOptions;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
-import cutline.cli.command.CommandException;
-import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.LibraryLog;
-import cutline.cli.command.Platform;
 import cutline.cli.command.ThisProgram;
 import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
@@ -30,14 +25,12 @@ import cutline.operations.supervisor.BranchLogs;
 import cutline.operations.supervisor.LocalBank;
 import cutline.operations.supervisor.Supervisor;
 import cutline.trace.LogHeader;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -46,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -62,9 +54,6 @@ public final class DemoCommand implements Callable<Integer> {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Set<String> SERVICES_OPTIONS =
-      Set.of("--services", "--backups", "--json", "--color");
-
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -129,23 +118,6 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(names = "--open", description = "Open the console in your browser.")
   private boolean open;
 
-  @Option(
-      names = "--services",
-      paramLabel = "N",
-      arity = "0..1",
-      fallbackValue = "3",
-      description =
-          "Run N services instead (default: ${FALLBACK-VALUE}), each with a PostgreSQL"
-              + " database. The demo backs up, deletes and restores the databases.")
-  private @Nullable Integer services;
-
-  @Option(
-      names = "--backups",
-      paramLabel = "K",
-      defaultValue = "1",
-      description = "With --services: number of backups to take (default: ${DEFAULT-VALUE}).")
-  private int backups;
-
   @Mixin private TransportChoice transportChoice = new TransportChoice();
 
   @Option(
@@ -156,9 +128,6 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (services != null) {
-      return callServices(services);
-    }
     Protocol protocol = transportChoice.protocol();
     Usage.require(spec, branches >= 1 && branches <= 26, "--branches must be between 1 and 26");
     Usage.require(spec, total >= 0, "--total must be at least 0");
@@ -205,39 +174,6 @@ public final class DemoCommand implements Callable<Integer> {
       }
     } catch (InterruptedException e) {
       return interrupts.exitCode();
-    }
-  }
-
-  private int callServices(int count) throws Exception {
-    List<String> others =
-        spec.commandLine().getParseResult().matchedOptions().stream()
-            .map(OptionSpec::longestName)
-            .filter(name -> !SERVICES_OPTIONS.contains(name))
-            .toList();
-    Usage.require(
-        spec, others.isEmpty(), "--services can't be combined with " + String.join(", ", others));
-    Usage.require(spec, count >= 2 && count <= 9, "--services must be between 2 and 9");
-    Usage.require(spec, backups >= 1, "--backups must be at least 1");
-    Platform.requireUnix();
-    Path repository =
-        ThisProgram.repository()
-            .orElseThrow(() ->
-                new CommandException(
-                    ExitCode.CONFIGURATION,
-                    "Maven must download PostgreSQL and Kafka: run ./cutline in a clone of Cutline's repository"));
-    LibraryLog.to(_ -> {}); // Kafka's clients log every retry.
-    Interrupts interrupts = new Interrupts();
-    try {
-      return new ServicesDemo(count, json).run(repository, backups)
-          ? ExitCode.OK
-          : ExitCode.INCONSISTENT;
-    } catch (Exception e) {
-      if (interrupts.wasCaught()) {
-        return interrupts.exitCode();
-      }
-      throw e instanceof IOException
-          ? new CommandException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()))
-          : e;
     }
   }
 

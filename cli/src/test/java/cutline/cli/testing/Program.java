@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -24,15 +25,7 @@ public final class Program implements AutoCloseable {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  /** With these options, the program starts faster but runs more slowly. */
-  static final List<String> JAVA =
-      List.of(
-          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "--enable-native-access=ALL-UNNAMED",
-          "--sun-misc-unsafe-memory-access=allow",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:+UseSerialGC");
-
+  private static final Path ROOT = Path.of(System.getProperty("cutline.root"));
   private static final boolean INTERRUPT_IGNORED = isInterruptIgnored();
 
   private final Process process;
@@ -90,20 +83,28 @@ public final class Program implements AutoCloseable {
     return directory.resolve("runtime");
   }
 
-  /** Returns a command that runs {@code cutline}. */
+  /** Returns a command that runs {@code cutline}, with the launchers of the release archive. */
   public static List<String> command(String... arguments) {
-    List<String> command = new ArrayList<>(JAVA);
-    command.addAll(PackagedProgram.OPTIONS);
-    command.addAll(List.of(arguments));
+    if (arguments.length > 0 && List.of("branch", "client", "controller").contains(arguments[0])) {
+      return script(
+          "cli/target/bin/" + arguments[0], Arrays.copyOfRange(arguments, 1, arguments.length));
+    }
+    return script("cli/target/bin/cutline", arguments);
+  }
+
+  /** Returns a command that runs the script at this path in the repository. */
+  public static List<String> script(String path, String... arguments) {
+    List<String> command = new ArrayList<>(List.of(arguments));
+    command.addFirst(ROOT.resolve(path).toString());
     return command;
   }
 
-  /**
-   * Returns a command that runs {@code main} without cached classes, as on the first start after an
-   * installation.
-   */
+  /** Returns a command that runs one of the tests' own classes. */
   public static List<String> command(Class<?> main, String... arguments) {
-    List<String> command = new ArrayList<>(JAVA);
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(
+        List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(List.of(arguments));
     return command;

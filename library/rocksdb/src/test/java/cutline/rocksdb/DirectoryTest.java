@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -209,6 +210,7 @@ class DirectoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"---------", "r-xr-xr-x"})
+  @Tag("long")
   void aDirectoryWithoutPermissionIsRejected(String permissions) throws Exception {
     Files.createDirectory(directory);
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(permissions));
@@ -217,6 +219,7 @@ class DirectoryTest {
   }
 
   @Test
+  @Tag("long")
   void aReadOnlyDiskIsRejected() throws Exception {
     Optional<Path> disk = Optional.empty();
     for (String name : List.of("/sys", "/proc/sys", "/boot", "/usr")) {

@@ -20,8 +20,10 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class TcpProofTest extends ProofContract {
 
   @Override

@@ -27,7 +27,6 @@ final class Worker {
   private static final List<String> FLAGS =
       List.of(
           "-Xmx512m",
-          "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-XX:-UsePerfData",
           "-XX:+DisplayVMOutputToStderr",

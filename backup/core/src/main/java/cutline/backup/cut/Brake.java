@@ -95,7 +95,7 @@ public final class Brake {
             .collect(Collectors.joining(", "));
     return (lacking.isEmpty()
             ? ""
-            : "To hold writes for a moment, install the brake in %s (see \"cutline backup brake --help\"). "
+            : "To hold writes for a moment, install the brake in %s (see \"cutline-backup brake --help\"). "
                 .formatted(lacking))
         + "The brake can't hold unlisted databases on the same server, open Kafka or prepared transactions,"
         + " or Kafka clients without a database: pause those, or raise \"timeoutSeconds\"";

@@ -142,6 +142,7 @@ class FullChannelTest {
 
   @Test
   @Tag("large")
+  @Tag("long")
   void aPeerWithAThousandUnacknowledgedControlEntriesGetsNoMore() {
     Limits limits = new Limits(2_000, 0, 2_000);
     NodeUnderTest bounded =

@@ -128,6 +128,7 @@ class SystemTest {
   }
 
   @Test
+  @Tag("long")
   void aDeadPeerPreventsOnlySnapshots() {
     World world = World.of(1, "A", "B", "C", "D").settle();
     world.crash("D");

@@ -1,0 +1,119 @@
+package cutline.backupcli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+class BackupFilesIT {
+
+  @TempDir private Path directory;
+
+  private String write(String id, String manifest) throws Exception {
+    Path backup = Files.createDirectories(directory.resolve(id));
+    Files.writeString(backup.resolve("manifest.json"), manifest.replace('\'', '"'));
+    return "" + backup;
+  }
+
+  private String write(String id) throws Exception {
+    return write(
+        id,
+        """
+        {'schema':'cutline.backup/1','id':'2026010%sT000000.000Z','status':'COMPLETE','durationMicros':1,
+        'databases':{'orders':{'origin':'db','version':15,'recovery':{'system':'7','timeline':1,'lsn':'0/1'}}},
+        'topics':{},'outside':[],'files':{},'inFlight':0,'hmac':'%s'}
+        """
+            .formatted(id, "0".repeat(64)));
+  }
+
+  @Test
+  void listsBackupsAndNamesDamagedOnes() throws Exception {
+    Files.move(Path.of(write("2")), directory.resolve("before-upgrade"));
+    write("3");
+    write("broken", "{}");
+    Result result = Result.of("list", "" + directory);
+    assertThat(result.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
+    assertThat(result.err()).contains("broken").hasLineCount(1);
+    assertThat(result.out())
+        .containsSubsequence("3 (", "orders (log positions", "topics     none", "before-upgrade (");
+  }
+
+  @Test
+  void theExitCodeSaysWhetherABackupCanBeRestored() throws Exception {
+    String backup = write("1");
+    Result refused = Result.of("verify", backup);
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
+    assertThat(refused.err()).contains("--unsigned");
+    assertThat(Result.of("verify", backup, "--unsigned").exitCode()).isEqualTo(ExitCode.OK);
+  }
+
+  @Test
+  void theEnvironmentCannotTurnSignaturesOff() throws Exception {
+    Map<String, String> environment = Map.of("CUTLINE_UNSIGNED", "true", "CUTLINE_KEY", "none");
+    assertThat(Result.of(environment, "verify", write("1")).exitCode())
+        .isEqualTo(ExitCode.INCONSISTENT);
+  }
+
+  @Test
+  void aMissingOrUnusableKeyIsReported() throws Exception {
+    Path key = directory.resolve("key");
+    Map<String, String> environment = Map.of("CUTLINE_KEY", "" + key);
+    Result missing = Result.of(environment, "verify", write("1"));
+    assertThat(missing.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
+    assertThat(missing.err()).contains("there is no key in " + key);
+    assertThat(key).doesNotExist();
+
+    Files.writeString(key, "too short");
+    Result unusable = Result.of(environment, "verify", write("1"));
+    assertThat(unusable.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+    assertThat(unusable.err()).hasLineCount(1).contains("the key file " + key);
+  }
+
+  @Test
+  void explainsAnInvalidCommand() throws Exception {
+    assertThat(Result.of("demo", "1"))
+        .isEqualTo(
+            new Result(
+                ExitCode.USAGE,
+                "",
+                "cutline-backup demo: N must be between 2 and 9\nSee ./cutline-backup demo --help\n"));
+    assertThat(Result.of("restor").err()).contains("cutline-backup restore");
+  }
+
+  @Test
+  void reportsUserErrorsInOneLine() throws Exception {
+    String services = "{'databases': {'a': {'url': 'postgresql://127.0.0.1:1/a'}}}";
+    Path file = Files.writeString(directory.resolve("file"), services.replace('\'', '"'));
+    for (String pin : new String[] {"dump", "lsn"}) {
+      Result result = Result.of("take", "--config", "" + file, "--to", "" + file, "--pin", pin);
+      assertThat(result.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+      assertThat(result.err().lines()).last().asString().contains("is a file");
+    }
+    assertThat(Result.of("list", file.toString()).err()).contains("it is a file");
+    Result away = Result.of("take", "--config", "" + file, "--to", "" + directory);
+    assertThat(away.exitCode()).isEqualTo(ExitCode.NETWORK);
+    assertThat(away.err()).contains("database a: ").hasLineCount(1);
+    Result check = Result.of("check", "--config", file.toString());
+    assertThat(check.exitCode()).isEqualTo(ExitCode.NETWORK);
+    assertThat(check.out()).containsSubsequence("✗ database a: ", "acks=all").doesNotContain("✓");
+  }
+
+  @Test
+  void aFailedBackupStillWritesMetrics() throws Exception {
+    Path file = directory.resolve("cutline.prom");
+    String[] take = {"take", "--config=missing.json", "--to=" + directory, "--metrics=" + file};
+    assertThat(Result.of(take).exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+    assertThat(file)
+        .content()
+        .containsPattern("run_success\\{.*} 0\n")
+        .containsPattern("timestamp_seconds\\{.*} 0\n");
+    write("1");
+    Result.of(take);
+    assertThat(file).content().containsPattern("timestamp_seconds\\{.*} 1767225600\n");
+  }
+}

@@ -1,0 +1,272 @@
+package cutline.backup;
+
+import static cutline.backup.Fixture.configuration;
+import static cutline.backup.Fixture.postgres;
+import static cutline.backup.Fixture.sql;
+import static cutline.servers.PostgresCluster.BACKUP;
+import static cutline.servers.PostgresCluster.OWNER;
+import static cutline.servers.PostgresCluster.SUPERUSER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Database;
+import cutline.backup.model.Pin;
+import cutline.backup.postgres.PinnedDatabase;
+import cutline.backup.postgres.Session;
+import cutline.servers.Ports;
+import cutline.servers.PostgresCluster;
+import cutline.testing.Prerequisite;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("long")
+class DatabaseRulesIT {
+
+  private Fixture app;
+
+  @BeforeEach
+  void create() throws Exception {
+    Fixture.requireClientPrograms();
+    app = new Fixture();
+  }
+
+  private static PinnedDatabase pin(String url) throws BackupException {
+    Database database = Database.parse("shop", url);
+    return new PinnedDatabase(Session.open(database), Session.open(database));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | SELECT 1                    | INSERT INTO sale VALUES (2)
+          true  | BEGIN; DELETE FROM sale     | COMMIT
+          true  | BEGIN; SAVEPOINT a          | DELETE FROM sale; SAVEPOINT b; COMMIT
+          true  | SET synchronous_commit = 0  | DELETE FROM sale
+          false | BEGIN; DELETE FROM sale     | ROLLBACK
+          false | SELECT 1                    | BEGIN; DELETE FROM sale
+          """)
+  void theSecondReadingNoticesCommitsOnly(boolean moves, String before, String between)
+      throws Exception {
+    app.sql(
+        "ALTER DATABASE %s SET default_transaction_isolation = serializable".formatted(app.name));
+    PinnedDatabase pinned = pin(postgres().url(app.name, BACKUP));
+    try (Session service = Fixture.session(postgres().url(app.name, OWNER))) {
+      service.execute(before);
+      app.sql("SELECT pg_current_xact_id()"); // Puts an open transaction below the snapshot's xmax.
+      pinned.read();
+      service.execute(between);
+      assertThat(pinned.readAgain()).hasSize(moves ? 1 : 0);
+    } finally {
+      pinned.close();
+    }
+  }
+
+  @Test
+  void noCutContainsAPreparedTransaction() throws Exception {
+    try (PostgresCluster server =
+        new PostgresCluster("max_prepared_transactions = 1\nautovacuum = off")) {
+      server.create("shop");
+      sql(server.url("shop", OWNER), "BEGIN; CREATE TABLE sale (); PREPARE TRANSACTION 'half'");
+      PinnedDatabase pinned = pin(server.url("shop", BACKUP));
+      pinned.read();
+      assertThat(pinned.readAgain()).containsExactly("database shop had a prepared transaction");
+      sql(server.url("shop", OWNER), "ROLLBACK PREPARED 'half'");
+      assertThat(pinned.readAgain()).isNotEmpty();
+      pinned.read();
+      assertThat(pinned.readAgain()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ALTER TABLE sale ADD tx xid8                                      | public.sale.tx, which mean nothing
+          ALTER TABLE sale ADD tx bigint DEFAULT txid_current()             | use --pin lsn
+          ALTER TABLE sale ADD tx text DEFAULT pg_current_xact_id()::text   | use --pin lsn
+          ALTER TABLE sale ENABLE ROW LEVEL SECURITY                        | ALTER ROLE backup BYPASSRLS
+          SELECT lo_create(7)                                               | GRANT SELECT ON LARGE OBJECT
+          """)
+  void refusesWhatADumpWouldGetWrong(String sql, String words) throws Exception {
+    app.sql(sql);
+    app.assertRefused("database shop", words);
+  }
+
+  @Test
+  void refusesSettingsThatWouldChangeTheirEncoding() throws Exception {
+    postgres().execute("DROP DATABASE " + app.name);
+    postgres()
+        .execute(
+            "CREATE DATABASE %s OWNER app ENCODING LATIN1 TEMPLATE template0".formatted(app.name));
+    app.sql("CREATE TABLE sale AS SELECT 'Müller'");
+    app.restore(app.take());
+    assertThat(app.sqlInCopy("TABLE sale")).containsExactly("Müller");
+    app.sql("ALTER DATABASE %s SET search_path = bücher".formatted(app.name));
+    assertThatThrownBy(app::take).hasMessageContaining("must be ASCII");
+  }
+
+  @Test
+  void refusesLogicalSlots() throws Exception {
+    sql(
+        postgres().url(app.name, SUPERUSER),
+        "SELECT pg_create_logical_replication_slot('feed', 'pgoutput')");
+    app.assertRefused("logical replication slot feed");
+    app.extra = ", 'outside': {'slots': ['feed']}";
+    assertThat(app.take().manifest().outside()).containsExactly("slot feed");
+  }
+
+  @Test
+  void namesATableThatTheRoleCannotRead() throws Exception {
+    sql(postgres().url(app.name, SUPERUSER), "CREATE TABLE secret ()");
+    assertThat(Check.of(configuration(postgres().url(app.name, OWNER)), Pin.DUMP).failures())
+        .singleElement()
+        .asString()
+        .contains("public.secret", "GRANT pg_read_all_data TO app");
+  }
+
+  @Test
+  void refusesAStandbyUntilItIsPromoted() throws Exception {
+    try (PostgresCluster primary = new PostgresCluster();
+        PostgresCluster standby = primary.standby()) {
+      assertThatThrownBy(() ->
+              Backup.take(
+                  configuration(standby.url("postgres", BACKUP)), app.directory, Pin.DUMP, _ -> {}))
+          .hasMessage("database shop is a standby: connect to the primary");
+      Configuration either =
+          configuration(
+              "postgresql://backup@[::ffff:127.0.0.1]:%d,127.0.0.1:%d/postgres"
+                  .formatted(standby.port(), primary.port()));
+      Backup backup = Backup.take(either, app.directory, Pin.DUMP, _ -> {});
+      assertThatThrownBy(() ->
+              backup.restore(configuration(standby.url("copy", SUPERUSER)), Trust.SIGNED, _ -> {}))
+          .hasMessageContaining("or is a standby");
+      primary.kill();
+      standby.execute("SELECT pg_promote()");
+      Fixture.until(() -> Check.of(either, Pin.DUMP).failures().isEmpty());
+    }
+  }
+
+  @Test
+  void refusesAPooler() throws Exception {
+    Prerequisite.require(Files.exists(Path.of("/usr/sbin/pgbouncer")), "pgbouncer");
+    int port = Ports.free();
+    postgres().execute("CREATE ROLE pooled LOGIN PASSWORD 'secret'");
+    String settings =
+        "'[databases]' '* = host=127.0.0.1 port=%d user=pooled password=secret' '[pgbouncer]' listen_addr=127.0.0.1 listen_port=%d"
+                .formatted(postgres().port(), port)
+            + " unix_socket_dir= auth_type=any pool_mode=transaction ignore_startup_parameters=extra_float_digits";
+    postgres()
+        .shell(
+            "printf '%s\\n' "
+                + settings
+                + " >pooler.ini; /usr/sbin/pgbouncer pooler.ini & pooler=$!");
+    try {
+      Fixture.until(() -> Ports.isListening(port));
+      assertThat(
+              Check.of(
+                      configuration("postgresql://127.0.0.1:%d/%s".formatted(port, app.name)),
+                      Pin.DUMP)
+                  .failures())
+          .singleElement()
+          .asString()
+          .contains("connect to PostgreSQL directly");
+    } finally {
+      postgres().shell("kill -9 $pooler");
+    }
+  }
+
+  @Test
+  void givesWayToAMigrationAndStartsOver() throws Exception {
+    app.restore(app.takeWith(() -> app.sql("ALTER TABLE sale ALTER id TYPE bigint USING id + 1")));
+    assertThat(app.said)
+        .anyMatch(sentence -> sentence.matches("Starting over: .*gave way.*sale.*"));
+    assertThat(app.sqlInCopy("TABLE sale")).containsExactly("2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UPDATE sale SET id = 3", "TRUNCATE sale", "ALTER TABLE sale DROP id"})
+  void aRestoreCanBeRepeatedUntilTheDatabaseIsUsed(String use) throws Exception {
+    Backup backup = app.takeWith(() -> app.sql("INSERT INTO sale VALUES (2)"));
+    app.restore(backup);
+    app.restore(backup);
+    assertThat(app.sqlInCopy("TABLE sale; SELECT attname FROM pg_stats WHERE tablename = 'sale'"))
+        .containsExactly("1", "id");
+    assertThatThrownBy(() -> app.restore(app.take())).hasMessageContaining("is not empty");
+    app.sqlInCopy(use);
+    await()
+        .atMost(Fixture.TIMEOUT)
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> app.restore(backup)).hasMessageContaining("changed since"));
+    assertThat(app.sqlInCopy("TABLE sale")).doesNotContain("1");
+  }
+
+  @Test
+  void checksAllDatabasesBeforeItWritesToAny() throws Exception {
+    Fixture other = new Fixture();
+    Backup backup =
+        Backup.take(two(app.name, other.name, BACKUP), app.directory, Pin.DUMP, _ -> {});
+    assertThatThrownBy(
+            () -> backup.restore(two(app.copy, other.name, SUPERUSER), Trust.SIGNED, _ -> {}))
+        .hasMessageStartingWith("database b is not empty");
+    assertThatThrownBy(
+            () -> backup.restore(two(app.copy, app.copy, SUPERUSER), Trust.SIGNED, _ -> {}))
+        .hasMessageContaining("is the same as");
+    assertThatThrownBy(
+            () -> backup.restore(two(app.copy, other.copy, OWNER), Trust.SIGNED, _ -> {}))
+        .hasMessageContaining("can't create it");
+    app.assertRestoreRefused(backup, "the same names as the backup: a, b");
+    backup.restore(two(app.copy, other.copy, SUPERUSER), Trust.SIGNED, _ -> {});
+    assertThat(other.sqlInCopy("TABLE sale")).containsExactly("1");
+  }
+
+  @Test
+  void anOrdinaryRoleRestoresItsOwnDatabase() throws Exception {
+    sql(postgres().url(app.name, SUPERUSER), "REVOKE ALL ON FUNCTION pg_switch_wal FROM backup");
+    postgres().create(app.copy);
+    Configuration target = configuration(postgres().url(app.copy, OWNER));
+    Backup own = app.take();
+    sql(postgres().url(app.name, SUPERUSER), "CREATE TABLE secret ()");
+    assertThatThrownBy(() -> app.take().restore(target, Trust.SIGNED, _ -> {}))
+        .hasMessageContaining("load TABLE public secret postgres");
+    own.restore(target, Trust.SIGNED, _ -> {});
+    assertThat(app.sqlInCopy("TABLE sale")).containsExactly("1");
+  }
+
+  @Test
+  void aDamagedBackupChangesNothing() throws Exception {
+    Backup backup = app.take();
+    Files.writeString(
+        backup.directory().resolve("shop.dump/toc.dat"), "x", StandardOpenOption.APPEND);
+    app.assertRestoreRefused(backup, "shop.dump was changed or damaged");
+    Files.move(backup.directory().resolve("shop.dump"), app.directory.resolve("moved"));
+    app.assertRestoreRefused(backup, "shop.dump is missing");
+  }
+
+  @Test
+  void backupsOfANewDatabaseDoNotReplaceThoseOfItsPredecessor() throws Exception {
+    Backup first = app.take();
+    assertThat(app.take().keep(1)).containsExactly(first);
+    postgres().execute("DROP DATABASE " + app.name);
+    postgres().create(app.name);
+    assertThat(app.take().keep(1)).isEmpty();
+  }
+
+  private static Configuration two(String a, String b, String role) throws Exception {
+    return Configuration.parse(
+        Fixture.json(Map.of("a", postgres().url(a, role), "b", postgres().url(b, role)), ""));
+  }
+}

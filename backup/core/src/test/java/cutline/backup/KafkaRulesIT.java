@@ -1,0 +1,527 @@
+package cutline.backup;
+
+import static cutline.backup.Fixture.admin;
+import static cutline.backup.Fixture.commit;
+import static cutline.backup.Fixture.deleteTopics;
+import static cutline.backup.Fixture.producer;
+import static cutline.backup.Fixture.send;
+import static cutline.backup.Fixture.unread;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import cutline.backup.kafka.EndOffsets;
+import cutline.backup.kafka.Kafka;
+import cutline.backup.kafka.RecordFile;
+import cutline.backup.kafka.SavedRecord;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Manifest;
+import cutline.backup.model.Pin;
+import cutline.servers.PostgresCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("long")
+class KafkaRulesIT {
+
+  private Fixture app;
+
+  /** Names the topic, which has the records a, b and c, and its group, which has finished a. */
+  private String name;
+
+  @BeforeEach
+  void create() throws Exception {
+    Fixture.requireClientPrograms();
+    app = new Fixture();
+    name = app.name;
+    app.createTopic(name, 2, Map.of("segment.ms", "7777777"));
+    send(name, "a", "b", "c");
+    commit(name, name, 0, 1);
+  }
+
+  @AfterEach
+  void deleteGroups() throws Exception {
+    if (name != null) {
+      List<String> groups =
+          admin().listGroups().all().get().stream()
+              .map(GroupListing::groupId)
+              .filter(group -> group.startsWith(name))
+              .toList();
+      admin().deleteConsumerGroups(groups);
+    }
+  }
+
+  private Backup takeAndDestroy() throws Exception {
+    Backup backup = app.take();
+    deleteTopics(name);
+    return backup;
+  }
+
+  private String setting(String topic, String key) throws Exception {
+    try (Kafka kafka = new Kafka(app.source())) {
+      return kafka.config(topic).get(key).value();
+    }
+  }
+
+  @Test
+  void eachGroupGetsWhatItHadNotFinished() throws Exception {
+    try (var producer = producer(Map.of("transactional.id", name))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(name, 0, null, "aborted")).get();
+      producer.abortTransaction();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(name, 0, null, "d")).get();
+      producer.commitTransaction();
+    }
+    commit(name + "-gap", name, 0, 4);
+    commit(name + "-done", name, 0, 6);
+    Backup backup =
+        app.takeWith(() -> {
+          send(name, "after the cut");
+          return true;
+        });
+    deleteTopics(name);
+    app.restore(backup);
+    assertThat(backup.manifest().inFlight()).isEqualTo(3);
+    assertThat(unread(name, name)).containsExactly("b", "c", "d");
+    assertThat(unread(name + "-gap", name)).containsExactly("d");
+    assertThat(unread(name + "-done", name)).isEmpty();
+    assertThat(setting(name, "segment.ms")).isEqualTo("7777777");
+  }
+
+  @Test
+  void recordsComeBackUnchanged() throws Exception {
+    commit(name, name, 1, 0);
+    try (var producer = producer(Map.of("compression.type", "zstd", "max.request.size", 6 << 20))) {
+      var traced = new ProducerRecord<String, String>(name, 1, "key", null);
+      traced.headers().add("trace", new byte[] {0, -1}).add("trace", null);
+      producer.send(traced).get();
+      producer.send(new ProducerRecord<>(name, 1, null, "x".repeat(5 << 20))).get();
+      producer.send(new ProducerRecord<>(name, 1, "", "")).get();
+    }
+    Callable<List<?>> content =
+        () ->
+            Fixture.records(name, name, 1).stream()
+                .map(each ->
+                    Arrays.asList(each.key(), each.value(), each.headers(), each.timestamp()))
+                .toList();
+    List<?> before = content.call();
+    app.restore(takeAndDestroy());
+    assertThat(content.call()).hasSize(3).isEqualTo(before);
+  }
+
+  @Test
+  void theSecondReadingNoticesRecords() throws Exception {
+    try (Kafka kafka = new Kafka(app.source())) {
+      EndOffsets ends = new EndOffsets(kafka, Kafka.partitions(name, 2));
+
+      ends.read();
+
+      send(name, "d");
+      assertThat(ends.readAgain()).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"topic", "group"})
+  void noCutSplitsATransaction(String part) throws Exception {
+    try (var producer = producer(Map.of("transactional.id", name));
+        var consumer = Fixture.consumer(name)) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      if (part.equals("topic")) {
+        producer.send(new ProducerRecord<>(name, 0, null, "d")).get();
+      } else {
+        producer.sendOffsetsToTransaction(
+            Map.of(new TopicPartition(name, 0), new OffsetAndMetadata(2)),
+            consumer.groupMetadata());
+      }
+      app.extra = ", 'timeoutSeconds': 1";
+      app.assertRefused("no cut was found", part + " " + name);
+      producer.commitTransaction();
+    }
+    app.extra = "";
+    assertThat(app.take().manifest().inFlight()).isEqualTo(part.equals("topic") ? 3 : 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          _connect-offsets,  cleanup.policy,                 compact, belong to Kafka Connect
+          _risky,            unclean.leader.election.enable, true,    can lose acknowledged records
+          _sum-repartition,  cleanup.policy,                 delete,  belong to Kafka Streams
+          -sum-changelog,    cleanup.policy,                 compact, be a Kafka Streams application
+          -retry-1000,       cleanup.policy,                 delete,  seems to hold failed records
+          .DLT,              cleanup.policy,                 delete,  seems to hold failed records
+          """)
+  void refusesTopicsThatWouldNotComeBack(String suffix, String key, String value, String words)
+      throws Exception {
+    app.createTopic(name + suffix, 1, Map.of(key, value));
+    app.assertRefused(words);
+  }
+
+  @Test
+  void aTopicThatAGroupReadsIsLeftOutOnlyOnRequest() throws Exception {
+    app.createTopic(name + "-news", 1, Map.of());
+    commit(name, name + "-news", 0, 0);
+    app.assertRefused("group %1$s also reads topic %1$s-news".formatted(name));
+    app.extra = ", 'outside': {'topics': ['.*-news']}";
+    assertThat(app.take().manifest().coverage()).contains("left out   topic .*-news");
+  }
+
+  @Test
+  void savesRetryTopicsWithTheirGroupsAndDeadLettersWhole() throws Exception {
+    for (String topic : List.of(name + "_retry", name + "_dlt")) {
+      app.createTopic(topic, 1, Map.of());
+      send(topic, "x", "y");
+    }
+    commit(name + "_retry", name + "_retry", 0, 1);
+    app.restore(takeAndDestroy());
+    assertThat(unread(name + "_retry", name + "_retry")).containsExactly("y");
+    assertThat(unread("operator", name + "_dlt")).containsExactly("x", "y");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"_log, -1", "_pay.DLT, 604800000", "_dead-letters, 604800000", "_payDlq, 604800000"})
+  void historyIsSavedWholeUnlessTheUserOptsOut(String suffix, String retention) throws Exception {
+    String topic = name + suffix;
+    app.createTopic(topic, 1, Map.of("retention.ms", retention));
+    send(topic, "x", "y", "z");
+    commit(name, topic, 0, 2);
+    app.extra = ", 'queueTopics': ['%s']".formatted(topic);
+    String extent = "1 unfinished record (about 2 finished ones left out)";
+    assertThat(Check.of(app.source(), Pin.DUMP).findings())
+        .anyMatch(line -> line.contains(topic) && line.endsWith(extent));
+    assertThat(app.take().manifest().coverage())
+        .contains("topic      %s: %s".formatted(topic, extent));
+
+    app.extra = "";
+    app.restore(takeAndDestroy());
+    assertThat(unread("newcomer", topic)).containsExactly("x", "y", "z");
+    assertThat(unread(name, topic)).containsExactly("z");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dlq-%s", "error.%s.billing"})
+  void noticesUnlistedDeadLettersWithAPrefix(String pattern) throws Exception {
+    app.createTopic(pattern.formatted(name), 1, Map.of());
+    app.assertRefused("seems to hold failed records of " + name);
+  }
+
+  @Test
+  void onlyATopicsFullNameOverrulesAGuess() throws Exception {
+    String topic = name + "_price-changelog";
+    app.createTopic(topic, 1, Map.of());
+    app.extra = ", 'wholeTopics': ['.*']";
+    app.assertRefused("add its full name");
+    app.extra = ", 'wholeTopics': ['%s']".formatted(topic);
+    assertThat(app.take().manifest().topics()).containsKey(topic);
+  }
+
+  @Test
+  void namesASettingThatTheTargetRejects() throws Exception {
+    Backup backup = takeAndDestroy();
+    Path manifest = backup.directory().resolve(Manifest.FILE);
+    Files.writeString(manifest, Files.readString(manifest).replace("segment.ms", "vendor.ms"));
+    Configuration target =
+        Configuration.parse(app.json(app.copy, PostgresCluster.SUPERUSER, "restorer"));
+    assertThatThrownBy(() -> backup.restore(target, Trust.UNSIGNED, _ -> {}))
+        .hasMessageContainingAll(
+            "topic %s with vendor.ms=7777777 (".formatted(name),
+            "create it yourself, with 2 partitions");
+    app.createTopic(name, 2, Map.of());
+    backup.restore(target, Trust.UNSIGNED, _ -> {});
+    assertThat(unread(name, name)).containsExactly("b", "c");
+  }
+
+  @Test
+  void restoredRecordsAreCompressed() throws Exception {
+    send(name, "x".repeat(500_000));
+    app.restore(takeAndDestroy());
+    var disks = requireNonNull(admin().describeLogDirs(List.of(0)).allDescriptions().get().get(0));
+    var replica = disks.values().iterator().next().replicaInfos().get(new TopicPartition(name, 0));
+    assertThat(requireNonNull(replica).size()).isLessThan(50_000);
+  }
+
+  @Test
+  void aGroupWithoutOffsetsNeedsAPolicy() throws Exception {
+    app.extra = ", 'groups': {'unknown': {'auto.offset.reset': 'earliest'}}";
+    app.assertRefused("group unknown reads");
+    app.extra = "";
+    try (var member = Fixture.consumer(name + "-new")) {
+      member.subscribe(List.of(name));
+      Fixture.until(() -> !member.poll(Duration.ofMillis(50)).isEmpty());
+      app.assertRefused(name + "-new has no valid offset", "auto.offset.reset");
+    }
+    app.extra =
+        ", 'groups': {'%1$s-new': {'auto.offset.reset': 'earliest', 'topics': ['%1$s']}, '%1$s-late': {'auto.offset.reset': 'latest', 'topics': ['%1$s']}}"
+            .formatted(name);
+    app.restore(takeAndDestroy());
+    assertThat(unread(name + "-new", name)).containsExactly("a", "b", "c");
+    assertThat(unread(name + "-late", name)).isEmpty();
+    assertThat(unread(name, name)).containsExactly("b", "c");
+  }
+
+  @Test
+  void failsIfNeededRecordsExpire() {
+    var expired = Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(2));
+    assertThatThrownBy(() -> app.takeWith(() -> admin().deleteRecords(expired).all().get()))
+        .hasMessageContaining("no valid offset");
+    assertThat(app.said).anyMatch(sentence -> sentence.contains("expired before they were read"));
+    assertThat(app.directory).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"topic", "partitions", "group"})
+  void startsOverIfSomethingIsNew(String what) throws Exception {
+    app.takeWith(() -> {
+      switch (what) {
+        case "group" -> commit(name + "-new", name, 0, 0);
+        case "partitions" -> {
+          admin().createPartitions(Map.of(name, NewPartitions.increaseTo(3))).all().get();
+          Fixture.until(() ->
+              requireNonNull(admin().describeTopics(List.of(name)).allTopicNames().get().get(name))
+                      .partitions()
+                      .size()
+                  == 3);
+        }
+        default -> {
+          deleteTopics(name);
+          app.createTopic(name, 2, Map.of());
+          send(name, "x", "y", "z");
+        }
+      }
+      return true;
+    });
+    assertThat(app.said)
+        .anyMatch(sentence -> sentence.startsWith("Starting over") && sentence.contains(what));
+  }
+
+  @ParameterizedTest(name = "the topic exists: {0}")
+  @ValueSource(booleans = {false, true})
+  void liftsLimitsForOldRecords(boolean exists) throws Exception {
+    Map<String, String> limits =
+        Map.of("retention.ms", "3600000", "message.timestamp.before.max.ms", "3600000");
+    String topic = name + "_old";
+    app.extra = ", 'queueTopics': ['.*_old']";
+    app.createTopic(topic, 1, exists ? Map.of("retention.ms", "-1") : limits);
+    try (var producer = producer(Map.of())) {
+      producer
+          .send(
+              new ProducerRecord<>(topic, 0, exists ? 1 : System.currentTimeMillis(), "key", "old"))
+          .get();
+    }
+    Backup backup = takeAndDestroy();
+    if (exists) {
+      app.createTopic(topic, 1, limits);
+    }
+    app.restore(backup);
+    assertThat(unread("operator", topic)).containsExactly("old");
+    assertThat(setting(topic, "retention.ms")).isEqualTo("-1");
+    assertThat(setting(name, "retention.ms")).isEqualTo("604800000");
+    assertThat(app.said).anyMatch(sentence -> sentence.contains("retention.ms=3600000 again"));
+  }
+
+  @Test
+  void neverDeletesRecordsThatItDidNotWrite() throws Exception {
+    commit(name, name, 0, 0); // The surviving topic has exactly the backup's records.
+    Backup backup = app.take();
+    app.assertRestoreRefused(backup, "is not empty", "save it");
+    deleteTopics(name);
+    app.restore(backup);
+    send(name, "later");
+    assertThatThrownBy(() -> app.restore(backup))
+        .hasMessageContaining("topic %s is not empty", name);
+    assertThat(unread(name, name)).containsExactly("a", "b", "c", "later");
+  }
+
+  @Test
+  void refusesTargetsThatAreUnfitOrInUse() throws Exception {
+    Backup backup = takeAndDestroy();
+    app.createTopic(name, 1, Map.of());
+    app.assertRestoreRefused(backup, "has 1 partition");
+    deleteTopics(name);
+    app.createTopic(name, 2, Map.of());
+    try (var member = Fixture.consumer(name)) {
+      member.subscribe(List.of(name));
+      Fixture.until(
+          () -> member.poll(Duration.ofMillis(50)).isEmpty() && !member.assignment().isEmpty());
+      app.assertRestoreRefused(backup, "has members");
+    }
+    commit(name + "-foreign", name, 0, 0);
+    app.assertRestoreRefused(backup, name + "-foreign", "isn't in the backup");
+  }
+
+  @Test
+  void aRepeatedRestoreFencesAFrozenOneAndStartsOver() throws Exception {
+    List<String> expected = new ArrayList<>(List.of("b", "c"));
+    try (var producer = producer(Map.of())) {
+      for (int i = 0; i < 50_000; i++) {
+        expected.add("record " + i);
+        var _ = producer.send(new ProducerRecord<>(name, 0, null, expected.getLast()));
+      }
+    }
+    Backup backup = takeAndDestroy();
+    String target = app.json(app.copy, PostgresCluster.SUPERUSER, "restorer");
+    try (Child killed = Child.start("restore", target, backup.directory())) {
+      killed.readUntil("Restoring");
+      Fixture.until(() -> app.sql("SELECT datname FROM pg_database").contains(app.copy));
+    }
+    try (Child frozen = Child.start("restore", target, backup.directory());
+        Kafka kafka = new Kafka(app.source())) {
+      assertThat(frozen.readUntil("Restored and analyzed")).startsWith("Restored");
+      Fixture.until(() -> !kafka.highWatermarks(Kafka.partitions(name, 1)).containsValue(0L));
+      frozen.signal("STOP");
+      app.restore(backup);
+      frozen.signal("CONT");
+      assertThat(frozen.process().waitFor()).isIn(0, 2);
+    }
+    assertThat(unread("from-the-beginning", name)).isEqualTo(expected);
+    app.restore(backup);
+    assertThat(unread(name, name)).isEqualTo(expected);
+    assertThat(app.sqlInCopy("TABLE sale")).containsExactly("1");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          reader,   CLUSTER,          kafka-cluster,      DESCRIBE,         Describe on the cluster
+          reader,   GROUP,            %s,                 DESCRIBE,         Describe on group %s
+          reader,   TOPIC,            %s,                 READ,             '%s'
+          reader,   TOPIC,            %s,                 DESCRIBE_CONFIGS, DescribeConfigs on topic %s
+          restorer, TOPIC,            %s,                 CREATE,           Create on topic %s
+          restorer, TOPIC,            %s,                 WRITE,            Write on topic %s
+          restorer, GROUP,            %s,                 READ,             Read on group %s
+          restorer, TRANSACTIONAL_ID, cutline-restore-%s, WRITE,            Write on transactional id cutline-restore-%s
+          """)
+  void namesAMissingRight(
+      String user, ResourceType type, String resource, String operation, String words)
+      throws Exception {
+    try (var _ =
+        Fixture.acl(user, type, resource.formatted(name), operation, AclPermissionType.DENY)) {
+      if (user.equals("reader")) {
+        app.assertRefused("needs the right", words.formatted(name));
+      } else {
+        app.assertRestoreRefused(takeAndDestroy(), "needs the right", words.formatted(name));
+      }
+    }
+  }
+
+  private static void put(String topic, String key, @Nullable String value) throws Exception {
+    try (var producer = producer(Map.of())) {
+      producer.send(new ProducerRecord<>(topic, key, value)).get();
+    }
+  }
+
+  @Test
+  void aTopicThatIsStateComesBackWholeWithItsTombstones() throws Exception {
+    String schemas = name + "_schemas";
+    app.createTopic(
+        schemas,
+        1,
+        Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
+    put(schemas, "1", "first");
+    put(schemas, "2", "dropped");
+    put(schemas, "2", null);
+    commit(name, schemas, 0, 3);
+    app.extra = ", 'wholeTopics': ['%s']".formatted(name);
+    put(schemas, "3", "late");
+    Backup backup = app.take();
+    deleteTopics(name);
+    app.createTopic(name, 2, Map.of("retention.ms", "1000"));
+    app.assertRestoreRefused(backup, "set retention.ms=604800000");
+    deleteTopics(name);
+    // An interrupted run has appended the first record, which Kafka can't delete.
+    app.createTopic(schemas, 1, Map.of("cleanup.policy", "compact"));
+    try (RecordFile file = new RecordFile(backup.directory().resolve(Manifest.RECORDS_FILE));
+        var producer = producer(Map.of())) {
+      SavedRecord first =
+          Stream.generate(() -> requireNonNull(file.next()))
+              .filter(each -> each.topic().equals(schemas))
+              .findFirst()
+              .orElseThrow();
+      producer.send(new ProducerRecord<>(schemas, 0, first.timestamp(), "1", "first")).get();
+    }
+    for (int run = 0; run < 2; run++) {
+      app.restore(backup);
+      assertThat(unread("registry", schemas))
+          .filteredOn(value -> !"dropped".equals(value))
+          .endsWith("first", null, "late");
+      assertThat(unread(name, schemas)).containsExactly("late");
+    }
+    assertThat(unread("registry", name)).containsExactly("a", "b", "c");
+
+    put(schemas, "1", "foreign");
+    assertThatThrownBy(() -> app.restore(backup)).hasMessageContaining("is not empty");
+  }
+
+  @Test
+  void addedPartitionsKeepTheirRecords() throws Exception {
+    admin().createPartitions(Map.of(name, NewPartitions.increaseTo(3))).all().get();
+    try (var producer = producer(Map.of())) {
+      producer.send(new ProducerRecord<>(name, 2, "key", "added")).get();
+    }
+    app.extra = ", 'groups': {'%s': {'auto.offset.reset': 'earliest'}}".formatted(name);
+    Backup backup = takeAndDestroy();
+    app.createTopic(name, 4, Map.of());
+    app.restore(backup);
+    assertThat(unread(name, name)).containsExactly("b", "c");
+    assertThat(Fixture.records(name, name, 2))
+        .extracting(ConsumerRecord::value)
+        .containsExactly("added");
+    assertThat(admin().listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get())
+        .hasSize(4);
+  }
+
+  @Test
+  void anAbandonedGroupCanBeLeftOut() throws Exception {
+    commit(name + "-old", name, 0, 0);
+    admin()
+        .deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(1)))
+        .all()
+        .get();
+    app.assertRefused(name + "-old", "if it is abandoned");
+    app.extra = ", 'outside': {'groups': ['.*-old']}";
+    assertThat(app.take().manifest().groups()).containsExactly(name);
+  }
+
+  @Test
+  void restoresManyRecordsIntoATopicWithASmallLimit() throws Exception {
+    try (var producer = producer(Map.of())) {
+      for (int i = 0; i < 40_000; i++) {
+        var _ = producer.send(new ProducerRecord<>(name, 0, null, "record " + i));
+      }
+    }
+    Backup backup = takeAndDestroy();
+    app.createTopic(name, 2, Map.of("max.message.bytes", "1000"));
+    app.restore(backup);
+    assertThat(unread(name, name)).hasSize(40_002);
+  }
+}

@@ -1,5 +1,0 @@
-/** {@code cutline demo --services}, which backs up, destroys and restores a bank of services. */
-@NullMarked
-package cutline.backupdemo;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,187 @@
+package cutline.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.cli.command.ExitCode;
+import cutline.cli.testing.ClientBank;
+import cutline.cli.testing.FreePorts;
+import cutline.cli.testing.Program;
+import cutline.cli.testing.SocketBank;
+import cutline.operations.RunningBanks;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClientProcessesIT {
+
+  @TempDir private Path directory;
+  private final List<Program> programs = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    programs.forEach(Program::close);
+  }
+
+  private Program client(String... arguments) throws IOException {
+    List<String> all = new ArrayList<>(List.of("client"));
+    all.addAll(List.of(arguments));
+    Program program =
+        Program.start(
+            directory,
+            Map.of("CUTLINE_RUNTIME_DIR", directory.resolve("running").toString()),
+            Program.command(all.toArray(String[]::new)));
+    programs.add(program);
+    return program;
+  }
+
+  private List<Program> three(String traffic, String... options) throws IOException {
+    ClientBank.write(directory.resolve("config.json"), traffic);
+    List<Program> clients = new ArrayList<>();
+    for (String id : List.of("1", "2", "3")) {
+      List<String> arguments = new ArrayList<>(List.of(id));
+      arguments.addAll(List.of(options));
+      clients.add(client(arguments.toArray(String[]::new)));
+    }
+    for (Program client : clients) {
+      for (int other = 1; other <= 3; other++) {
+        if (client != clients.get(other - 1)) {
+          client.awaitErr("Client %d is online\\.".formatted(other));
+        }
+      }
+    }
+    return clients;
+  }
+
+  @Test
+  void threeClientsTakeSnapshotsAtOnce() throws Exception {
+    List<Program> clients = three(ClientBank.BUSY + ", \"transport\": \"udp\"");
+    for (Program client : clients) {
+      client.type(Collections.nCopies(50, "snapshot --json").toArray(String[]::new));
+      client.type("balance");
+    }
+    for (Program client : clients) {
+      client.awaitOut("Client \\d: \\$[\\d,]+");
+    }
+    int withMoneyOnTheFly = 0;
+    for (Program client : clients) {
+      List<String> snapshots = client.out().subList(0, 50);
+      assertThat(snapshots)
+          .allMatch(snapshot ->
+              snapshot.contains("\"status\":\"COMPLETE\"")
+                  && snapshot.contains("\"total\":3000,\"expected\":3000,\"consistent\":true"));
+      for (String snapshot : snapshots) {
+        withMoneyOnTheFly += snapshot.contains("\"inFlightTotal\":0,") ? 0 : 1;
+      }
+      client.awaitErr("Client \\d sent \\$\\d+ dollar to Client \\d\\. Balance: \\$[\\d,]+");
+      client.awaitErr("Client \\d received \\$\\d+ dollar from Client \\d\\. Balance: \\$[\\d,]+");
+      client.awaitErr("◆ Snapshot .*: Client \\d finished its part: .*");
+    }
+    assertThat(withMoneyOnTheFly).isGreaterThan(75);
+    for (Program client : clients) {
+      client.endInput();
+      assertThat(client.exitCode()).isZero();
+      assertThat(client.err()).last().asString().matches("Client \\d stopped\\. Balance: .*");
+    }
+  }
+
+  @Test
+  void aDelayedPaymentIsCaughtInFlight() throws Exception {
+    Program first = three("\"interval\": \"1h\"").getFirst();
+    first.type("transfer 3 $40", "snapshot").awaitOut("Total: .*");
+    assertThat(first.out())
+        .contains(
+            "$40 is in flight to Client 3 and will arrive in 5s",
+            "$40 is being sent from Client 1 to Client 3");
+  }
+
+  @Test
+  void printsResultsAndTheLogToDifferentStreams() throws Exception {
+    List<Program> clients = three(ClientBank.STILL);
+    RunningBanks banks = new RunningBanks(directory.resolve("running"));
+    assertThat(banks.list())
+        .singleElement()
+        .satisfies(running -> assertThat(running.bank().total()).isEqualTo(3_000));
+    Program first = clients.getFirst();
+    first.type("# a script", "", "transfer 3 $40", "frobnicate", "snapshot", "exit", "balance");
+    assertThat(first.exitCode()).isZero();
+    assertThat(first.out())
+        .hasSizeBetween(5, 6)
+        .startsWith("$40 is in flight to Client 3")
+        .endsWith("Total: $3,000 of $3,000 ✓ exact");
+    assertThat(first.err().getFirst())
+        .matches("Client 1 of 3 listening on 127\\.0\\.0\\.1:\\d+\\. Balance: \\$1,000");
+    assertThat(first.err())
+        .contains(
+            "Client 1 sent $40 dollar to Client 3. Balance: $960",
+            "no command 'frobnicate'; type help for a list")
+        .endsWith("Client 1 stopped. Balance: $960");
+    clients.get(2).awaitErr("Client 3 received \\$40 dollar from Client 1\\. Balance: \\$1,040");
+    clients.get(2).awaitErr("Client 1 is offline\\.");
+  }
+
+  @Tag("long")
+  @Test
+  void clientsOfDifferentBanksRefuseEachOther() throws Exception {
+    List<Integer> ports = FreePorts.some(3);
+    ClientBank.write(directory.resolve("config.json"), ClientBank.STILL, ports, 1_000);
+    ClientBank.write(directory.resolve("other.json"), ClientBank.STILL, ports, 2_000);
+    Program first = client("1");
+    Program stranger = client("2", "--config", "other.json");
+    String why =
+        "they belong to different systems .*; compare the ids, ports and opening balances in"
+            + " their config\\.json";
+    first.awaitErr("Client 1 (was refused by|refused a connection from) .*: " + why);
+    stranger.awaitErr("Client 2 (was refused by|refused a connection from) .*: " + why);
+    first.type("snapshot").endInput();
+    assertThat(first.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
+    assertThat(first.out().getFirst()).startsWith("Snapshot INCOMPLETE: 2, 3 have never connected");
+    assertThat(first.err()).filteredOn(line -> line.matches(".*" + why)).hasSize(1);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @CsvSource({"INT, 130", "TERM, 143"})
+  void aSignalStopsTheClient(String signal, int exitCode) throws Exception {
+    ClientBank.write(directory.resolve("config.json"), ClientBank.STILL);
+    Program client = client("1").awaitErr("Client 1 of 3 listening .*").type("snapshot");
+    client.awaitOut("Snapshot INCOMPLETE.*");
+    assertThat(client.signal(signal).exitCode()).isEqualTo(exitCode);
+    assertThat(client.err()).last().isEqualTo("Client 1 stopped. Balance: $1,000");
+  }
+
+  /** Simulates a pipe to {@code head -1}, which stops reading after the first line. */
+  @Tag("long")
+  @Test
+  void stopsWhenNobodyReadsTheResults() throws Exception {
+    ClientBank.write(directory.resolve("config.json"), ClientBank.STILL);
+    Process client =
+        new ProcessBuilder(Program.command("client", "1"))
+            .directory(directory.toFile())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try (BufferedReader out = client.inputReader();
+        var in = client.outputWriter()) {
+      in.write("balance\n");
+      in.flush();
+      assertThat(out.readLine()).isEqualTo("Client 1: $1,000");
+      client.getInputStream().close();
+      in.write("balance\n".repeat(3));
+      in.flush();
+      assertThat(client.waitFor(SocketBank.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(client.exitValue()).isZero();
+    } finally {
+      client.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package cutline.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import cutline.cli.testing.Program;
+import cutline.cli.testing.SocketBank;
+import cutline.netty.CertificateAuthority;
+import cutline.netty.Credentials;
+import cutline.operations.Protocol;
+import cutline.runtime.Connection;
+import cutline.runtime.Network;
+import cutline.runtime.Transport;
+import cutline.runtime.wire.Frame;
+import cutline.runtime.wire.Hello;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Tag("endurance")
+class FalsePeersIT {
+
+  private static final int COUNT = Integer.getInteger("cutline.false.peers", 300);
+  private static final int AT_ONCE = 30;
+
+  private static final int SNAPSHOTS_BEFORE = 3;
+
+  /** The first bytes of a TLS 1.3 handshake. After sending them, the client disconnects. */
+  private static final byte[] CUT_OFF = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc, 3, 3};
+
+  /** The header of a QUIC Initial packet (RFC 9000, section 17.2.2), without its content. */
+  private static final byte[] CUT_OFF_QUIC =
+      HexFormat.of().parseHex("c0000000010801020304050607080000449e");
+
+  @TempDir private Path directory;
+
+  private final Semaphore places = new Semaphore(AT_ONCE);
+  private final AtomicInteger answered = new AtomicInteger();
+
+  /** Claims to be A without a valid certificate for A, and counts the answers. */
+  private final class FalseA implements Transport.Dialer, Transport.Receiver {
+
+    @Override
+    public Transport.Receiver connected(Connection connection) {
+      Hello hello = Hello.newBuilder().setFrom("A").setTo("B").setIncarnation(99).build();
+      connection.send(List.of(Frame.newBuilder().setHello(hello).build().toByteArray()));
+      return this;
+    }
+
+    @Override
+    public void received(byte[] frame) {
+      answered.incrementAndGet();
+    }
+
+    @Override
+    public void closed() {
+      places.release();
+    }
+
+    @Override
+    public void failed(String reason) {
+      places.release();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void falsePeersDoNotDisturbTheBank(Protocol protocol) throws Exception {
+    Path certificates = directory.resolve("certificates");
+    CertificateAuthority authority = new CertificateAuthority(certificates);
+    for (String name : List.of("A", "B", "C")) {
+      authority.issue(certificates.resolve(name), List.of(name), Set.of(), 30);
+    }
+    Path controller = certificates.resolve("controller");
+    authority.issue(controller, List.of("controller"), Set.of("administer"), 30);
+    Path expired = certificates.resolve("expired");
+    authority.issue(expired, List.of("A"), Set.of(), 0);
+    Path stranger = directory.resolve("stranger");
+    new CertificateAuthority(stranger).issue(stranger, List.of("A"), Set.of(), 30);
+    Files.copy(
+        controller.resolve(Credentials.AUTHORITY),
+        stranger.resolve(Credentials.AUTHORITY),
+        StandardCopyOption.REPLACE_EXISTING);
+
+    List<Program> programs = new ArrayList<>();
+    List<Network> networks = new ArrayList<>();
+    try {
+      List<String> branches = new ArrayList<>();
+      for (String name : List.of("A", "B", "C")) {
+        Program branch = start(protocol, name, "branch", name, "0", "--quiet");
+        programs.add(branch);
+        branches.add("%s 127.0.0.1 %d".formatted(name, branch.port()));
+      }
+      Files.write(directory.resolve("branches.txt"), branches);
+      Program bank =
+          start(
+              protocol,
+              "controller",
+              "controller",
+              "3000",
+              "branches.txt",
+              "--json",
+              "--interval",
+              "10ms",
+              "--every",
+              "20ms",
+              "--delay",
+              "50ms");
+      programs.add(bank);
+      await().atMost(SocketBank.TIMEOUT).until(() -> bank.out().size() >= SNAPSHOTS_BEFORE);
+      int before = bank.out().size();
+      int linesBefore = programs.get(1).err().size();
+
+      InetSocketAddress b =
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), programs.get(1).port());
+      for (Path falsePeer : List.of(stranger, expired, certificates.resolve("C"), controller)) {
+        networks.add(protocol.open(falsePeer));
+      }
+      networks.add(protocol.open());
+      for (int i = 0; i < COUNT; i++) {
+        awaitPlaces(1);
+        int kind = i % (networks.size() + 1);
+        if (kind < networks.size()) {
+          networks.get(kind).transport(Map.of("B", b)).dial("B", new FalseA());
+        } else {
+          cutOff(protocol, b);
+        }
+      }
+      awaitPlaces(AT_ONCE);
+
+      await().atMost(SocketBank.TIMEOUT).until(() -> bank.out().size() > before + 3);
+      assertThat(answered).hasValue(0);
+      bank.signal("INT").exitCode();
+      assertThat(bank.out())
+          .allMatch(line -> line.contains("\"status\":\"COMPLETE\""))
+          .allMatch(line -> line.contains("\"consistent\":true"))
+          .anyMatch(line -> !line.contains("\"inFlightTotal\":0,"));
+      // Each false peer may cause at most one line in the log. So does each of B's snapshots.
+      assertThat(programs.get(1).err().stream().skip(linesBefore))
+          .filteredOn(line -> !line.contains("asked to take a snapshot"))
+          .hasSizeLessThanOrEqualTo(COUNT);
+
+    } finally {
+      networks.forEach(Network::close);
+      programs.forEach(Program::close);
+    }
+  }
+
+  private void awaitPlaces(int count) throws InterruptedException {
+    assertThat(places.tryAcquire(count, SocketBank.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+        .as("false peers are disconnected")
+        .isTrue();
+  }
+
+  private Program start(Protocol protocol, String name, String... arguments) throws Exception {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("--transport", protocol.word(), "--tls", "certificates/" + name));
+    return Program.start(directory, all.toArray(String[]::new));
+  }
+
+  private void cutOff(Protocol protocol, InetSocketAddress server) throws Exception {
+    if (protocol == Protocol.TCP) {
+      try (Socket socket = new Socket(server.getAddress(), server.getPort())) {
+        socket.getOutputStream().write(CUT_OFF);
+      }
+    } else {
+      // Servers ignore first packets of less than 1,200 bytes.
+      byte[] packet = Arrays.copyOf(CUT_OFF_QUIC, 1_200);
+      try (DatagramSocket socket = new DatagramSocket()) {
+        socket.send(new DatagramPacket(packet, packet.length, server));
+      }
+    }
+    places.release();
+  }
+}

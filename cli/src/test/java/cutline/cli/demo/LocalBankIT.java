@@ -1,0 +1,157 @@
+package cutline.cli.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import cutline.bank.BankDefinition;
+import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.DurationRange;
+import cutline.bank.domain.Traffic;
+import cutline.cli.testing.Program;
+import cutline.cli.testing.SocketBank;
+import cutline.console.log.Command;
+import cutline.console.log.Notice;
+import cutline.operations.RunningBanks;
+import cutline.operations.remote.BankCommands;
+import cutline.operations.remote.CommandText;
+import cutline.operations.supervisor.BranchLogs;
+import cutline.operations.supervisor.LocalBank;
+import cutline.operations.supervisor.Supervisor;
+import cutline.operations.supervisor.SupervisorSocket;
+import cutline.trace.Event;
+import cutline.trace.EventLog;
+import cutline.trace.LogHeader;
+import cutline.trace.Verdict;
+import cutline.trace.Verification;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("long")
+class LocalBankIT implements BankCommands.Listener {
+
+  private static final Traffic BUSY =
+      Traffic.irregular(
+          Duration.ofMillis(10), new DurationRange(Duration.ZERO, Duration.ofMillis(200)), 100, 7);
+
+  private final List<Event> events = Collections.synchronizedList(new ArrayList<>());
+  private final Queue<String> told = new ConcurrentLinkedQueue<>();
+
+  /** Maps each finished snapshot to the members that delayed it. */
+  private final Map<BankSnapshot, Set<String>> taken = new ConcurrentHashMap<>();
+
+  @Override
+  public void notice(Notice notice) {
+    told.add(notice.text());
+  }
+
+  @Override
+  public void ended(BankSnapshot snapshot, Set<String> waitedFor) {
+    SocketBank.assertExact(snapshot);
+    taken.put(snapshot, waitedFor);
+  }
+
+  private void awaitSnapshots(int count) {
+    await().atMost(SocketBank.TIMEOUT).until(() -> taken.size() == count);
+  }
+
+  private static String type(BankCommands commands, String line) throws InterruptedException {
+    Command command = CommandText.parse(line, List.of("A", "B"), commands.isPaused());
+    Notice notice = commands.carryOut(command);
+    return notice == null ? "" : notice.text();
+  }
+
+  @Test
+  void carriesOutCommandsAndLogsConsistentSnapshots() throws Exception {
+    BankDefinition definition = BankDefinition.dealt(2_000, LocalBank.members(2), BUSY);
+    LogHeader header = definition.address().logHeader();
+    try (BranchLogs logs = new BranchLogs(header, events::add, told::add);
+        LocalBank bank =
+            new LocalBank(definition, Program.command(), BranchLogs.OPTIONS, logs::follow, false)) {
+      bank.deal();
+      bank.tell(told::add);
+      try (Supervisor supervisor = new Supervisor(bank, SocketBank.TIMEOUT, this)) {
+        BankCommands commands = supervisor.commands();
+        assertThat(type(commands, "s")).isEmpty();
+        awaitSnapshots(1);
+        awaitProven(header, 1);
+        assertThat(type(commands, "c")).startsWith("No snapshot that was started here is running.");
+        assertThat(type(commands, "k B"))
+            .matches("B killed\\. The other branches keep \\$[\\d,]+ for B until it restarts\\.");
+        assertThat(type(commands, "k B")).isEqualTo("B is already dead");
+        assertThat(type(commands, "s B")).isEqualTo("B can't initiate a snapshot (killed)");
+        assertThat(type(commands, "n")).contains("✗ no balance from B (killed)");
+        assertThat(type(commands, "b A.1.1"))
+            .isEqualTo("All branches must take part in a restore: restart B first");
+        assertThat(type(commands, "s")).isEmpty();
+        await()
+            .atMost(SocketBank.TIMEOUT)
+            .until(() -> told.contains("Snapshot A.1.2 is waiting for B (killed)"));
+        restartFromAnotherTerminal(definition);
+        awaitSnapshots(2);
+        assertThat(taken.values()).containsExactlyInAnyOrder(Set.of(), Set.of("B"));
+        assertThat(type(commands, "p")).startsWith("Paused: ");
+        assertThat(type(commands, "p")).isEqualTo("Resumed.");
+        assertThat(type(commands, "b A.1.9")).startsWith("The snapshot was not restored: ");
+        assertThat(type(commands, "s B")).isEmpty();
+        commands.finish();
+        assertThat(taken).hasSize(3);
+        awaitProven(header, 3);
+        assertThat(type(commands, "b A.1.1")).startsWith("Restored snapshot A.1.1; ");
+      }
+      ProcessHandle.current().children().findFirst().orElseThrow().destroyForcibly();
+      await()
+          .atMost(SocketBank.TIMEOUT)
+          .until(() ->
+              told.stream()
+                  .anyMatch(line -> line.matches("[AB] stopped unexpectedly" + " \\(signal 9\\)")));
+    }
+    assertThat(ProcessHandle.current().children()).isEmpty();
+  }
+
+  private static void restartFromAnotherTerminal(BankDefinition bank) throws Exception {
+    Path socket =
+        new RunningBanks()
+            .list().stream()
+                .filter(each -> each.bank().equals(bank.address()))
+                .map(each -> Objects.requireNonNull(each.supervisor()))
+                .findFirst()
+                .orElseThrow();
+    assertThat(SupervisorSocket.ask(socket, "restart b"))
+        .matches(
+            "B recovered from its journal, with \\d+ transfers? waiting for it\\. Balance now: .*");
+    assertThat(SupervisorSocket.ask(socket, "restart B")).isEqualTo("no: B is running");
+    assertThat(SupervisorSocket.ask(socket, "kill Z")).isEqualTo("no: No branch Z. Branches: A B");
+    assertThat(SupervisorSocket.ask(socket, "pause"))
+        .isEqualTo("no: expected kill NAME or restart NAME");
+  }
+
+  /**
+   * Waits until the log contains this many snapshots, none of them inconsistent. Some can't be
+   * proven consistent, because a killed branch leaves a gap in the log.
+   */
+  private void awaitProven(LogHeader header, int snapshots) {
+    await().atMost(SocketBank.TIMEOUT).untilAsserted(() -> assertProven(header, snapshots));
+  }
+
+  private void assertProven(LogHeader header, int snapshots) {
+    Verification verification = Verification.of(new EventLog(header, List.copyOf(events)));
+    assertThat(verification.violations()).isEmpty();
+    assertThat(verification.verdicts())
+        .hasSize(snapshots)
+        .allMatch(verdict ->
+            verdict.status() == Verdict.Status.CONSISTENT
+                || verdict.status() == Verdict.Status.UNPROVEN)
+        .anyMatch(verdict -> verdict.status() == Verdict.Status.CONSISTENT);
+  }
+}

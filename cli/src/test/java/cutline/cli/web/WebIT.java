@@ -1,0 +1,160 @@
+package cutline.cli.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import cutline.bank.BankDefinition;
+import cutline.bank.archive.Archivist;
+import cutline.cli.command.TlsChoice;
+import cutline.cli.testing.Program;
+import cutline.cli.testing.Said;
+import cutline.cli.testing.SocketBank;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+@Tag("long")
+class WebIT {
+
+  private static final Pattern LINK = Pattern.compile("Console: (http://127\\.0\\.0\\.1:\\d+)/.*");
+
+  @TempDir private Path directory;
+
+  private final HttpClient browser = HttpClient.newHttpClient();
+  private String key = "";
+
+  /**
+   * Opens the link that a program has printed, stores the key from the response, and returns the
+   * console's address.
+   */
+  private String open(Iterable<String> lines) throws Exception {
+    for (String line : lines) {
+      Matcher link = LINK.matcher(line);
+      if (link.matches()) {
+        HttpRequest launch =
+            HttpRequest.newBuilder(URI.create(line.substring("Console: ".length()))).build();
+        key =
+            browser
+                .send(launch, HttpResponse.BodyHandlers.discarding())
+                .headers()
+                .firstValue("Location")
+                .orElseThrow()
+                .replace("/?key=", "");
+        return link.group(1);
+      }
+    }
+    throw new AssertionError(lines);
+  }
+
+  private String get(String url) throws IOException, InterruptedException {
+    return browser
+        .send(
+            HttpRequest.newBuilder(URI.create(url))
+                .header("Authorization", "Bearer " + key)
+                .build(),
+            HttpResponse.BodyHandlers.ofString())
+        .body();
+  }
+
+  private int command(String console, String body) throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(console + "/api/commands"))
+            .header("Authorization", "Bearer " + key)
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    return browser.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+  }
+
+  private void awaitState(String console, String regex) {
+    Pattern wanted = Pattern.compile(regex);
+    await()
+        .atMost(SocketBank.TIMEOUT)
+        .until(() -> wanted.matcher(get(console + "/api/state")).find());
+  }
+
+  @Test
+  @SuppressWarnings("try") // The test closes the branches early.
+  void showsABankStartedByOthers() throws Exception {
+    try (SocketBank branches = new SocketBank(3);
+        ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      BankDefinition bank = branches.of(3_000);
+      branches.takeExact(bank, 1);
+      Queue<String> told = new ConcurrentLinkedQueue<>();
+      WebChoice choice =
+          CommandLine.populateCommand(new WebChoice(), "--web", ":" + taken.getLocalPort());
+      try (BankPage view =
+          BankPage.open(
+              choice,
+              new TlsChoice(),
+              bank.address(),
+              "branches",
+              SocketBank.TIMEOUT,
+              Archivist.NONE,
+              told::add)) {
+        assertThat(Objects.requireNonNull(view)).isNotNull();
+        assertThat(told.peek())
+            .matches(
+                "Port %d is taken; the console is on port \\d+\\.".formatted(taken.getLocalPort()));
+        String console = open(told);
+        assertThat(command(console, "{\"command\":\"kill\",\"process\":\"B1\"}")).isEqualTo(409);
+        assertThat(command(console, "{\"command\":\"snapshot\"}")).isEqualTo(202);
+        // Money that was already in flight when the console connected becomes known with the next
+        // snapshot. Only then is the total certain.
+        awaitState(console, "(?=.*\"inFlightTotal\":[1-9])(?=.*\"total\":3000,)");
+        await() // On a busy machine, a snapshot may time out, so keep asking for more.
+            .atMost(SocketBank.TIMEOUT)
+            .pollInterval(Duration.ofSeconds(1))
+            .until(() -> {
+              command(console, "{\"command\":\"snapshot\"}");
+              return get(console + "/api/snapshots").contains("\"status\":\"COMPLETE\"");
+            });
+        assertThat(get(console + "/metrics")).contains("cutline_balance_dollars{process=\"B1\"}");
+        branches.close();
+        awaitState(console, "\"states\":\\{\"B0\":\"down\",\"B1\":\"down\",\"B2\":\"down\"}");
+      }
+    }
+  }
+
+  @Test
+  void showsAScenario() throws Exception {
+    String scenario =
+        Path.of("../teaching/scenarios/concurrent").toAbsolutePath().normalize().toString();
+    try (Program run =
+        Program.start(
+            directory,
+            "run",
+            scenario + ".top",
+            scenario + ".events",
+            "--delays",
+            scenario + ".delays",
+            "--web",
+            ":0")) {
+      run.awaitErr(LINK.pattern());
+      awaitState(open(run.err()), "\"mode\":\"simulation\".*\"total\":20,");
+      assertThat(run.signal("INT").exitCode()).isZero();
+    }
+  }
+
+  @Test
+  void refusesInvalidAddresses() {
+    assertThat(Said.by("demo", "--web", "99999").err())
+        .contains("'99999' is invalid: enter a port from 0 to 65535, ADDRESS:PORT, or off");
+    assertThat(Said.by("demo", "--web", "0.0.0.0:8080").err())
+        .contains("enter the address that browsers will use");
+  }
+}

@@ -1,0 +1,22 @@
+package cutline.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+class LibraryBankIT {
+  @Test
+  void measuresRatesAndASnapshotThatHasAllAccounts(@TempDir Path directory) throws Exception {
+    try (Child bank = new Child(LibraryBank.class, 10_000, directory)) {
+      for (String command : List.of("open", "messages", "updates", "snapshot", "pause")) {
+        assertThat(bank.ask(command)).as(command).isPositive();
+      }
+      assertThat(bank.ask("check")).isEqualTo(10_000);
+    }
+  }
+}

@@ -1,0 +1,252 @@
+package cutline.console.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.TimeoutError;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.SimpleFileServer;
+import cutline.console.Console;
+import cutline.console.lesson.Lesson;
+import cutline.console.lesson.Lessons;
+import cutline.console.log.LogInfo;
+import cutline.console.log.LogState;
+import cutline.console.log.WatchedLog;
+import cutline.console.web.Site;
+import cutline.simulation.scenario.Caption;
+import cutline.trace.Details;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("long")
+class LessonsPageIT {
+
+  private static final List<Lesson> LESSONS = new Lessons().all();
+
+  /** Reads everything in one step, because each call to a busy browser takes a while. */
+  private static final String SHOWN =
+      """
+      () => {
+        const box = selector => document.querySelector(selector).getBoundingClientRect();
+        const texts = selector => [...document.querySelectorAll(selector)].map(one => one.textContent);
+        return {
+          position: document.querySelector("timeline-bar > input").value,
+          amounts: [...texts("learn-screen .node .amount"), ...texts("#in-flight")],
+          events: texts("space-time .event:not(.ahead) title").map(text => parseInt(text)),
+          areButtonsVisible:
+            box(".lesson .stage").top >= 0 && box("button.next").bottom <= innerHeight,
+        };
+      }
+      """;
+
+  private static final String IS_EXPLANATION_VISIBLE =
+      """
+      () => document.querySelector(".because").getBoundingClientRect().bottom
+        <= document.querySelector(".lesson .steps").getBoundingClientRect().top + 1
+      """;
+
+  @TempDir private Path directory;
+
+  private final Browser browser = new Browser();
+  private final Console console = Consoles.replay();
+
+  @AfterEach
+  void close() {
+    console.close();
+    browser.close();
+  }
+
+  private Page open(String place) {
+    Page page = browser.slowPage(1366, 768);
+    page.navigate(console.launchLink() + place + "#learn");
+    return page;
+  }
+
+  private static String log(Page page) {
+    return String.valueOf(page.locator("log-choice").getAttribute("data-log"));
+  }
+
+  private static String next(Page page) {
+    return page.locator("button.next").textContent();
+  }
+
+  @Test
+  void aLessonCanBePlayedToItsEnd() {
+    play(open("&lesson=" + LESSONS.getFirst().id()), LESSONS.subList(0, 1));
+  }
+
+  @Tag("endurance")
+  @ParameterizedTest
+  @CsvSource({"1366, 768", "390, 844"})
+  void everyLessonCanBePlayedToItsEnd(int width, int height) {
+    Page page = browser.slowPage(width, height);
+    page.navigate(console.launchLink() + "&lesson=" + LESSONS.getFirst().id() + "#learn");
+    play(page, LESSONS);
+    page.locator(".card").first().waitFor();
+  }
+
+  @Test
+  void everyLessonOfAnExportedSiteCanBePlayedOnAPhone() throws IOException {
+    playSite(browser.page(browser.context(390, 844, ColorScheme.LIGHT, ReducedMotion.REDUCE)));
+  }
+
+  @Tag("endurance")
+  @ParameterizedTest
+  @CsvSource({"1366, 768", "390, 844"})
+  void everyLessonOfAnExportedSiteCanBePlayedToItsEnd(int width, int height) throws IOException {
+    playSite(browser.slowPage(width, height));
+  }
+
+  private void playSite(Page page) throws IOException {
+    Site.write(directory, "A recorded bank", Consoles.log());
+    HttpServer server =
+        SimpleFileServer.createFileServer(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            directory.toRealPath(),
+            SimpleFileServer.OutputLevel.NONE);
+    server.start();
+    try {
+      String site = "http://127.0.0.1:%d/".formatted(server.getAddress().getPort());
+      page.navigate(site + "?lesson=marker&t=999#learn");
+      Browser.awaitText(page.locator("button.next"), "Next lesson");
+      Browser.awaitText(page.locator(".what-if"), ".*Click it.*");
+      page.getByText("Other delays").click();
+      page.getByText("Original run").waitFor();
+      assertThat(page.locator(".what-if").textContent()).doesNotContain("Click it");
+      page.navigate(site);
+      page.locator(".card").first().click();
+      play(page, LESSONS);
+      page.locator(".card").first().waitFor();
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  private static void play(Page page, List<Lesson> lessons) {
+    page.locator(".speed input").fill("4");
+    for (Lesson lesson : lessons) {
+      Browser.awaitText(page.locator(".lesson h2"), Pattern.quote(lesson.title()));
+      play(page, lesson);
+      page.locator("button.next").click();
+    }
+  }
+
+  /** Plays a lesson to its end, and compares each step with the lesson's log. */
+  private static void play(Page page, Lesson lesson) {
+    WatchedLog log =
+        WatchedLog.ended(
+            new LogInfo("x", LogInfo.Mode.SIMULATION, lesson.title(), null, null),
+            lesson.run().shape(),
+            lesson.run().log());
+    List<Long> captions =
+        lesson.run().captions().stream()
+            .filter(caption -> !(caption.caption() instanceof Caption.Read))
+            .map(caption -> caption.after())
+            .toList();
+    // The page shows the last caption at the end, and captions for the same event together.
+    List<Long> steps =
+        Stream.concat(captions.stream().limit(captions.size() - 1), Stream.of(log.last()))
+            .distinct()
+            .toList();
+    for (int step = 0; step < steps.size(); step++) {
+      String place = "step %d of %d".formatted(step + 1, steps.size());
+      String where = lesson.id() + ", " + place;
+      Browser.awaitText(page.locator(".lesson .place"), place);
+      page.locator(".caption:not(.past) p").first().waitFor();
+      assertShows(page, log, steps.get(step), where);
+      if (next(page).equals("Show the answer")) {
+        page.keyboard().press("1");
+        assertThat(page.evaluate(IS_EXPLANATION_VISIBLE)).as(where).isEqualTo(true);
+      }
+      if (step < steps.size() - 1) {
+        page.keyboard().press("PageDown");
+      }
+    }
+    assertThat(next(page)).isEqualTo("Next lesson");
+    assertThat(page.locator(".violation").count() > 0)
+        .as(lesson.id())
+        .isEqualTo(lesson.scenario().bug() != null);
+  }
+
+  private static void assertShows(Page page, WatchedLog log, long seq, String where) {
+    LogState state = Objects.requireNonNull(log.at(seq));
+    List<String> amounts = new ArrayList<>();
+    state.balances().values().forEach(balance -> amounts.add("$%,d".formatted(balance)));
+    amounts.add("$%,d".formatted(state.inFlightTotal()));
+    Map<String, Object> expected = new HashMap<>();
+    expected.put("position", "" + seq);
+    expected.put("amounts", amounts);
+    expected.put(
+        "events",
+        log.between(1, seq).stream()
+            .filter(event ->
+                !(event.details() instanceof Details.ChannelClosed
+                    || event.details() instanceof Details.Complete
+                    || event.details() instanceof Details.Connect
+                    || event.details() instanceof Details.Disconnect))
+            .map(event -> Math.toIntExact(event.seq()))
+            .toList());
+    expected.put("areButtonsVisible", true);
+    try {
+      page.waitForCondition(() -> expected.equals(page.evaluate(SHOWN)));
+    } catch (TimeoutError e) {
+      assertThat(page.evaluate(SHOWN)).as(where).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void aMessageCanBeLostAndTheDelaysChanged() {
+    Page page = open("&lesson=marker&t=99"); // The lesson has fewer events.
+    page.getByText("Other delays").click();
+    Browser.awaitText(page.locator(".caption"), "What if each message took a different time\\?");
+    String changed = log(page);
+    page.getByText("Original run").click();
+    page.waitForCondition(() -> !log(page).equals(changed));
+    page.locator("space-time .hit").first().dispatchEvent("click");
+    page.locator("dialog[open] .choices button").first().click();
+    Browser.awaitText(page.locator(".caption"), "What if the \\$2 from A to B had been lost\\?");
+  }
+
+  @Test
+  void aCopiedLinkOpensTheSameMomentOfALesson() {
+    Page page = open("&lesson=marker-rules");
+    Browser.awaitText(page.locator(".place").first(), "step 1 of 8");
+    page.keyboard().press("PageDown");
+    Browser.awaitText(page.locator(".place").first(), "step 2 of 8");
+    page.keyboard().press("l");
+    page.waitForCondition(() -> page.url().contains("lesson=marker-rules&t=1"));
+    Page other = browser.page(page.context());
+    other.navigate(page.url());
+    Browser.awaitText(other.locator(".place").first(), "step 2 of 8");
+  }
+
+  /** One page, so that a teacher can hand it out. */
+  @Test
+  void aLessonPrintsAsOnePage() {
+    Page page = open("&lesson=marker-rules");
+    page.locator("space-time .cut.chosen").waitFor(new Locator.WaitForOptions().setTimeout(9_000));
+    String pdf =
+        new String(
+            page.pdf(new Page.PdfOptions().setFormat("A4")),
+            java.nio.charset.StandardCharsets.ISO_8859_1);
+    assertThat(Pattern.compile("/Type\\s*/Page\\b").matcher(pdf).results().count()).isOne();
+  }
+}

@@ -1,0 +1,64 @@
+package cutline.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import cutline.backup.files.SigningKey;
+import cutline.runtime.UserKey;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The bank and the backups share a key file and a format, but no code. */
+class SignersTest {
+  private static final String JSON = "{\"name\":\"Zoë\"}";
+
+  private final Path file;
+  private final UserKey bank;
+  private final SigningKey backups;
+
+  SignersTest(@TempDir Path directory) {
+    file = directory.resolve("new/key");
+    bank = new UserKey(file);
+    backups = new SigningKey(file);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void bothSignAlikeWhicheverCreatesTheKey(boolean backupsAreFirst) throws Exception {
+    if (backupsAreFirst) {
+      backups.prepare(_ -> {});
+    }
+    String signed = bank.signJson(JSON);
+    String forged = signed.replace("Zoë", "Eve");
+
+    assertThat(backups.sign(JSON)).isEqualTo(signed);
+    assertThat(List.of(bank.hasSigned(signed), backups.hasSigned(signed))).containsOnly(true);
+    assertThat(List.of(bank.hasSigned(forged), backups.hasSigned(forged))).containsOnly(false);
+    assertThat(file.resolveSibling("").toFile().list()).containsExactly("key");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rw----r--", "rw-----w-", "rw--w----"})
+  void bothRefuseAnExposedKey(String permissions) throws Exception {
+    backups.prepare(_ -> {});
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+
+    assertThatThrownBy(() -> bank.signJson(JSON)).hasMessageContaining("chmod 600");
+    assertThatThrownBy(() -> backups.sign(JSON)).hasMessageContaining("chmod 600");
+  }
+
+  @Test
+  void onlyBackupsAcceptAKeyThatKubernetesHasMounted() throws Exception {
+    String signed = bank.signJson(JSON);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r-----"));
+
+    assertThat(backups.hasSigned(signed)).isTrue();
+    assertThatThrownBy(() -> bank.hasSigned(signed)).hasMessageContaining("chmod 600");
+  }
+}
