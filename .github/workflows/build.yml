@@ -9,6 +9,10 @@ permissions:
 
 jobs:
   linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lint, readme, long, release]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
@@ -23,7 +27,7 @@ jobs:
             21
             25
       - run: git config --system safe.directory '*'
-      - run: JAVA_21_HOME=$JAVA_HOME_21_X64 .ci/run
+      - run: JAVA_21_HOME=$JAVA_HOME_21_X64 .ci/run ${{ matrix.part }}
 
   macos:
     runs-on: macos-latest
@@ -36,26 +40,19 @@ jobs:
       - run: ./mvnw -B --no-transfer-progress --fail-at-end verify
         continue-on-error: true # Remove this line once the tests have passed on macOS.
 
+  # The files of a release. The part `release` checks the same build.
   package:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: |
-            21
-            25
+        with: { distribution: temurin, java-version: 25 }
       - run: ./mvnw -B -q -Prelease -Dmaven.test.skip clean verify -Drepository.url="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
-      - run: verification/libraries "$JAVA_HOME_21_X64"
       - uses: actions/upload-artifact@v7
         with:
           name: archives
-          path: |
-            cli/target/cutline-*.zip
-            cli/target/cutline-*.tar.gz
-            cli/target/SHA256SUMS
+          path: target/archives
           retention-days: 7
       - uses: actions/upload-artifact@v7
         with:
@@ -74,6 +71,6 @@ jobs:
         with: { distribution: temurin, java-version: 25 }
       - uses: actions/download-artifact@v8
         with: { name: archives }
-      - run: Expand-Archive cutline-*.zip unpacked; Get-Item unpacked/* | Move-Item -Destination cutline
+      - run: Expand-Archive cutline-[0-9]*.zip unpacked; Get-Item unpacked/* | Move-Item -Destination cutline
       - run: ./cutline/bin/cutline.cmd demo --count 3
       - run: ./cutline/bin/cutline.cmd simulate --seeds "1..20"
