@@ -10,23 +10,23 @@ jars=$(printf '%s\n' "$1:$2" | tr : '\n' | grep '\.jar$')
 rm -f "$target/built-from"
 touch "$target/compiled"
 
-# Copies the files named on standard input to the directory $1. A running program keeps its old files.
+# install DIRECTORY FILE...: replaces the directory's files. A running program keeps its old ones.
 # Unchanged files keep their dates, on which the start-up cache depends.
 install() {
   mkdir -p "$1"
-  while IFS= read -r file; do
+  for old in "$1"/*; do
+    printf '%s\n' "$@" | grep -q "/${old##*/}$" || [ "${old##*.}" = aot ] || rm -rf "$old"
+  done
+  printf '%s\n' "$@" | while IFS= read -r file; do
     [ ! -f "$file" ] || cmp -s "$file" "$1/${file##*/}" || { cp "$file" "$1/.new"; mv -f "$1/.new" "$1/${file##*/}"; }
   done
 }
-for old in "$lib"/*.jar; do
-  case $jars in *"/${old##*/}"*) ;; *) rm -f "$old" ;; esac
-done
-printf '%s\n' "$jars" "$root/packaging/launch.sh" "$root/.mvn/find-jdk.sh" src/main/lib/* | install "$lib"
-printf '%s\n' src/main/bin/* | install "$target/bin"
+install "$lib" "$jars" "$root/packaging/launch.sh" "$root/.mvn/find-jdk.sh" src/main/lib/*
+install "$target/bin" src/main/bin/*
 if [ -f "$lib/cache.sh" ]; then
   . "$lib/launch.sh"
   . "$lib/cache.sh"
-  [ -f "$cache" ] || create_cache || true
+  find_cache || (create_cache) || true
 fi
 
 cd "$root"

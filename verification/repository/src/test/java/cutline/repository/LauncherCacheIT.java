@@ -34,7 +34,7 @@ class LauncherCacheIT extends LauncherFixture {
   @Test
   void isIgnoredIfDamaged() throws Exception {
     try (RandomAccessFile file = new RandomAccessFile(cache.toFile(), "rw")) {
-      file.seek(file.length() / 4);
+      file.seek(file.length() - 500_000);
       file.write(new byte[100_000]);
       for (long length : new long[] {file.length(), file.length() / 8, 100, 0}) {
         file.setLength(length);

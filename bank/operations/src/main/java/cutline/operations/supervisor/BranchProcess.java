@@ -57,6 +57,9 @@ public final class BranchProcess implements AutoCloseable {
     // CUTLINE_TLS names the certificate of the program that controls the bank. A branch must not
     // use this certificate.
     builder.environment().remove("CUTLINE_TLS");
+    // The command line already has this JVM's options, and an agent can't be loaded twice.
+    List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+        .forEach(builder.environment()::remove);
     BranchProcess branch = new BranchProcess(name, builder.start());
     Thread.ofPlatform().daemon().start(branch::readLog);
     return branch;
