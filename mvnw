@@ -20,9 +20,9 @@ rm -f "$skipped"
 (. "$root/.mvn/wrapper/mvnw")
 status=$?
 [ ! -f "$skipped" ] || sort -u "$skipped" | awk '
-  $2 { sub(/.*\./, "", $1); tests[$2] = tests[$2] " " $1; packages += 1 }
+  { sub(/.*\./, "", $1); tests[$2] = tests[$2] " " $1 }
   END {
-    if (packages) print "\nSome tests were skipped. To run them, install these Debian packages:"
+    print "\nSome tests were skipped. To run them, install these Debian packages:"
     for (name in tests) print "  " name ", for" tests[name]
   }'
 exit "$status"

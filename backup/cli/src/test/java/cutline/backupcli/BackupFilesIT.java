@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
 class BackupFilesIT {
 
   @TempDir private Path directory;
@@ -44,6 +43,7 @@ class BackupFilesIT {
   }
 
   @Test
+  @Tag("long")
   void theExitCodeSaysWhetherABackupCanBeRestored() throws Exception {
     String backup = write("1");
     Result refused = Result.of("verify", backup);
@@ -53,6 +53,7 @@ class BackupFilesIT {
   }
 
   @Test
+  @Tag("long")
   void theEnvironmentCannotTurnSignaturesOff() throws Exception {
     Map<String, String> environment = Map.of("CUTLINE_UNSIGNED", "true", "CUTLINE_KEY", "none");
     assertThat(Result.of(environment, "verify", write("1")).exitCode())
@@ -60,6 +61,7 @@ class BackupFilesIT {
   }
 
   @Test
+  @Tag("long")
   void aMissingOrUnusableKeyIsReported() throws Exception {
     Path key = directory.resolve("key");
     Map<String, String> environment = Map.of("CUTLINE_KEY", "" + key);
@@ -75,6 +77,7 @@ class BackupFilesIT {
   }
 
   @Test
+  @Tag("long")
   void explainsAnInvalidCommand() throws Exception {
     assertThat(Result.of("demo", "1"))
         .isEqualTo(
@@ -86,6 +89,7 @@ class BackupFilesIT {
   }
 
   @Test
+  @Tag("long")
   void reportsUserErrorsInOneLine() throws Exception {
     String services = "{'databases': {'a': {'url': 'postgresql://127.0.0.1:1/a'}}}";
     Path file = Files.writeString(directory.resolve("file"), services.replace('\'', '"'));
@@ -104,6 +108,7 @@ class BackupFilesIT {
   }
 
   @Test
+  @Tag("long")
   void aFailedBackupStillWritesMetrics() throws Exception {
     Path file = directory.resolve("cutline.prom");
     String[] take = {"take", "--config=missing.json", "--to=" + directory, "--metrics=" + file};

@@ -10,29 +10,26 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Appends a line for each skipped test to the file in the system property {@code cutline.skipped}.
- * The line has the test's class, a tab, and the missing {@link Prerequisite}, if any. {@code
- * ./mvnw} and {@code .ci/run} read this file.
+ * Appends a line for each test that lacks a program to the file in the system property {@code
+ * cutline.skipped}. The line has the test's class, a tab, and the missing {@link Prerequisite}.
+ * {@code ./mvnw} and {@code .ci/run} read this file.
  */
 public final class SkippedTests implements TestExecutionListener {
 
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
     String file = System.getProperty("cutline.skipped");
-    if (file == null || result.getStatus() != TestExecutionResult.Status.ABORTED) {
+    if (file == null
+        || !(result.getThrowable().orElse(null) instanceof Prerequisite.MissingException missing)) {
       return;
     }
     // The id starts with the engine, followed by the outermost class.
     String testClass = test.getUniqueIdObject().getSegments().get(1).getValue();
-    String missing =
-        result.getThrowable().orElse(null) instanceof Prerequisite.MissingException e
-            ? e.debianPackage
-            : "";
     try {
       Files.createDirectories(Path.of(file).resolveSibling(""));
       Files.writeString(
           Path.of(file),
-          testClass + "\t" + missing + "\n",
+          testClass + "\t" + missing.debianPackage + "\n",
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);
     } catch (IOException e) {

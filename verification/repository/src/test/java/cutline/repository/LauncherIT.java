@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launchers in a clone, with a Maven that only copies a source file into the jar. */
-@Tag("long")
 class LauncherIT extends LauncherFixture {
 
   private static final String BUILD =
@@ -74,6 +73,7 @@ class LauncherIT extends LauncherFixture {
         "bank/console/pom.xml",
         "teaching/lessons/first"
       })
+  @Tag("long")
   void rebuildsOnceAfterAChangeWhateverItsDate(String file) throws Exception {
     build();
     Files.setLastModifiedTime(write(file, "new"), FileTime.fromMillis(0));
@@ -82,6 +82,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void rebuildsWithoutADeletedFile() throws Exception {
     build();
     Path compiled = write("bank/console/target/classes/A.class", "");
@@ -103,6 +104,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void rebuildsIfAnEditWasUndoneDuringTheBuild() throws Exception {
     String edit =
         "until [ %1$s -nt bank/console/target/source-checksum ]; do printf old >%1$s; done; "
@@ -128,6 +130,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void neverRunsTheOldJarAfterAFailedBuild() throws Exception {
     build();
     write(SOURCE, "broken");
@@ -167,6 +170,7 @@ class LauncherIT extends LauncherFixture {
   @ParameterizedTest
   @ValueSource(
       strings = {"CUTLINE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+  @Tag("long")
   void takesMoreOptionsFromTheEnvironment(String variable) throws Exception {
     build();
     String[] defaults = {
@@ -179,6 +183,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void addsPlugInsToTheClassPath() throws Exception {
     environment.put("CUTLINE_CLASSPATH", "/plug ins/*");
     assertThat(run("cutline-backup").arguments())
@@ -201,6 +206,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void buildsOnlyOnceWhenSeveralStartTogether() throws Exception {
     script(root.resolve("mvnw"), "echo built >>built; echo noise; sleep 0.3; cat; " + BUILD);
     List<Running> launchers = new ArrayList<>();
@@ -219,6 +225,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void waitsForABuildWhoseLauncherWasKilled() throws Exception {
     script(
         root.resolve("mvnw"),
@@ -238,6 +245,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void buildsAgainIfTheBuildWasKilled() throws Exception {
     script(root.resolve("mvnw"), "[ -e built ] || { : >built; exec sleep 120; }; " + BUILD);
     Process killed = start(root.resolve("branch").toString(), "A").process();
@@ -259,6 +267,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void readsNonAsciiFileNamesInAnyLocale() throws Exception {
     Path source = root.resolve("Größe.java");
     Files.writeString(source, "void main(String[] names) { IO.println(names[0]); }");
@@ -280,6 +289,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void saysThatTheBuildFailed() throws Exception {
     script(root.resolve("mvnw"), "echo no network; exit 1");
     Result result = run("cutline", "--help");
@@ -289,6 +299,7 @@ class LauncherIT extends LauncherFixture {
   }
 
   @Test
+  @Tag("long")
   void mentionsTheProxyIfADownloadFails() throws Exception {
     script(
         root.resolve("mvnw"),

@@ -8,9 +8,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Measures the Bank screen's frame rate in a browser without a GPU. To run the benchmark, use
- * {@code ./mvnw -pl bank/console -am test -Dtest=FramesBenchmark
- * -Dsurefire.failIfNoSpecifiedTests=false}.
+ * Measures the Bank screen's frame rate in a browser without a GPU. CONTRIBUTING.md says how to run
+ * it.
  */
 class FramesBenchmark {
 

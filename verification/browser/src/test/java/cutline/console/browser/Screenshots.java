@@ -13,8 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Takes the screenshots in docs/images from a recorded demo. To run the program, use {@code ./mvnw
- * -pl bank/console -am test -Dtest=Screenshots -Dsurefire.failIfNoSpecifiedTests=false}.
+ * Takes the screenshots in docs/images from a recorded demo. CONTRIBUTING.md says how to run it.
  */
 class Screenshots {
 
