@@ -1,6 +1,7 @@
 package cutline.bank.config;
 
 import cutline.core.Topology;
+import java.net.InetAddress;
 
 public record Member(String name, String host, int port) {
 
@@ -17,6 +18,18 @@ public record Member(String name, String host, int port) {
     }
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port " + port + " is not between 1 and 65535");
+    }
+  }
+
+  /**
+   * Returns whether the host is {@code localhost} or a literal loopback address. Other names aren't
+   * looked up, because Debian maps a machine's own name to 127.0.1.1.
+   */
+  public boolean isLoopback() {
+    try {
+      return host.equalsIgnoreCase("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();
+    } catch (IllegalArgumentException e) {
+      return false;
     }
   }
 }
