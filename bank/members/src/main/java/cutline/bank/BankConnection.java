@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -154,24 +155,23 @@ public final class BankConnection implements AutoCloseable {
    * Restores the whole bank to a snapshot. If you repeat a call with the same request id and
    * coordinator, the bank is restored only once.
    *
+   * @param tag the tag of a saved snapshot; empty for whichever snapshot has this id in this bank
    * @param maxWait how long to wait for the outcome. A restore takes at most the connection's
    *     timeout plus three times the largest transfer delay
    */
   public RestoreResult restore(
-      String request, String coordinator, SnapshotId snapshot, Duration maxWait)
+      String request, String coordinator, SnapshotId snapshot, OptionalInt tag, Duration maxWait)
       throws InterruptedException {
-    Request restore =
-        Request.newBuilder()
-            .setRestoreSnapshot(
-                RestoreSnapshot.newBuilder()
-                    .setRequest(request)
-                    .setSnapshot(snapshot.toString())
-                    .setTimeoutNanos(timeout.toNanos()))
-            .build();
+    RestoreSnapshot.Builder restore =
+        RestoreSnapshot.newBuilder()
+            .setRequest(request)
+            .setSnapshot(snapshot.toString())
+            .setTimeoutNanos(timeout.toNanos());
+    tag.ifPresent(restore::setTag);
     List<RestoreResult> answers = new ArrayList<>();
     links.ask(
         List.of(coordinator),
-        restore,
+        Request.newBuilder().setRestoreSnapshot(restore).build(),
         (_, reply) -> {
           if (reply.hasRestoreEnded() && reply.getRestoreEnded().getRequest().equals(request)) {
             String failure = Untrusted.line(reply.getRestoreEnded().getFailure());
@@ -190,7 +190,7 @@ public final class BankConnection implements AutoCloseable {
 
   public RestoreResult restore(String coordinator, SnapshotId snapshot, Duration maxWait)
       throws InterruptedException {
-    return restore(newRestoreRequest(), coordinator, snapshot, maxWait);
+    return restore(newRestoreRequest(), coordinator, snapshot, OptionalInt.empty(), maxWait);
   }
 
   public String failureReason(String member) {

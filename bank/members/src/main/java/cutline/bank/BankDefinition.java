@@ -11,6 +11,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
+import cutline.runtime.TaggedId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -23,18 +24,27 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A bank and the addresses of its members. {@code members} and {@code bank} must list the same
- * names in the same order. {@code origin} names the snapshot that the bank was started from; empty
- * if there is none.
+ * A bank and the addresses of its members. {@code id} has 32 hexadecimal digits. {@code members}
+ * and {@code bank} must list the same names in the same order. {@code origin} names the snapshot
+ * that the bank was started from; empty if there is none.
  */
 public record BankDefinition(
-    List<Member> members, Bank bank, Traffic traffic, ChannelOrder order, String origin) {
+    String id,
+    List<Member> members,
+    Bank bank,
+    Traffic traffic,
+    ChannelOrder order,
+    String origin) {
 
   public BankDefinition {
     require(members);
+    if (!id.matches("[0-9a-f]{32}")) {
+      throw new IllegalArgumentException("the bank's id is not 32 hexadecimal digits");
+    }
     if (!bank.names().equals(names(members))) {
       throw new IllegalArgumentException(
           "the bank's members are %s, not %s".formatted(bank.names(), names(members)));
@@ -45,11 +55,14 @@ public record BankDefinition(
     return dealt(total, members, 1, traffic);
   }
 
+  /** Returns a new bank with a random id. */
   public static BankDefinition dealt(
       long total, List<Member> members, int accounts, Traffic traffic) {
     require(members);
+    SecureRandom random = new SecureRandom();
     List<Long> shares = Bank.shares(total, members.size());
     return new BankDefinition(
+        "%016x%016x".formatted(random.nextLong(), random.nextLong()),
         members,
         bank(Bank.Founding.DEALT, members, shares, accounts),
         traffic,
@@ -59,24 +72,56 @@ public record BankDefinition(
 
   public static BankDefinition joined(List<Member> members, List<Long> balances, Traffic traffic) {
     require(members);
-    return new BankDefinition(
-        members, bank(Bank.Founding.JOINED, members, balances, 1), traffic, ChannelOrder.FIFO, "");
+    Bank bank = bank(Bank.Founding.JOINED, members, balances, 1);
+    return new BankDefinition(idOfClients(bank), members, bank, traffic, ChannelOrder.FIFO, "");
   }
 
   public BankDefinition withOrder(ChannelOrder promised) {
-    return new BankDefinition(members, bank, traffic, promised, origin);
+    return new BankDefinition(id, members, bank, traffic, promised, origin);
+  }
+
+  BankDefinition withId(String adopted) {
+    return new BankDefinition(adopted, members, bank, traffic, order, origin);
+  }
+
+  /** Returns this bank with the addresses in {@code moved}, which has no {@link #difference}. */
+  BankDefinition withAddressesOf(BankDefinition moved) {
+    List<Member> inOrder =
+        names().stream().map(name -> moved.members.get(moved.names().indexOf(name))).toList();
+    return new BankDefinition(id, inOrder, bank, traffic, order, origin);
+  }
+
+  /** Says why {@code wanted} can't describe this bank. Ids, addresses and traffic don't count. */
+  Optional<String> difference(BankDefinition wanted) {
+    if (total() != wanted.total()) {
+      return Optional.of(
+          String.format(Locale.ROOT, "this bank holds $%,d, not $%,d", total(), wanted.total()));
+    }
+    for (String name : names()) {
+      if (!wanted.names().contains(name)) {
+        return Optional.of("this bank also has a branch " + name);
+      }
+    }
+    for (String name : wanted.names()) {
+      if (!names().contains(name)) {
+        return Optional.of("this bank has no branch " + name);
+      }
+    }
+    return bank.equals(wanted.bank) && origin.equals(wanted.origin)
+        ? Optional.empty()
+        : Optional.of(
+            "this bank has a different number of accounts, or started with different balances");
   }
 
   /**
    * Returns a new bank whose branches start with their money from a snapshot of another bank,
    * including the money in flight to them. A branch that isn't in the snapshot starts with $0.
    *
-   * @param otherBank the id of the bank that the snapshot was taken of
    * @param saved a complete and consistent snapshot
    * @param heirs for each branch that leaves, the branch that gets its money
    * @throws IllegalArgumentException if money would be lost or created; the message says why
    */
-  public BankDefinition from(String otherBank, BankSnapshot saved, Map<String, String> heirs) {
+  public BankDefinition from(BankSnapshot saved, Map<String, String> heirs) {
     SnapshotId id = Objects.requireNonNull(saved.snapshot().id());
     if (saved.expected() != total()) {
       throw new IllegalArgumentException(
@@ -115,11 +160,13 @@ public record BankDefinition(
       }
     });
     return from(
-        otherBank + "-" + id, names().stream().map(name -> money.getOrDefault(name, 0L)).toList());
+        new TaggedId(saved.tag(), id).toString(),
+        names().stream().map(name -> money.getOrDefault(name, 0L)).toList());
   }
 
   private BankDefinition from(String snapshot, List<Long> balances) {
     return new BankDefinition(
+        id,
         members,
         bank(bank.founding(), members, balances, bank.accounts()),
         traffic,
@@ -150,30 +197,11 @@ public record BankDefinition(
     return members.stream().map(Member::name).toList();
   }
 
-  /**
-   * Returns the bank's id, which consists of 32 hexadecimal digits. The traffic settings and the
-   * channel order don't affect the id.
-   */
-  public String id() {
-    StringBuilder text = new StringBuilder();
-    switch (bank.founding()) {
-      case DEALT -> {
-        text.append(total()).append('\n');
-        members.forEach(member ->
-            text.append("%s %s %d\n".formatted(member.name(), member.host(), member.port())));
-        if (bank.accounts() > 1) {
-          text.append(bank.accounts()).append(" accounts\n");
-        }
-        if (!origin.isEmpty()) {
-          text.append("from %s %s\n".formatted(origin, bank.openingBalances().values()));
-        }
-      }
-      case JOINED -> {
-        text.append("clients\n");
-        new TreeMap<>(bank.openingBalances())
-            .forEach((name, balance) -> text.append("%s %d\n".formatted(name, balance)));
-      }
-    }
+  /** Clients have no controller that could draw an id, so each derives it from their file. */
+  private static String idOfClients(Bank bank) {
+    StringBuilder text = new StringBuilder("clients\n");
+    new TreeMap<>(bank.openingBalances())
+        .forEach((name, balance) -> text.append("%s %d\n".formatted(name, balance)));
     try {
       byte[] digest =
           MessageDigest.getInstance("SHA-256")
@@ -234,7 +262,8 @@ public record BankDefinition(
                   // one account.
                   request.getAccounts() == 0 ? 1 : request.getAccounts(),
                   BankMessages.traffic(request.getTraffic()))
-              .withOrder(BankMessages.order(request.getNonFifo()));
+              .withOrder(BankMessages.order(request.getNonFifo()))
+              .withId(request.getBank());
       if (!request.getOrigin().isEmpty()) {
         bank = bank.from(request.getOrigin(), shares(request));
       }
@@ -249,11 +278,9 @@ public record BankDefinition(
     if (!names().contains(request.getYou())) {
       throw new MalformedException(request.getYou() + " is not one of the branches");
     }
-    if (!request.getBank().equals(id())
-        || request.getTotal() != total()
+    if (request.getTotal() != total()
         || !shares(request).equals(List.copyOf(bank.openingBalances().values()))) {
-      throw new MalformedException(
-          "the bank's id or shares don't match the bank's total and branches");
+      throw new MalformedException("the shares don't match the bank's total and branches");
     }
   }
 

@@ -12,7 +12,6 @@ import cutline.bank.domain.Transfer;
 import cutline.bank.wire.BranchSnapshot;
 import cutline.bank.wire.InFlight;
 import cutline.bank.wire.Incoming;
-import cutline.bank.wire.InitBranch;
 import cutline.bank.wire.Inquiry;
 import cutline.bank.wire.LedgerEntry;
 import cutline.bank.wire.Peer;
@@ -200,39 +199,15 @@ final class BankMessages {
     return String.format(Locale.ROOT, "this bank holds $%,d", total);
   }
 
-  static String otherBank(long total, List<cutline.bank.wire.Member> members, InitBranch wanted) {
+  static String otherBank(String difference, BankDefinition wanted) {
     // A bank that starts from a snapshot needs the archive in cutline-data.
     String step =
-        wanted.getOrigin().isEmpty()
+        wanted.origin().isEmpty()
             ? "run `rm -r cutline-data` (this deletes all balances and saved snapshots;"
                 + " if you use ./branch --data, delete those directories instead)"
             : "give each a new directory (./branch --data DIR)";
     return "%s; use the same settings to resume it. To start a new bank, stop all branches, %s, and start them again"
-        .formatted(difference(total, members, wanted), step);
-  }
-
-  private static String difference(
-      long total, List<cutline.bank.wire.Member> members, InitBranch wanted) {
-    if (total != wanted.getTotal()) {
-      return holds(total) + String.format(Locale.ROOT, ", not $%,d", wanted.getTotal());
-    }
-    for (int i = 0; i < Math.max(members.size(), wanted.getMembersCount()); i++) {
-      String actual = line(members, i);
-      String other = line(wanted.getMembersList(), i);
-      if (!actual.equals(other)) {
-        return "branch %d is %s in this bank and %s in yours".formatted(i + 1, actual, other);
-      }
-    }
-    return "this bank has a different number of accounts, or started with different balances";
-  }
-
-  private static String line(List<cutline.bank.wire.Member> members, int index) {
-    if (index >= members.size()) {
-      return "missing";
-    }
-    cutline.bank.wire.Member member = members.get(index);
-    return Untrusted.line(
-        "'%s %s %d'".formatted(member.getName(), member.getHost(), member.getPort()));
+        .formatted(difference, step);
   }
 
   static List<Reply> decided(String request, Decided<BranchState, Transfer> decided) {
@@ -252,7 +227,8 @@ final class BankMessages {
             .setRequest(request)
             .setSnapshot(String.valueOf(snapshot.id()))
             .setStatus(SnapshotDecided.Status.valueOf(snapshot.status().name()))
-            .setTookNanos(decided.took().toNanos());
+            .setTookNanos(decided.took().toNanos())
+            .setTag(decided.tag());
     String reason = snapshot.reason();
     if (reason != null) {
       message.setReason(Untrusted.line(reason)); // It must fit into a frame beside a part.

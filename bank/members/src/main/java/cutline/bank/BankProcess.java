@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -45,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 public final class BankProcess implements AutoCloseable {
 
   private final String name;
-  private final BankDefinition bank;
+  private volatile BankDefinition bank;
+  private Transport transport;
   private final ProcessEnvironment environment;
 
   /** Only the node's thread may use the branch. */
@@ -80,6 +82,7 @@ public final class BankProcess implements AutoCloseable {
     this.name = name;
     this.bank = bank;
     this.environment = environment;
+    this.transport = environment.transport().apply(bank);
     this.requestPrefix = "%016x-".formatted(environment.nonce().getAsLong());
     this.observers = new Observers(this, environment.clock());
     SplittableRandom random = new SplittableRandom(bank.traffic().seed() * 31 + name.hashCode());
@@ -106,7 +109,7 @@ public final class BankProcess implements AutoCloseable {
             branch,
             new BankCodec(bank.total()),
             environment.store(),
-            environment.transport().apply(bank),
+            (peer, dialer) -> transport.dial(peer, dialer),
             new Listener(),
             environment.ticker().nanos());
   }
@@ -197,7 +200,11 @@ public final class BankProcess implements AutoCloseable {
               decided ->
                   taken.complete(
                       new BankSnapshot(
-                          decided.snapshot(), bank.total(), startedAt, decided.took())));
+                          decided.snapshot(),
+                          bank.total(),
+                          startedAt,
+                          decided.took(),
+                          decided.tag())));
       if (initiation instanceof Initiation.Busy busy) {
         access.afterCommit(
             () -> taken.complete(none(SnapshotStatus.ABORTED, busy.reason(), startedAt)));
@@ -219,6 +226,12 @@ public final class BankProcess implements AutoCloseable {
   }
 
   // Only the node's thread may call the package-private methods below.
+
+  /** From now on, dials the members at these addresses. Open connections continue. */
+  void useAddresses(BankDefinition moved) {
+    bank = moved;
+    transport = environment.transport().apply(moved);
+  }
 
   void startTransfers() {
     branch.start(environment.ticker().nanos());
@@ -270,11 +283,12 @@ public final class BankProcess implements AutoCloseable {
       NodeAccess<BranchState, Transfer> access,
       String request,
       SnapshotId snapshot,
+      OptionalInt tag,
       Duration timeout,
       Consumer<Optional<String>> whenEnded) {
     restoring.put(request, whenEnded);
     try {
-      access.restore(request, snapshot, timeout);
+      access.restore(request, snapshot, tag, timeout);
     } catch (RefusedException e) {
       access.afterCommit(() -> ended(request, Optional.of(e.sentence())));
     }

@@ -133,7 +133,7 @@ public final class BranchServer implements AutoCloseable {
   }
 
   private RequestHandler requests(BankProcess branch) {
-    return new RequestHandler(branch, access -> save(access, branch, true));
+    return new RequestHandler(branch, access -> save(access, branch));
   }
 
   private void init(Client client, InitBranch request) throws MalformedException {
@@ -143,8 +143,9 @@ public final class BranchServer implements AutoCloseable {
       return;
     }
     BankProcess branch;
+    BankDefinition bank;
     try {
-      BankDefinition bank = BankDefinition.of(request);
+      bank = BankDefinition.of(request);
       if (bank.order() != environment.order()) {
         String reason =
             "its channels use a different message order from the rest of the bank; start all"
@@ -152,7 +153,7 @@ public final class BranchServer implements AutoCloseable {
         refuse(client, Refused.Code.OTHER_BANK, reason, "");
         return;
       }
-      if (isForbidden(bank)) {
+      if (!isRunning() && isForbidden(bank)) {
         String reason = "%s may only join bank %s, not %s".formatted(name, only, bank.id());
         refuse(client, Refused.Code.OTHER_BANK, reason, "");
         return;
@@ -162,12 +163,28 @@ public final class BranchServer implements AutoCloseable {
       refuse(client, Refused.Code.INVALID, String.valueOf(e.getMessage()), "");
       return;
     }
-    if (branch.bank().id().equals(request.getBank())) {
-      requests(branch).answerStatus(client);
-    } else {
-      InitBranch own = branch.bank().initBranch(name);
-      String reason = BankMessages.otherBank(own.getTotal(), own.getMembersList(), request);
-      refuse(client, Refused.Code.OTHER_BANK, reason, "");
+    Optional<String> difference = branch.bank().difference(bank);
+    if (difference.isPresent()) {
+      refuse(client, Refused.Code.OTHER_BANK, BankMessages.otherBank(difference.get(), bank), "");
+      return;
+    }
+    if (branch.bank().id().equals(bank.id())) {
+      client.ask(
+          branch.node::post,
+          request.getSerializedSize(),
+          access -> updateAddresses(access, branch, bank));
+    }
+    requests(branch).answerStatus(client);
+  }
+
+  private void updateAddresses(
+      NodeAccess<BranchState, Transfer> access, BankProcess branch, BankDefinition listed) {
+    BankDefinition before = branch.bank();
+    BankDefinition after = before.withAddressesOf(listed);
+    if (!after.equals(before)) {
+      branch.useAddresses(after);
+      save(access, branch);
+      access.afterCommit(() -> environment.log().addressesChanged(before, after));
     }
   }
 
@@ -175,7 +192,7 @@ public final class BranchServer implements AutoCloseable {
     BankProcess branch = running;
     if (branch == null) {
       BankProcess begun = new BankProcess(name, bank, environment);
-      begun.node.post(access -> save(access, begun, false));
+      begun.node.post(access -> save(access, begun));
       running = begun;
       begun.start(endpoint);
       environment.log().joined(bank);
@@ -184,12 +201,12 @@ public final class BranchServer implements AutoCloseable {
     return branch;
   }
 
-  private void save(NodeAccess<BranchState, Transfer> access, BankProcess branch, boolean started) {
+  private void save(NodeAccess<BranchState, Transfer> access, BankProcess branch) {
     access.store(
         SAVED,
         SavedBranch.newBuilder()
             .setBank(branch.bank().initBranch(name))
-            .setStarted(started)
+            .setStarted(branch.branch.isStarted())
             .build()
             .toByteArray());
   }

@@ -1,5 +1,7 @@
 package cutline.bank;
 
+import static java.util.Objects.requireNonNull;
+
 import cutline.bank.config.Durations;
 import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
@@ -19,7 +21,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Controller implements AutoCloseable {
 
   private static final Request INQUIRY =
-      Request.newBuilder().setInquiry(Inquiry.newBuilder().setMembers(true)).build();
+      Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build();
   private static final Request START =
       Request.newBuilder().setStart(Start.getDefaultInstance()).build();
 
@@ -67,6 +71,11 @@ public final class Controller implements AutoCloseable {
 
   public void run() throws ControllerException, InterruptedException {
     deal();
+    takeSnapshots();
+  }
+
+  /** Takes snapshots of the running bank, as many and as often as the options say. */
+  public void takeSnapshots() throws InterruptedException {
     Integer count = options.count();
     Duration pause = untilMoneyMoves();
     for (int number = 1; count == null || number <= count; number++) {
@@ -98,10 +107,14 @@ public final class Controller implements AutoCloseable {
 
   /**
    * Gives each branch its share of the total, and starts the transfers. If a controller is
-   * interrupted while doing this, another controller can finish the work.
+   * interrupted while doing this, another controller can finish the work. If the bank already
+   * exists, only tells its branches their current addresses.
+   *
+   * @return the bank, with the id that its branches hold
    */
-  public void deal() throws ControllerException, InterruptedException {
+  public BankDefinition deal() throws ControllerException, InterruptedException {
     Map<String, Status> found = inquire(bank.names());
+    BankDefinition agreed = agreeOnId(found);
     List<String> fresh = in(found, Status.Phase.FRESH);
     List<String> started = in(found, Status.Phase.STARTED);
     // Transfers start only once all branches have their shares. If some branches have started, a
@@ -116,14 +129,48 @@ public final class Controller implements AutoCloseable {
           "%s has lost its state, but the bank is running: start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches with new directories, and then a new bank from a snapshot (./controller --from ID)"
               .formatted(String.join(", ", fresh)));
     }
-    Function<String, Request> init =
-        branch -> Request.newBuilder().setInitBranch(bank.initBranch(branch)).build();
-    // Every controller contacts the same branch first. If two controllers try to create different
-    // banks at the same time, only the first to reach that branch succeeds.
-    ask(List.of(Collections.min(bank.names())), init);
-    ask(bank.names(), init);
+    requireOneBank(initBranches(bank.names(), agreed));
     ask(bank.names(), _ -> START);
-    log.running(bank, started.size() == bank.members().size());
+    log.running(agreed, started.size() == bank.members().size());
+    return agreed;
+  }
+
+  /**
+   * Proposes this controller's random id to one branch, and adopts the id that this branch then
+   * holds. If all branches are fresh, every controller chooses the same one, so that two
+   * controllers can't create two banks at the same time.
+   */
+  private BankDefinition agreeOnId(Map<String, Status> found)
+      throws ControllerException, InterruptedException {
+    String first = requireOneBank(found).orElse(Collections.min(bank.names()));
+    try {
+      return bank.withId(requireNonNull(initBranches(List.of(first), bank).get(first)).getBank());
+    } catch (IllegalArgumentException e) {
+      throw new ControllerException(
+          ControllerException.Kind.OTHER_BANK, first + ": " + e.getMessage());
+    }
+  }
+
+  /** Returns a branch that belongs to a bank; empty if all are fresh. */
+  private Optional<String> requireOneBank(Map<String, Status> found) throws ControllerException {
+    Map<String, String> branchByBank = new LinkedHashMap<>();
+    new TreeMap<>(found)
+        .forEach((branch, status) -> branchByBank.putIfAbsent(status.getBank(), branch));
+    branchByBank.remove("");
+    if (branchByBank.size() > 1) {
+      throw new ControllerException(
+          ControllerException.Kind.OTHER_BANK,
+          "these branches belong to different banks: %s. Check their addresses and their data directories"
+              .formatted(describe(List.copyOf(branchByBank.values()))));
+    }
+    return branchByBank.values().stream().findFirst();
+  }
+
+  private Map<String, Status> initBranches(List<String> branches, BankDefinition definition)
+      throws ControllerException, InterruptedException {
+    return ask(
+        branches,
+        branch -> Request.newBuilder().setInitBranch(definition.initBranch(branch)).build());
   }
 
   private Map<String, Status> inquire(List<String> branches)
@@ -196,13 +243,6 @@ public final class Controller implements AutoCloseable {
     if (reply.hasStatus() && !status.getName().equals(branch)) {
       return "%s: this is branch %s"
           .formatted(describe(List.of(branch)), Untrusted.line(status.getName()));
-    }
-    if (reply.hasStatus() && !status.getBank().isEmpty() && !status.getBank().equals(bank.id())) {
-      return "%s: %s"
-          .formatted(
-              branch,
-              BankMessages.otherBank(
-                  status.getTotal(), status.getMembersList(), bank.initBranch(branch)));
     }
     return null;
   }

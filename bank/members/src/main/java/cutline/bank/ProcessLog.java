@@ -21,6 +21,8 @@ public interface ProcessLog extends TransferLog, NodeListener<BranchState, Trans
 
   default void joined(BankDefinition bank) {}
 
+  default void addressesChanged(BankDefinition before, BankDefinition after) {}
+
   /** {@code line} contains the time, the authenticated client and the client's command. */
   default void commandGiven(String line) {}
 

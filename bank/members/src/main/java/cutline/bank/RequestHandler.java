@@ -18,6 +18,7 @@ import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** Answers the requests of controllers and other clients, between two of the branch's messages. */
@@ -150,6 +151,7 @@ final class RequestHandler implements Permissions.Requests {
         access,
         requestId,
         snapshot,
+        request.hasTag() ? OptionalInt.of(request.getTag()) : OptionalInt.empty(),
         timeout,
         failure ->
             BankMessages.send(client, BankMessages.restoreEnded(requestId, snapshot, failure)));

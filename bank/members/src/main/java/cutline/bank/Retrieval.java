@@ -60,6 +60,7 @@ final class Retrieval {
         decided.expected(),
         decided.startedAt(),
         decided.took(),
+        decided.tag(),
         List.copyOf(disputed));
   }
 

@@ -1,6 +1,7 @@
 package cutline.bank;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,10 +37,18 @@ public record SnapshotJson(
     @Nullable BigInteger total,
     long expected,
     @Nullable Boolean consistent,
-    int markers,
+    @JsonProperty(required = true) int markers,
     String startedAt,
-    long durationMicros,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String bank) {
+    @JsonProperty(required = true) long durationMicros,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String bank,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String tag) {
+
+  /** An archived snapshot without a tag is named after its bank's first 8 digits instead. */
+  public SnapshotJson {
+    if (bank != null && tag == null) {
+      tag = bank.substring(0, 8);
+    }
+  }
 
   public static final String SCHEMA = "cutline.snapshot/1";
   private static final DateTimeFormatter INSTANT =
@@ -91,7 +101,8 @@ public record SnapshotJson(
         snapshot.markers(),
         INSTANT.format(of.startedAt()),
         of.took().toNanos() / 1_000,
-        bank);
+        bank,
+        bank == null ? null : HexFormat.of().toHexDigits(of.tag()));
   }
 
   public BankSnapshot snapshot() {
@@ -110,6 +121,7 @@ public record SnapshotJson(
         new SnapshotResult<>(parsed, parsed.initiator(), status, reason, states, money, markers),
         expected,
         Instant.parse(startedAt),
-        Duration.of(durationMicros, ChronoUnit.MICROS));
+        Duration.of(durationMicros, ChronoUnit.MICROS),
+        tag == null ? 0 : HexFormat.fromHexDigits(tag));
   }
 }

@@ -77,6 +77,7 @@ final class SnapshotTaker {
 
     @Nullable SnapshotResult<BranchState, Transfer> snapshot;
     Duration took = Duration.ZERO;
+    int tag;
 
     SnapshotStatus status = SnapshotStatus.INCOMPLETE;
     @Nullable String reason;
@@ -96,7 +97,7 @@ final class SnapshotTaker {
     } else if (snapshot.status() == SnapshotStatus.INCOMPLETE) {
       snapshot = blameSilent(snapshot);
     }
-    return new BankSnapshot(snapshot, bank.total(), startedAt, answers.took);
+    return new BankSnapshot(snapshot, bank.total(), startedAt, answers.took, answers.tag);
   }
 
   private Initiator initiate(String initiator, @Nullable SnapshotProgress progress)
@@ -176,6 +177,7 @@ final class SnapshotTaker {
         return false;
       }
       answers.snapshot = BankMessages.snapshot(decided, whole, Set.copyOf(members));
+      answers.tag = decided.getTag();
       answers.took = Duration.ofNanos(decided.getTookNanos());
       return true;
     }

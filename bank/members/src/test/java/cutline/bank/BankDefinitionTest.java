@@ -57,33 +57,31 @@ class BankDefinitionTest {
             new TreeMap<>(Map.of("A", new BranchState(3_000), "X", new BranchState(1_000))),
             new TreeMap<>(Map.of(new Channel("A", "X"), List.of(new Transfer(1)))),
             2);
-    return new BankSnapshot(result, 4_001, Instant.EPOCH, Duration.ZERO);
+    return new BankSnapshot(result, 4_001, Instant.EPOCH, Duration.ZERO, 0);
   }
 
   @Test
-  void aBankFromASnapshotHasTheSameTotalAndANewId() throws Exception {
-    BankDefinition next = BANK.from("old", snapshot(1), Map.of("X", "C"));
+  void aBankFromASnapshotHasTheSameTotalButIsAnotherBank() throws Exception {
+    BankDefinition next = BANK.from(snapshot(1), Map.of("X", "C"));
     assertThat(next.bank().openingBalances()).isEqualTo(Map.of("A", 3_000L, "Ü", 0L, "C", 1_001L));
     assertThat(BankDefinition.of(next.initBranch("C"))).isEqualTo(next);
     assertThat(
             List.of(
-                BANK.id(),
-                next.id(),
-                BANK.from("old", snapshot(2), Map.of("X", "C")).id(),
-                BANK.from("old", snapshot(1), Map.of("X", "A")).id()))
-        .doesNotHaveDuplicates();
+                BANK,
+                BANK.from(snapshot(2), Map.of("X", "C")),
+                BANK.from(snapshot(1), Map.of("X", "A"))))
+        .allMatch(other -> next.difference(other).isPresent());
   }
 
   @Test
   void aBankFromASnapshotLosesNoMoney() {
-    assertThatThrownBy(() -> BANK.from("old", snapshot(1), Map.of()))
+    assertThatThrownBy(() -> BANK.from(snapshot(1), Map.of()))
         .hasMessageStartingWith("X has $1,001 in snapshot A.1.1, but is not in the new bank");
-    assertThatThrownBy(() -> BANK.from("old", snapshot(1), Map.of("X", "Y")))
+    assertThatThrownBy(() -> BANK.from(snapshot(1), Map.of("X", "Y")))
         .hasMessageStartingWith("the heir Y is not one of");
-    assertThatThrownBy(() -> BANK.from("old", snapshot(1), Map.of("A", "C")))
+    assertThatThrownBy(() -> BANK.from(snapshot(1), Map.of("A", "C")))
         .hasMessageStartingWith("A can't have an heir");
-    assertThatThrownBy(
-            () -> BankDefinition.dealt(5, MEMBERS, TRAFFIC).from("old", snapshot(1), Map.of()))
+    assertThatThrownBy(() -> BankDefinition.dealt(5, MEMBERS, TRAFFIC).from(snapshot(1), Map.of()))
         .hasMessage("snapshot A.1.1 holds $4,001, not $5");
   }
 
@@ -99,31 +97,9 @@ class BankDefinitionTest {
         .isEqualTo(BANK);
   }
 
-  /**
-   * The id is the first half of SHA-256("4001\nA 127.0.0.1 9091\nÜ café.example 65535\nC ::1 1\n").
-   */
   @Test
-  void theIdIsADigestOfTotalAndMembers() {
-    assertThat(BANK.id()).isEqualTo("ee329acfac6f399688be290f0593f925");
-  }
-
-  @Test
-  void trafficIsNotPartOfTheId() {
-    Traffic other = Traffic.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
-    assertThat(BankDefinition.dealt(4_001, MEMBERS, other).id()).isEqualTo(BANK.id());
-  }
-
-  @Test
-  void totalOrderAndAddressesArePartOfTheId() {
-    List<Member> moved = List.of(MEMBERS.get(0), MEMBERS.get(1), new Member("C", "::1", 2));
-    assertThat(
-            List.of(
-                BankDefinition.dealt(4_000, MEMBERS, TRAFFIC).id(),
-                BankDefinition.dealt(4_001, MEMBERS.reversed(), TRAFFIC).id(),
-                BankDefinition.dealt(4_001, MEMBERS.subList(0, 2), TRAFFIC).id(),
-                BankDefinition.dealt(4_001, moved, TRAFFIC).id(),
-                BANK.id()))
-        .doesNotHaveDuplicates();
+  void eachNewBankHasItsOwnId() {
+    assertThat(BankDefinition.dealt(4_001, MEMBERS, TRAFFIC).id()).isNotEqualTo(BANK.id());
   }
 
   @Test
@@ -149,10 +125,10 @@ class BankDefinitionTest {
   }
 
   @Test
-  void accountsAreInTheRequestAndPartOfTheId() throws Exception {
+  void accountsAreInTheRequestAndTellBanksApart() throws Exception {
     BankDefinition bank = BankDefinition.dealt(4_001, MEMBERS, 1_000, TRAFFIC);
     assertThat(BankDefinition.of(bank.initBranch("C"))).isEqualTo(bank);
-    assertThat(bank.id()).isNotEqualTo(BANK.id());
+    assertThat(bank.difference(BANK)).isPresent();
     InitBranch silent = BANK.initBranch("C").toBuilder().clearAccounts().build();
     assertThat(BankDefinition.of(silent)).isEqualTo(BANK);
   }
@@ -186,10 +162,9 @@ class BankDefinitionTest {
   }
 
   static Stream<Arguments> contradictoryRequestsAreRejected() {
-    String unfit = "the bank's id or shares don't match the bank's total and branches";
+    String unfit = "the shares don't match the bank's total and branches";
     return Stream.of(
-        change("another id", unfit, r -> r.setBank("0".repeat(32))),
-        change("no id", unfit, r -> r.clearBank()),
+        change("no id", "not 32 hexadecimal digits", r -> r.clearBank()),
         change("another total", unfit, r -> r.setTotal(4_000)),
         change("a negative total", "can't split $-1 among 3 branches", r -> r.setTotal(-1)),
         change("no accounts", "-1 accounts, but a branch can have 1 to", r -> r.setAccounts(-1)),
@@ -197,7 +172,6 @@ class BankDefinitionTest {
             "too many accounts",
             "10000001 accounts, but a branch can have 1 to",
             r -> r.setAccounts(10_000_001)),
-        change("other accounts", unfit, r -> r.setAccounts(2)),
         change("a share too high", unfit, r -> r.getMembersBuilder(0).setShare(1_335)),
         change("a negative share", unfit, r -> r.getMembersBuilder(2).setShare(-1)),
         change("the highest share", unfit, r -> r.getMembersBuilder(2).setShare(Long.MAX_VALUE)),
@@ -226,7 +200,6 @@ class BankDefinitionTest {
         change("a wrong host", "is not a host", r -> r.getMembersBuilder(0).setHost("a\nb")),
         change(
             "a long host", "is not a host", r -> r.getMembersBuilder(0).setHost("a".repeat(254))),
-        change("another host", unfit, r -> r.getMembersBuilder(0).setHost("127.0.0.2")),
         change(
             "no traffic",
             "the largest transfer must be at least $1, not $0",

@@ -74,7 +74,7 @@ class BankMessagesTest {
             new TreeMap<>(),
             new TreeMap<>(),
             0);
-    Reply reply = BankMessages.decided("late", new Decided<>(late, Duration.ZERO)).getFirst();
+    Reply reply = BankMessages.decided("late", new Decided<>(late, Duration.ZERO, 0)).getFirst();
     assertThat(reply.getSnapshotDecided().getReason()).hasSize(1_000);
   }
 
@@ -169,7 +169,8 @@ class BankMessagesTest {
       SnapshotStatus status, @Nullable String reason) {
     return new Decided<>(
         new SnapshotResult<>(ID, "A", status, reason, new TreeMap<>(), new TreeMap<>(), 0),
-        Duration.ofMillis(5));
+        Duration.ofMillis(5),
+        0);
   }
 
   private static SnapshotResult<BranchState, Transfer> whole(
@@ -187,7 +188,7 @@ class BankMessagesTest {
   void aLargeSnapshotIsSentInParts(int transfers, int frames) throws MalformedException {
     SnapshotResult<BranchState, Transfer> snapshot =
         whole(SnapshotStatus.INCOMPLETE, "no report from C", transfers);
-    List<Reply> replies = BankMessages.decided("r", new Decided<>(snapshot, Duration.ZERO));
+    List<Reply> replies = BankMessages.decided("r", new Decided<>(snapshot, Duration.ZERO, 0));
     assertThat(replies.size()).isEqualTo(frames);
     Parts parts = new Parts();
     for (Reply reply : replies.reversed()) {
@@ -208,7 +209,7 @@ class BankMessagesTest {
   void aSnapshotOfAnotherBankIsRejected() {
     SnapshotDecided decided =
         BankMessages.decided(
-                "r", new Decided<>(whole(SnapshotStatus.COMPLETE, null, 1), Duration.ZERO))
+                "r", new Decided<>(whole(SnapshotStatus.COMPLETE, null, 1), Duration.ZERO, 0))
             .getFirst()
             .getSnapshotDecided();
     byte[] whole = decided.getData().toByteArray();

@@ -139,11 +139,10 @@ class BranchServerTest {
           branches.of(8_000), branches.of(4_001, List.of("B", "A")), branches.of(0)
         }) {
       InitBranch wanted = other.initBranch("A");
-      InitBranch own = bank.initBranch("A");
       assertRefused(
           asker.ask(init(wanted)),
           Refused.Code.OTHER_BANK,
-          BankMessages.otherBank(own.getTotal(), own.getMembersList(), wanted));
+          BankMessages.otherBank(bank.difference(other).orElseThrow(), other));
     }
     assertThat(branches.status("A").getBalance()).isEqualTo(2_001);
     assertThat(branches.status("A").getPhase()).isEqualTo(Status.Phase.READY);
@@ -161,7 +160,7 @@ class BranchServerTest {
     assertRefused(
         asker.ask(init(bank.initBranch("A").toBuilder().setTotal(4_002).build())),
         Refused.Code.INVALID,
-        "the bank's id or shares don't match the bank's total and branches");
+        "the shares don't match the bank's total and branches");
     assertThat(branches.status("A").getPhase()).isEqualTo(Status.Phase.FRESH);
     asker.ask(init());
     assertRefused(

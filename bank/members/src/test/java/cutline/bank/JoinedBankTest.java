@@ -11,10 +11,12 @@ import cutline.bank.domain.TransferRefusal;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.PeerStatus;
+import cutline.runtime.memory.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -219,6 +221,31 @@ class JoinedBankTest {
     for (int each : millis) {
       Duration delay = Duration.ofMillis(each);
       get(client.changeTraffic(traffic -> traffic.with(new DurationRange(delay, delay))));
+    }
+  }
+
+  @Test
+  void aSnapshotOfAnEarlierBankWithTheSameFileIsNotRestored() throws Exception {
+    BankSnapshot earlier = snapshot(joinAll(NONE).getFirst());
+    for (String name : NAMES) {
+      memory.kill(name);
+      memory.useStore(name, new MemoryStore());
+    }
+    BankSnapshot own = snapshot(joinAll(NONE).getFirst());
+    SnapshotId id = Objects.requireNonNull(own.snapshot().id());
+    assertThat(earlier.snapshot().id()).isEqualTo(id);
+
+    try (BankConnection connection = memory.connection(bank(NONE), MemoryBank.TIMEOUT)) {
+      assertThat(
+              connection
+                  .restore("r1", "1", id, OptionalInt.of(earlier.tag()), MemoryBank.TIMEOUT)
+                  .failure())
+          .contains("a different snapshot " + id);
+      assertThat(
+              connection
+                  .restore("r2", "1", id, OptionalInt.of(own.tag()), MemoryBank.TIMEOUT)
+                  .failure())
+          .isNull();
     }
   }
 }

@@ -92,7 +92,9 @@ class LyingBranchTest {
   }
 
   private static Reply status(String name) {
-    return Reply.newBuilder().setStatus(Status.newBuilder().setName(name)).build();
+    return Reply.newBuilder()
+        .setStatus(Status.newBuilder().setName(name).setBank("0".repeat(32)))
+        .build();
   }
 
   private void assertNoAnswer(byte[] frame) {

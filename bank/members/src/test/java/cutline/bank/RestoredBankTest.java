@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -200,7 +201,8 @@ class RestoredBankTest {
     SnapshotId snapshot = id(snapshot());
     String request = connection.newRestoreRequest();
     for (int again = 0; again < 2; again++) {
-      assertThat(connection.restore(request, "A", snapshot, MemoryBank.TIMEOUT))
+      assertThat(
+              connection.restore(request, "A", snapshot, OptionalInt.empty(), MemoryBank.TIMEOUT))
           .isEqualTo(new RestoreResult(true, null));
       awaitEpoch(1);
     }

@@ -3,7 +3,6 @@ package cutline.bank;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.bank.config.Member;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,18 +62,10 @@ class SecondControllerTest {
   @Test
   void anotherFileIsRefused() throws Exception {
     branches.take(bank, 1);
-    List<Member> renamed = new ArrayList<>(bank.members());
-    renamed.set(1, new Member("B", "localhost", 2));
+    branches.start("E");
     Map<String, BankDefinition> differences = new LinkedHashMap<>();
-    differences.put(
-        "branch 4 is 'D memory 4' in this bank and missing in yours",
-        branches.of(4_000, List.of("A", "B", "C")));
-    differences.put(
-        "branch 1 is 'A memory 1' in this bank and 'D memory 1' in yours",
-        branches.of(4_000, List.of("D", "C", "B", "A")));
-    differences.put(
-        "branch 2 is 'B memory 2' in this bank and 'B localhost 2' in yours",
-        BankDefinition.dealt(4_000, renamed, BankDefinitionTest.TRAFFIC));
+    differences.put("this bank also has a branch D", branches.of(4_000, List.of("A", "B", "C")));
+    differences.put("this bank has no branch E", branches.of(4_000));
     differences.put(
         "this bank has a different number of accounts, or started with different balances",
         BankDefinition.dealt(4_000, bank.members(), 2, BankDefinitionTest.TRAFFIC));
@@ -137,6 +128,33 @@ class SecondControllerTest {
         }
       }
       assertThat(winners).isEqualTo(1);
+    }
+  }
+
+  @RepeatedTest(5)
+  void concurrentControllersWithTheSameFileAgreeOnAnId() throws Exception {
+    Callable<Taken> run = () -> branches.take(branches.of(4_000), 2);
+    try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
+      for (Future<Taken> each : threads.invokeAll(List.of(run, run))) {
+        each.get().assertExact(2);
+      }
+    }
+  }
+
+  @Test
+  void branchesOfTwoBanksWithTheSameFileAreRefused() throws Exception {
+    branches.take(bank, 1);
+    try (MemoryBank others = new MemoryBank("A", "B", "C", "D");
+        Controller mixed =
+            branches.controller(
+                bank,
+                branches.options(1, MemoryBank.TIMEOUT),
+                (name, dialer) ->
+                    (name.equals("C") ? others : branches).transport("mixed").dial(name, dialer),
+                new Taken())) {
+      others.take(others.of(4_000), 1);
+      assertThatThrownBy(mixed::run)
+          .hasMessageContaining("different banks: A (memory:1), C (memory:3)");
     }
   }
 }

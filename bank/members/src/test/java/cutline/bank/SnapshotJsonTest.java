@@ -45,7 +45,8 @@ class SnapshotJsonTest {
             new SnapshotResult<>(id, initiator, status, reason, states, channels, markers),
             expected,
             TEN_EIGHTEEN,
-            Duration.ofNanos(4_873_999)));
+            Duration.ofNanos(4_873_999),
+            0));
   }
 
   @Test
@@ -187,7 +188,8 @@ class SnapshotJsonTest {
                 0),
             0,
             Instant.parse("1969-12-31T23:59:59Z"),
-            Duration.ZERO);
+            Duration.ZERO,
+            0);
     assertThat(SnapshotJson.line(snapshot))
         .contains("\"startedAt\":\"1969-12-31T23:59:59.000Z\",\"durationMicros\":0}");
   }

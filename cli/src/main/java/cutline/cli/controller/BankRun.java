@@ -8,6 +8,7 @@ import cutline.bank.ControllerOptions;
 import cutline.bank.SnapshotProgress;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BankSnapshot;
+import cutline.cli.command.CommandException;
 import cutline.cli.command.Interrupts;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.ProgressBar;
@@ -23,16 +24,25 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 public final class BankRun implements ControllerLog {
+
+  /** What a command does with the bank besides printing its snapshots. */
+  public interface Listener {
+
+    /** Called before the first snapshot. Only now is the bank's id known. */
+    default void started(BankDefinition bank)
+        throws CommandException, ConfigurationException, UnavailableException {}
+
+    void snapshot(BankSnapshot snapshot);
+  }
 
   private final PrintStream out;
   private final PrintStream err;
   private final boolean json;
   private final @Nullable RunningBanks banks;
-  private final Consumer<BankSnapshot> told;
+  private final Listener listener;
   private final Thread command = Thread.currentThread();
 
   private final boolean isTerminal;
@@ -46,12 +56,12 @@ public final class BankRun implements ControllerLog {
       PrintStream err,
       boolean json,
       @Nullable RunningBanks banks,
-      Consumer<BankSnapshot> told) {
+      Listener listener) {
     this.out = out;
     this.err = err;
     this.json = json;
     this.banks = banks;
-    this.told = told;
+    this.listener = listener;
     this.isTerminal = Terminals.isError();
     this.progress = newProgress();
   }
@@ -62,7 +72,7 @@ public final class BankRun implements ControllerLog {
 
   public int run(
       BankDefinition bank, @Nullable Path tls, ControllerOptions options, Interrupts interrupts)
-      throws ControllerException, ConfigurationException, UnavailableException {
+      throws CommandException, ControllerException, ConfigurationException, UnavailableException {
     boolean interrupted = false;
     members = bank.members().size();
     try (Network network = Protocol.of(bank.order()).open(tls);
@@ -75,7 +85,8 @@ public final class BankRun implements ControllerLog {
                 Clock.systemUTC(),
                 new SecureRandom().nextLong(),
                 this)) {
-      controller.run();
+      listener.started(controller.deal());
+      controller.takeSnapshots();
     } catch (InterruptedException e) {
       interrupted = !out.checkError();
     } finally {
@@ -112,7 +123,7 @@ public final class BankRun implements ControllerLog {
         branches,
         branches == 1 ? "" : "es",
         !bank.origin().isEmpty()
-            ? "from snapshot " + bank.origin().replaceFirst("(?<=^.{8})[^-]*", "")
+            ? "from snapshot " + bank.origin()
             : "$%,d each%s"
                 .formatted(
                     share,
@@ -152,7 +163,7 @@ public final class BankRun implements ControllerLog {
   public void snapshot(BankSnapshot snapshot) {
     progress.close();
     tally.add(snapshot);
-    told.accept(snapshot);
+    listener.snapshot(snapshot);
     if (json && snapshot.isInconsistent()) {
       err.printf("Snapshot %s: %s%n", snapshot.snapshot().id(), snapshot.violation().orElseThrow());
     }

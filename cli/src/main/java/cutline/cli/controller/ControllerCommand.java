@@ -1,14 +1,15 @@
 package cutline.cli.controller;
 
-import cutline.bank.BankAddress;
 import cutline.bank.BankDefinition;
 import cutline.bank.ControllerOptions;
 import cutline.bank.archive.Archivist;
 import cutline.bank.config.BranchesFile;
+import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Traffic;
+import cutline.cli.command.CommandException;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.TlsChoice;
 import cutline.cli.command.TransportChoice;
@@ -18,6 +19,7 @@ import cutline.cli.web.BankPage;
 import cutline.cli.web.WebChoice;
 import cutline.operations.Protocol;
 import cutline.operations.RunningBanks;
+import cutline.operations.UnavailableException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -26,7 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -151,21 +152,41 @@ public final class ControllerCommand implements Callable<Integer> {
                 Traffic.irregular(every, delay, maxAmount, chosen))
             .withOrder(protocol.order());
     BankDefinition bank = from == null ? dealt : choice.archive().startFrom(from, dealt, heirs());
-    Consumer<String> lines = System.err::println;
-    Archivist archivist = choice.archivist(lines);
-    BankAddress address = bank.address();
     ControllerOptions options = new ControllerOptions(count, interval, timeout, chosen);
-    try (BankPage page =
-        BankPage.open(webChoice, tls, address, "branches", timeout, archivist, lines)) {
-      Consumer<BankSnapshot> told =
-          snapshot -> {
-            archivist.keep(bank.id(), snapshot);
-            if (page != null) {
-              page.view().log().decided(snapshot);
-            }
-          };
-      return new BankRun(System.out, System.err, json, new RunningBanks(), told)
+    try (Publisher publisher = new Publisher()) {
+      return new BankRun(System.out, System.err, json, new RunningBanks(), publisher)
           .run(bank, tls.directory(), options, interrupts);
+    }
+  }
+
+  /** Passes each snapshot to the archive and to the web page. */
+  private final class Publisher implements BankRun.Listener, AutoCloseable {
+    private final Archivist archivist = choice.archivist(System.err::println);
+    private String bankId = "";
+    private @Nullable BankPage page;
+
+    @Override
+    public void started(BankDefinition bank)
+        throws CommandException, ConfigurationException, UnavailableException {
+      bankId = bank.id();
+      page =
+          BankPage.open(
+              webChoice, tls, bank.address(), "branches", timeout, archivist, System.err::println);
+    }
+
+    @Override
+    public void snapshot(BankSnapshot snapshot) {
+      archivist.keep(bankId, snapshot);
+      if (page != null) {
+        page.view().log().decided(snapshot);
+      }
+    }
+
+    @Override
+    public void close() {
+      if (page != null) {
+        page.close();
+      }
     }
   }
 

@@ -65,16 +65,18 @@ abstract class ArchiveCommand implements Callable<Integer> {
       } else {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("SNAPSHOT", "TAKEN", "BALANCES", "IN FLIGHT", "TOTAL"));
-        snapshots.forEach(each -> rows.add(row(each)));
+        boolean idsRepeat =
+            snapshots.stream().map(ArchivedSnapshot::id).distinct().count() < snapshots.size();
+        snapshots.forEach(each -> rows.add(row(each, idsRepeat)));
         TextTable.lines(rows).forEach(System.out::println);
       }
       return ExitCode.OK;
     }
 
-    private static List<String> row(ArchivedSnapshot archived) {
+    private static List<String> row(ArchivedSnapshot archived, boolean withTag) {
       BankSnapshot snapshot = archived.snapshot();
       return List.of(
-          archived.id().toString(),
+          withTag ? ArchiveName.of(archived).qualified() : archived.id().toString(),
           snapshot.startedAt().truncatedTo(ChronoUnit.SECONDS).toString(),
           "$%,d".formatted(snapshot.balanceTotal()),
           "$%,d".formatted(snapshot.inFlightTotal()),

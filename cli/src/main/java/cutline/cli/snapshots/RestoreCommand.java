@@ -14,6 +14,7 @@ import cutline.cli.terminal.Colors;
 import cutline.cli.text.SnapshotText;
 import cutline.operations.remote.RemoteBank;
 import java.time.Duration;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,7 +75,12 @@ final class RestoreCommand extends RunningBankCommand {
       String member = member("--coordinator", coordinator, connection, remote.timeout());
       String requestId = request == null ? connection.newRestoreRequest() : request;
       RestoreResult result =
-          connection.restore(requestId, member, archived.id(), remote.timeout().plus(GRACE));
+          connection.restore(
+              requestId,
+              member,
+              archived.id(),
+              OptionalInt.of(archived.snapshot().tag()),
+              remote.timeout().plus(GRACE));
       tell(archived, result, "--coordinator %s --request %s".formatted(member, requestId));
       BankSnapshot snapshot = SnapshotCommand.take(connection, member);
       System.out.println(SnapshotText.of(snapshot, json));

@@ -225,4 +225,23 @@ class ProcessesIT {
     stubborn.signal("INT").awaitOut("still running after 130");
     assertThat(stubborn.signal("TERM").exitCode()).isEqualTo(ExitCode.TERMINATED);
   }
+
+  @Tag("long")
+  @Test
+  void aBranchMayMoveToAnotherAddress() throws Exception {
+    String portOfA = "" + FreePorts.one();
+    Program a = start("branch", "A", portOfA);
+    for (int port : FreePorts.some(2)) {
+      Program b = start("branch", "B", "" + port, "--data", "B");
+      String file = file("A 127.0.0.1 " + a.port(), "B 127.0.0.1 " + b.port());
+      Said controller = Said.by("controller", "2000", file, "--count", "1");
+      assertThat(controller.out()).as("%s", controller).endsWith("✓ exact\n");
+
+      a.close();
+      a = start("branch", "A", portOfA).awaitErr("A sent .*");
+      assertThat(Said.by("snapshot", "--bank", "localhost:" + a.port()).out())
+          .endsWith("✓ exact\n");
+      b.close();
+    }
+  }
 }

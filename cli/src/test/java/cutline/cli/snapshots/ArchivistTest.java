@@ -38,7 +38,7 @@ class ArchivistTest {
     archivist.keep(BANK, new Snapshots().without(SnapshotStatus.INCOMPLETE, "no report from B"));
     assertThat(archive()).doesNotExist();
     archivist.keep(BANK, exact());
-    assertThat(archive()).isDirectoryContaining("glob:**/aade64b1-A.1.7.json");
+    assertThat(archive()).isDirectoryContaining("glob:**/00000000-A.1.7.json");
     assertThat(warnings).isEmpty();
     Archivist.NONE.keep(BANK, exact());
   }

@@ -169,4 +169,15 @@ class SnapshotsRecoverTest {
       assertThat(recover(id, "A", "B").err()).contains("is already in use").hasLineCount(1);
     }
   }
+
+  @Test
+  void refusesDirectoriesOfTwoBanksWithTheSameId(@TempDir Path second) throws Exception {
+    Path first = directory;
+    directory = second;
+    leave();
+    Said said =
+        Said.by("snapshot", "recover", id, "" + first.resolve("A"), "" + second.resolve("B"));
+    assertThat(said.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+    assertThat(said.err()).contains("belongs to a different bank");
+  }
 }

@@ -45,7 +45,8 @@ public final class Snapshots {
             markers),
         expected,
         Instant.EPOCH,
-        took);
+        took,
+        0);
   }
 
   public BankSnapshot complete(long expected) {
@@ -57,6 +58,7 @@ public final class Snapshots {
         new SnapshotResult<>(null, "A", status, reason, balances, channels, 0),
         4_000,
         Instant.EPOCH,
-        Duration.ZERO);
+        Duration.ZERO,
+        0);
   }
 }

@@ -13,6 +13,7 @@ import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Store;
+import cutline.runtime.TaggedId;
 import cutline.runtime.Ticker;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -84,8 +86,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
       ConcurrentHashMap.newKeySet();
 
-  private final Map<String, CompletableFuture<SnapshotResult<S, M>>> snapshots =
-      new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Decided<S, M>>> snapshots = new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
 
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();
@@ -222,7 +223,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
     return requests.query(() -> {
       String request = UUID.randomUUID().toString();
-      CompletableFuture<SnapshotResult<S, M>> taken = new CompletableFuture<>();
+      CompletableFuture<Decided<S, M>> taken = new CompletableFuture<>();
       snapshots.put(request, taken);
       start(
           taken,
@@ -238,13 +239,15 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   }
 
   private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
-      SnapshotResult<S, M> result, Duration timeout) {
+      Decided<S, M> decided, Duration timeout) {
+    SnapshotResult<S, M> result = decided.snapshot();
     SnapshotId id = Objects.requireNonNull(result.id());
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
     start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
     return fetched.thenApply(keyed -> {
       lastSnapshot = System.nanoTime();
-      return new GlobalSnapshot<>(id, codec, result.states(), result.channels(), keyed);
+      return new GlobalSnapshot<>(
+          new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), keyed);
     });
   }
 
@@ -256,7 +259,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
    */
   public CompletableFuture<List<String>> restorable() {
     return requests.query(
-        () -> onNode(access -> access.restorable().stream().map(SnapshotId::toString).toList()));
+        () -> onNode(access -> access.restorable().stream().map(TaggedId::toString).toList()));
   }
 
   /**
@@ -283,7 +286,8 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
                     Reason.PEER_OFFLINE, peer + " is offline, but a restore needs all nodes");
               }
             }
-            access.restore(request, SnapshotId.parse(snapshot), RESTORE_TIMEOUT);
+            TaggedId wanted = TaggedId.parse(snapshot);
+            access.restore(request, wanted.id(), OptionalInt.of(wanted.tag()), RESTORE_TIMEOUT);
           });
       return restored.whenComplete((result, failure) -> restores.remove(request));
     });
@@ -399,11 +403,11 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
 
     @Override
     public void decided(String request, Decided<S, M> decided) {
-      CompletableFuture<SnapshotResult<S, M>> future = snapshots.get(request);
+      CompletableFuture<Decided<S, M>> future = snapshots.get(request);
       SnapshotResult<S, M> snapshot = decided.snapshot();
 
       if (future != null && snapshot.isComplete()) {
-        future.complete(snapshot);
+        future.complete(decided);
       } else if (future != null) {
         Reason reason =
             snapshot.status() == SnapshotStatus.INCOMPLETE ? Reason.TIMED_OUT : Reason.FAILED;

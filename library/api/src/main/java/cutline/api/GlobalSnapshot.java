@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
+import cutline.runtime.TaggedId;
 import cutline.runtime.Untrusted;
 import cutline.runtime.node.StoredProcess;
 import cutline.runtime.wire.ChannelState;
@@ -37,7 +38,7 @@ public final class GlobalSnapshot<S, M> {
   /** A message that had been sent, but not delivered yet, when the snapshot was taken. */
   public record InFlight<M>(String from, String to, M message) {}
 
-  private final SnapshotId id;
+  private final TaggedId id;
   private final Codec<S, M> codec;
   private final SortedMap<String, S> states;
   private final SortedMap<Channel, List<M>> channels;
@@ -49,7 +50,7 @@ public final class GlobalSnapshot<S, M> {
   private final SortedMap<String, ByteString> entries;
 
   GlobalSnapshot(
-      SnapshotId id,
+      TaggedId id,
       Codec<S, M> codec,
       SortedMap<String, S> states,
       SortedMap<Channel, List<M>> channels,
@@ -63,7 +64,10 @@ public final class GlobalSnapshot<S, M> {
     this.entries = entries;
   }
 
-  /** Returns the id that {@link Cutline#restore} needs, such as {@code Basel.1.28}. */
+  /**
+   * Returns the id that {@link Cutline#restore} needs, such as {@code 5f3a9c01-Basel.1.28}. Its
+   * first part is random, so that it never names a snapshot of another system.
+   */
   public String id() {
     return id.toString();
   }
@@ -216,7 +220,8 @@ public final class GlobalSnapshot<S, M> {
    * replaced atomically, so a crash leaves either the old or the new snapshot.
    */
   public void save(Path file) throws IOException {
-    SnapshotFile.Builder content = SnapshotFile.newBuilder().setSnapshot(id.toString());
+    SnapshotFile.Builder content =
+        SnapshotFile.newBuilder().setSnapshot(id.id().toString()).setTag(id.tag());
     entries.forEach((process, keyed) -> {
       ProcessPart.Builder part = content.addPartsBuilder().setProcess(process).setEntries(keyed);
       S state = states.get(process);
@@ -269,7 +274,7 @@ public final class GlobalSnapshot<S, M> {
           channels.put(new Channel(channel.getFrom(), part.getProcess()), messages);
         }
       }
-      SnapshotId id = SnapshotId.parse(content.getSnapshot());
+      TaggedId id = new TaggedId(content.getTag(), SnapshotId.parse(content.getSnapshot()));
       return new GlobalSnapshot<>(id, codec, states, channels, entries);
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException(

@@ -27,7 +27,7 @@ record Origin(Path file, String system, ProcessPart part) {
       Path file, Codec<?, ?> codec, String system, String name, SortedSet<String> members)
       throws IOException {
     SnapshotFile content = SnapshotFiles.read(file);
-    GlobalSnapshot<?, ?> snapshot = GlobalSnapshot.decode(file, content, codec);
+    GlobalSnapshot.decode(file, content, codec); // Fails if the codec can't read it.
     List<String> gone =
         content.getPartsList().stream()
             .map(ProcessPart::getProcess)
@@ -43,7 +43,7 @@ record Origin(Path file, String system, ProcessPart part) {
     String digest = HexFormat.of().formatHex(SnapshotFiles.digest(content, names), 0, 8);
     return new Origin(
         file,
-        "%s%s%s (%s)".formatted(system, FROM, snapshot.id(), digest),
+        "%s%s%s (%s)".formatted(system, FROM, content.getSnapshot(), digest),
         content.getPartsList().stream()
             .filter(part -> part.getProcess().equals(name))
             .findFirst()

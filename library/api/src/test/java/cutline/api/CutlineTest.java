@@ -213,7 +213,7 @@ class CutlineTest {
   void aRestoreNeedsAllProcesses() throws Exception {
     try (var node = counter().peers(Map.of("B", "localhost:1")).start()) {
       assertRefused(
-          node.restore("A.1.1"),
+          node.restore("5f3a9c01-A.1.1"),
           Reason.PEER_OFFLINE,
           "B is offline, but a restore needs all nodes");
     }
@@ -303,7 +303,7 @@ class CutlineTest {
   @Test
   void unknownIdsAreRefused() throws Exception {
     try (var node = counter().start()) {
-      assertRefused(node.restore("A.1.1"), Reason.NOT_FOUND, "snapshot A.1.1");
+      assertRefused(node.restore("5f3a9c01-A.1.1"), Reason.NOT_FOUND, "snapshot A.1.1");
       assertRefused(node.drop("1.1"), Reason.NOT_FOUND, "no message with the id 1.1");
     }
   }

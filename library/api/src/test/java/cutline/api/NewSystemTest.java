@@ -271,4 +271,18 @@ class NewSystemTest {
     assertThat(now.inFlight()).isEmpty();
     assertThat(b.restorable().join()).contains(saved.id(), now.id());
   }
+
+  @Test
+  void anotherSystemsSnapshotWithTheSameNumberIsNotRestored() throws IOException {
+    running.forEach(Cutline::close);
+    b = start(fresh("B", "AB"));
+    a = start(fresh("A", "AB"));
+    String own = b.snapshot(TIMEOUT).join().id();
+    assertThat(List.of(own, saved.id())).allMatch(id -> id.endsWith("-B.1.1"));
+    CutlineTest.assertRefused(
+        a.restore(saved.id()), RefusedException.Reason.NOT_FOUND, "a different snapshot");
+
+    b.restore(own).join();
+    assertThat(b.restorable().join()).containsExactly(own);
+  }
 }

@@ -109,7 +109,7 @@ class MessagesFuzzTest {
           BankMessages.snapshot(DECIDED, bytes, Set.copyOf(BANK.names()));
       if (snapshot.channels().values().stream().mapToInt(List::size).sum() < 1_000) {
         SnapshotDecided again =
-            BankMessages.decided("r", new Decided<>(snapshot, Duration.ZERO))
+            BankMessages.decided("r", new Decided<>(snapshot, Duration.ZERO, 0))
                 .getFirst()
                 .getSnapshotDecided();
         byte[] data = again.getData().toByteArray();

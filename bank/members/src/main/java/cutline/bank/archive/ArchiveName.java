@@ -3,25 +3,26 @@ package cutline.bank.archive;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code bank} is the first 8 digits of the bank's id. {@code id} is the snapshot's id, or a digest
- * of it if the id is too long for a file name.
+ * The name of an archived snapshot's file. {@code tag} is the snapshot's tag, as 8 hexadecimal
+ * digits. {@code id} is the snapshot's id, or a digest of it if the id is too long for a file name.
  */
-public record ArchiveName(String bank, String id) {
+public record ArchiveName(String tag, String id) {
 
-  private static final int BANK_DIGITS = 8;
   private static final int MAX_LENGTH = 200;
   private static final Pattern FILE =
       Pattern.compile(
           "([0-9a-f]{8})-((?:[A-Za-z0-9._-]|%[0-9A-F]{2})+\\.\\d+\\.\\d+|~[0-9a-f]{64})\\.json");
 
-  static ArchiveName of(ArchivedSnapshot snapshot) {
+  public static ArchiveName of(ArchivedSnapshot snapshot) {
     return new ArchiveName(
-        snapshot.bank().substring(0, BANK_DIGITS), shortened(String.valueOf(snapshot.id())));
+        HexFormat.of().toHexDigits(snapshot.snapshot().tag()),
+        shortened(String.valueOf(snapshot.id())));
   }
 
   static String shortened(String id) {
@@ -42,10 +43,10 @@ public record ArchiveName(String bank, String id) {
   }
 
   public String file() {
-    return "%s-%s.json".formatted(bank, id.matches("~[0-9a-f]{64}") ? id : encoded(id));
+    return "%s-%s.json".formatted(tag, id.matches("~[0-9a-f]{64}") ? id : encoded(id));
   }
 
   public String qualified() {
-    return bank + "-" + id;
+    return tag + "-" + id;
   }
 }

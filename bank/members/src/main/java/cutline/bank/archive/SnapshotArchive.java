@@ -26,7 +26,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,14 +59,14 @@ public final class SnapshotArchive {
   }
 
   /**
-   * Adds a snapshot, or replaces the snapshot with the same bank and id. If there are too many
+   * Adds a snapshot, unless it is already there. No file is ever replaced. If there are too many
    * snapshots, the oldest are deleted.
    */
   public ArchiveName add(ArchivedSnapshot snapshot) throws IOException {
     PrivateFiles.createDirectories(directory);
     ArchiveName name = ArchiveName.of(snapshot);
-    if (Files.exists(keepFile(name))) {
-      throw new IOException(name.file() + " is kept, because a bank was started from it");
+    if (Files.exists(directory.resolve(name.file()))) {
+      return name;
     }
     // Snapshots are sorted by date, so the new file needs the latest date even if the clock was set
     // back.
@@ -150,11 +149,11 @@ public final class SnapshotArchive {
   }
 
   /**
-   * Finds a snapshot by its id or the beginning of its id. The id may start with the bank's prefix,
-   * as in {@code aade64b1-A.1.7}.
+   * Finds a snapshot by its id or the beginning of its id. The id may start with the snapshot's
+   * tag, as in {@code 5f3a9c01-A.1.7}. Of several snapshots with the same id, this method finds the
+   * newest.
    *
-   * @param bank the id of the bank to prefer if several banks have a match, or {@code null} for the
-   *     bank of the newest snapshot
+   * @param bank the id of the bank to prefer if several banks have a match, if any
    */
   public ArchiveName find(String word, @Nullable String bank) throws ConfigurationException {
     List<ArchiveName> all = names();
@@ -162,7 +161,12 @@ public final class SnapshotArchive {
     List<ArchiveName> meant =
         only(all, name -> name.id().equals(id) || name.qualified().equals(word));
     if (meant.isEmpty()) {
-      meant = only(all, name -> name.id().startsWith(word) || name.qualified().startsWith(word));
+      meant =
+          only(
+              all,
+              name ->
+                  name.id().startsWith(word)
+                      || (word.startsWith(name.tag()) && name.qualified().startsWith(word)));
     }
     if (meant.isEmpty()) {
       throw new ConfigurationException(
@@ -172,19 +176,22 @@ public final class SnapshotArchive {
                   directory,
                   all.isEmpty() ? "the archive is empty" : "the newest is " + all.getLast().id()));
     }
-    String preferred = bank == null ? all.getLast().bank() : bank;
-    List<ArchiveName> own = only(meant, name -> preferred.startsWith(name.bank()));
+    List<ArchiveName> own = only(meant, name -> bank != null && mayBelongTo(bank, name));
     List<ArchiveName> left = own.isEmpty() ? meant : own;
-    if (left.size() > 1) {
+    List<String> ids = left.stream().map(ArchiveName::id).distinct().toList();
+    if (ids.size() > 1) {
       throw new ConfigurationException(
-          "%s matches several snapshots: %s"
-              .formatted(
-                  word,
-                  left.stream()
-                      .map(own.isEmpty() ? ArchiveName::qualified : ArchiveName::id)
-                      .collect(Collectors.joining(", "))));
+          "%s matches several snapshots: %s".formatted(word, String.join(", ", ids)));
     }
-    return left.getFirst();
+    return left.getLast();
+  }
+
+  private boolean mayBelongTo(String bank, ArchiveName name) {
+    try {
+      return read(name).bank().equals(bank);
+    } catch (ConfigurationException e) {
+      return true; // Whoever reads the snapshot will report the damage.
+    }
   }
 
   private static List<ArchiveName> only(List<ArchiveName> names, Predicate<ArchiveName> meant) {
@@ -250,7 +257,7 @@ public final class SnapshotArchive {
     ArchiveName name = find(id, null);
     ArchivedSnapshot archived = verify(name);
     try {
-      BankDefinition started = bank.from(archived.bank(), archived.snapshot(), heirs);
+      BankDefinition started = bank.from(archived.snapshot(), heirs);
       keep(name); // The controller needs the snapshot at every start.
       return started;
     } catch (IllegalArgumentException e) {

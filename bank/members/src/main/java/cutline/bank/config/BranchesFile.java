@@ -13,7 +13,15 @@ public final class BranchesFile {
   private BranchesFile() {}
 
   public static List<Member> read(Path file) throws ConfigurationException {
-    return parse(file.toString(), TextFile.read(file, "lines of the form NAME HOST PORT"));
+    List<Member> members =
+        parse(file.toString(), TextFile.read(file, "lines of the form NAME HOST PORT"));
+    List<Member> local = members.stream().filter(Member::isLoopback).toList();
+    if (!local.isEmpty() && local.size() < members.size()) {
+      throw new ConfigurationException(
+          "%s: branches on other machines can't reach %s at %s: list an address that all of them can reach"
+              .formatted(file, local.getFirst().name(), local.getFirst().host()));
+    }
+    return members;
   }
 
   static List<Member> parse(String file, String text) throws ConfigurationException {

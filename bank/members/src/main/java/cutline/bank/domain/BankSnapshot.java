@@ -14,21 +14,23 @@ import java.util.TreeMap;
 /**
  * {@code expected} is the bank's total in dollars. {@code took} is the time from the snapshot's
  * initiation to its decision. {@code disputed} names the branches that returned a part that differs
- * from the initiator's copy.
+ * from the initiator's copy. {@code tag} tells a complete snapshot from all others with its id.
  */
 public record BankSnapshot(
     SnapshotResult<BranchState, Transfer> snapshot,
     long expected,
     Instant startedAt,
     Duration took,
+    int tag,
     List<String> disputed) {
 
   public BankSnapshot(
       SnapshotResult<BranchState, Transfer> snapshot,
       long expected,
       Instant startedAt,
-      Duration took) {
-    this(snapshot, expected, startedAt, took, List.of());
+      Duration took,
+      int tag) {
+    this(snapshot, expected, startedAt, took, tag, List.of());
   }
 
   public static BankSnapshot none(
@@ -37,7 +39,8 @@ public record BankSnapshot(
         new SnapshotResult<>(null, initiator, status, reason, new TreeMap<>(), new TreeMap<>(), 0),
         expected,
         startedAt,
-        Duration.ZERO);
+        Duration.ZERO,
+        0);
   }
 
   public BigInteger balanceTotal() {

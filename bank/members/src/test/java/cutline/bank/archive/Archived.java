@@ -9,6 +9,7 @@ import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,7 +36,8 @@ final class Archived {
             new SnapshotResult<>(id, initiator, SnapshotStatus.COMPLETE, null, states, channels, 6),
             1_000,
             Instant.parse("2026-11-20T10:18:00.123Z"),
-            Duration.ofNanos(4_873_000)));
+            Duration.ofNanos(4_873_000),
+            HexFormat.fromHexDigits(bank, 0, 8)));
   }
 
   static ArchivedSnapshot number(long number) {

@@ -77,7 +77,8 @@ class SnapshotArchiveTest {
     assertThat(files()).containsExactly("aade64b1-A.1.7.json");
     assertThat(Files.readString(directory.resolve(name.file())))
         .startsWith("{\"schema\":\"cutline.snapshot/1\",\"id\":\"A.1.7\",\"initiator\":\"A\",")
-        .contains(",\"durationMicros\":4873,\"bank\":\"aade64b1881ed4f364a2075f52bbedd4\",\"hmac")
+        .contains(
+            ",\"durationMicros\":4873,\"bank\":\"aade64b1881ed4f364a2075f52bbedd4\",\"tag\":\"aade64b1\",\"hmac")
         .endsWith("\"}\n")
         .hasLineCount(1);
   }
@@ -99,7 +100,6 @@ class SnapshotArchiveTest {
     SnapshotArchive archive = archive(2);
     archive.keep(archive.add(Archived.number(1)));
     assertThat(add(archive, 2, 5)).containsExactly("A.1.1", "A.1.4", "A.1.5");
-    assertThatThrownBy(() -> archive.add(Archived.number(1))).hasMessageContaining("is kept");
   }
 
   @Test
@@ -139,11 +139,11 @@ class SnapshotArchiveTest {
     ArchiveName name = archive().add(Archived.number(7));
     archive().verify(name);
     SnapshotArchive ofAnother =
-        new SnapshotArchive(directory, 9, new UserKey(parent.resolve("another")));
+        new SnapshotArchive(parent, 9, new UserKey(parent.resolve("another")));
     for (byte[] forged :
         List.of(
             Seal.seal(Archived.number(7).json()),
-            Files.readAllBytes(directory.resolve(ofAnother.add(Archived.number(7)).file())))) {
+            Files.readAllBytes(parent.resolve(ofAnother.add(Archived.number(7)).file())))) {
       Files.write(directory.resolve(name.file()), forged);
       assertThat(archive().read(name)).isEqualTo(Archived.number(7));
       assertThatThrownBy(() -> archive().verify(name))
@@ -327,7 +327,7 @@ class SnapshotArchiveTest {
       delimiter = '|',
       textBlock =
           """
-          aade64b1 | aade64b1 matches several snapshots: aade64b1-A.1.1, aade64b1-A.1.17
+          aade64b1 | aade64b1 matches several snapshots: A.1.1, A.1.17
           A.1.27   | there is no snapshot A.1.27 in $DIR; the newest is B.1.5
           """)
   void ambiguousOrUnknownIdsAreErrors(String word, String message) throws Exception {
@@ -389,5 +389,15 @@ class SnapshotArchiveTest {
     line[2] = (byte) 0xf0; // An incomplete character, which also decodes to U+FFFD.
     assertThatThrownBy(() -> Seal.open("x.json", line))
         .hasMessageContaining("does not match its checksum");
+  }
+
+  @Test
+  void aSnapshotWithTheSameBankAndIdReplacesNothing() throws Exception {
+    ArchiveName first = archive().add(Archived.number(7));
+    ArchivedSnapshot second =
+        new ArchivedSnapshot(Archived.BANK, Archived.of(Archived.OTHER_BANK, "A", 7).snapshot());
+    archive().add(second);
+    assertThat(archive().verify(first)).isEqualTo(Archived.number(7));
+    assertThat(archive().verify(archive().find("A.1.7", Archived.BANK))).isEqualTo(second);
   }
 }

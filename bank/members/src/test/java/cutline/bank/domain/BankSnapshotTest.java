@@ -36,7 +36,8 @@ class BankSnapshotTest {
         new SnapshotResult<>(new SnapshotId("A", 1, 1), "A", status, reason, balances, channels, 2),
         expected,
         Instant.EPOCH,
-        Duration.ofMillis(1));
+        Duration.ofMillis(1),
+        0);
   }
 
   private String verdict(long expected) {

@@ -1,6 +1,7 @@
 package cutline.operations.member;
 
 import cutline.bank.BankDefinition;
+import cutline.bank.config.Member;
 import cutline.core.SnapshotId;
 import cutline.operations.RunningBanks;
 import cutline.operations.log.LocalLogWriter;
@@ -32,6 +33,18 @@ final class BranchLog extends MemberLog {
         "%s joined a bank with %d branches and a total of $%,d. Balance: $%,d"
             .formatted(name, bank.members().size(), bank.total(), bank.share(name)));
     banks.add(bank.address(), lines);
+  }
+
+  @Override
+  public void addressesChanged(BankDefinition before, BankDefinition after) {
+    for (Member member : after.members()) {
+      if (!before.members().contains(member)) {
+        lines.accept(
+            "%s: the address of %s is now %s, port %d"
+                .formatted(name, member.name(), member.host(), member.port()));
+      }
+    }
+    banks.add(after.address(), lines);
   }
 
   @Override

@@ -79,6 +79,13 @@ public record Recovery(SnapshotId snapshot, List<Path> directories) {
                     + " the snapshot is COMPLETE")
                 .formatted(process.name(), snapshot));
       }
+      if (StoredProcess.tag(stores.get(i), snapshot)
+          != StoredProcess.tag(stores.getFirst(), snapshot)) {
+        throw refuse(
+            directory,
+            "its snapshot %s belongs to a different bank than that in %s"
+                .formatted(snapshot, directories.getFirst()));
+      }
       all.add(process);
     }
     if (!missing.isEmpty()) {

@@ -141,6 +141,7 @@ public record ScenarioRun(
         snapshots().get(number),
         Objects.requireNonNull(log().header().total()),
         Instant.EPOCH.plus(times.getFirst(), ChronoUnit.MICROS),
-        Duration.of(times.getLast() - times.getFirst(), ChronoUnit.MICROS));
+        Duration.of(times.getLast() - times.getFirst(), ChronoUnit.MICROS),
+        0);
   }
 }

@@ -66,7 +66,7 @@ final class Epoch<S, M> {
     calls = new Calls<>(context, peers, this::machine, events, keyed);
     undelivered = new Undelivered<>(context, calls, events);
     snapshots = new Snapshots<>(context, local, peers, events, keyed, calls, undelivered);
-    initiator = new Initiator<>(context, local, peers, snapshots);
+    initiator = new Initiator<>(context, local, peers, snapshots, nonce);
     restores = new Restores(context, local, peers, snapshots, initiator);
     transfers = new KeyedTransfers(context, peers, snapshots);
     handshakes = new Handshakes(context, local, nonce, peers, restores, halt, !isFirst);

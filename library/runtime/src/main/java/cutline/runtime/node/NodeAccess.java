@@ -14,6 +14,7 @@ import cutline.runtime.ProcessEvent;
 import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import cutline.runtime.SetAsideMessage;
+import cutline.runtime.TaggedId;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Wire;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -86,11 +88,19 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @throws RefusedException if the restore can't start
    */
   public void restore(String request, SnapshotId snapshot, Duration timeout) {
+    restore(request, snapshot, OptionalInt.empty(), timeout);
+  }
+
+  /**
+   * Like {@link #restore(String, SnapshotId, Duration)}, but refuses a snapshot with another {@link
+   * TaggedId#tag}. Pass the tag whenever the id may come from another system, such as from a file.
+   */
+  public void restore(String request, SnapshotId snapshot, OptionalInt tag, Duration timeout) {
     if (request.isEmpty()) {
       throw new IllegalArgumentException("a restore needs a request id");
     }
     try {
-      epoch.get().restores.begin(request, snapshot, timeout, settle(timeout));
+      epoch.get().restores.begin(request, snapshot, tag, timeout, settle(timeout));
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -144,7 +154,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   /** Returns the complete snapshots that this process can restore, sorted by id. */
-  public List<SnapshotId> restorable() {
+  public List<TaggedId> restorable() {
     return epoch.get().snapshots.restorable();
   }
 

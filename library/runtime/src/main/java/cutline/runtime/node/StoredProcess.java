@@ -14,6 +14,7 @@ import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.saved.SavedProcess;
+import cutline.runtime.saved.SavedResult;
 import cutline.runtime.saved.SavedTopology;
 import cutline.runtime.snapshot.Calls;
 import cutline.runtime.snapshot.Initiator;
@@ -114,6 +115,17 @@ public record StoredProcess(
     return journal.contains(Recorder.key(snapshot, Recorder.RESULT))
         && (!journal.contains(Recorder.key(snapshot, Recorder.KEYED))
             || new KeyedState(journal).load().hasCut(snapshot));
+  }
+
+  /** Returns the tag of a snapshot that this store {@link #canRestore}. */
+  public static int tag(Store store, SnapshotId snapshot) throws Store.StoreException {
+    List<SavedResult> found = new ArrayList<>();
+    new Journal(store)
+        .read(
+            Recorder.key(snapshot, Recorder.RESULT),
+            SavedResult.parser(),
+            (key, saved) -> found.add(saved));
+    return found.getFirst().getTag();
   }
 
   /**
@@ -232,7 +244,6 @@ public record StoredProcess(
             case String chunk -> journal.put(Undelivered.REPLAY + " " + chunk, value);
           }
         });
-    journal.put(part + Recorder.RESULT, new byte[0]);
     new KeyedState(journal).load().restore(snapshot, journal.contains(part + Recorder.KEYED));
     SavedProcess process = process(journal);
     List<String> requests = new ArrayList<>(process.getRestoreRequestsList());

@@ -58,6 +58,10 @@ public final class Initiator<S, M> {
   private final LocalProcess local;
   private final PeerSet peers;
   private final Snapshots<S, M> snapshots;
+
+  /** Drawn at each start. No id repeats before the next start, so one number can tag them all. */
+  private final long nonce;
+
   private final Map<SnapshotId, Undecided<S, M>> undecided = new LinkedHashMap<>();
   private long saveAt;
   private final LinkedHashMap<String, Past<S, M>> past = new LinkedHashMap<>();
@@ -82,7 +86,12 @@ public final class Initiator<S, M> {
   }
 
   public Initiator(
-      Context<S, M> context, LocalProcess local, PeerSet peers, Snapshots<S, M> snapshots) {
+      Context<S, M> context,
+      LocalProcess local,
+      PeerSet peers,
+      Snapshots<S, M> snapshots,
+      long nonce) {
+    this.nonce = nonce;
     this.context = context;
     this.journal = context.journal();
     this.local = local;
@@ -265,8 +274,10 @@ public final class Initiator<S, M> {
         "a complete snapshot has the state of every process");
     Undecided<S, M> snapshot = Objects.requireNonNull(undecided.remove(id));
     String request = snapshot.request();
-    Decided<S, M> decision = new Decided<>(result, Duration.ofNanos(now - snapshot.startedAt()));
-    Decision wired = Wire.decision(id, result);
+    int tag = result.isComplete() ? Long.hashCode(nonce) : 0;
+    Decided<S, M> decision =
+        new Decided<>(result, Duration.ofNanos(now - snapshot.startedAt()), tag);
+    Decision wired = Wire.decision(id, result).toBuilder().setTag(tag).build();
     for (Peer peer : peers) {
       if (peer.isLagging()) {
         peer.missesDecision(Math.max(peer.missedDecision(), id.number()));
@@ -355,7 +366,10 @@ public final class Initiator<S, M> {
   private static <S, M> Decided<S, M> decided(SavedInitiation saved, Assembly<S, M> assembly) {
     SnapshotStatus status = SnapshotStatus.valueOf(saved.getDecision().getStatus().name());
     String reason = status == SnapshotStatus.COMPLETE ? null : saved.getDecision().getReason();
-    return new Decided<>(assembly.decide(status, reason), Duration.ofNanos(saved.getTookNanos()));
+    return new Decided<>(
+        assembly.decide(status, reason),
+        Duration.ofNanos(saved.getTookNanos()),
+        saved.getDecision().getTag());
   }
 
   public void checkInvariants() {

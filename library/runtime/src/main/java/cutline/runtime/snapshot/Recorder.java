@@ -16,6 +16,7 @@ import cutline.runtime.channel.Context;
 import cutline.runtime.channel.Journal;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
+import cutline.runtime.saved.SavedResult;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.Report;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores this process's parts of undecided and recently decided snapshots. Each part consists of
- * the state, the messages in flight, and a mark if the snapshot is COMPLETE.
+ * the state, the messages in flight, and the tag if the snapshot is COMPLETE.
  */
 public final class Recorder<S, M> {
 
@@ -77,6 +78,7 @@ public final class Recorder<S, M> {
     boolean isComplete;
     boolean isDecided;
     boolean isResult;
+    int tag;
     boolean hasEntries;
 
     /**
@@ -245,11 +247,12 @@ public final class Recorder<S, M> {
     journal.deletePrefix(key(id, ""));
   }
 
-  void markResult(SnapshotId id) {
+  void markResult(SnapshotId id, int tag) {
     Part<S, M> part = parts.get(id);
     if (part != null && part.isComplete && !part.isResult) {
       part.isResult = true;
-      journal.put(key(id, RESULT), new byte[0]);
+      part.tag = tag;
+      journal.put(key(id, RESULT), SavedResult.newBuilder().setTag(tag).build());
     }
   }
 
@@ -267,6 +270,11 @@ public final class Recorder<S, M> {
   boolean isResult(SnapshotId id) {
     Part<S, M> part = parts.get(id);
     return part != null && part.isResult;
+  }
+
+  /** Returns the tag of a snapshot that {@link #isResult}. */
+  int tag(SnapshotId id) {
+    return Objects.requireNonNull(parts.get(id)).tag;
   }
 
   void pin(@Nullable SnapshotId id) {
@@ -308,6 +316,7 @@ public final class Recorder<S, M> {
           }
           if (key.endsWith(" " + RESULT)) {
             part.isResult = true;
+            part.tag = Untrusted.parse(SavedResult.parser(), value).getTag();
             return;
           }
           if (key.endsWith(" " + KEYED)) {

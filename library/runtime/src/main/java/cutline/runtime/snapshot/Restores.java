@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -60,7 +61,8 @@ public final class Restores {
     record Idle() implements State {}
 
     /** This process will coordinate a restore once it knows how the snapshot was decided. */
-    record Wanted(String request, SnapshotId snapshot, Duration timeout, long deadline)
+    record Wanted(
+        String request, SnapshotId snapshot, OptionalInt tag, Duration timeout, long deadline)
         implements State {}
 
     /** This process is coordinating a restore that the members in {@code ready} have agreed to. */
@@ -201,7 +203,11 @@ public final class Restores {
     }
   }
 
-  public void begin(String request, SnapshotId snapshot, Duration timeout, long now) {
+  public void begin(
+      String request, SnapshotId snapshot, OptionalInt tag, Duration timeout, long now) {
+    if (tag.isPresent() && hasOtherTag(snapshot, tag.getAsInt())) {
+      throw new RefusedException(Kind.NOT_FOUND, otherSnapshot(snapshot));
+    }
     long deadline = now + context.totalTimeout(timeout).toNanos();
     if (local.hasRestored(request, snapshot)) {
       successes.put(request, deadline);
@@ -228,7 +234,7 @@ public final class Restores {
       throw new RefusedException(Kind.BUSY, inProgress(running.snapshot()));
     }
     if (snapshots.isUndecided(snapshot)) {
-      become(new State.Wanted(request, snapshot, timeout, deadline));
+      become(new State.Wanted(request, snapshot, tag, timeout, deadline));
       return;
     }
     String reason = refusalReason(snapshot, snapshots.isResult(snapshot));
@@ -301,13 +307,14 @@ public final class Restores {
     become(new State.Idle());
   }
 
-  private static Entry.Builder prepareOf(Attempt attempt) {
+  private Entry.Builder prepareOf(Attempt attempt) {
     return Entry.newBuilder()
         .setRestorePrepare(
             RestorePrepare.newBuilder()
                 .setAttempt(attempt.id())
                 .setEpoch(attempt.epoch())
-                .setSnapshot(Wire.id(attempt.snapshot())));
+                .setSnapshot(Wire.id(attempt.snapshot()))
+                .setTag(snapshots.tag(attempt.snapshot())));
   }
 
   private static Entry.Builder voteOn(String attempt, String reason) {
@@ -370,7 +377,7 @@ public final class Restores {
     if (!snapshots.isUndecided(wanted.snapshot())) {
       become(new State.Idle());
       try {
-        begin(wanted.request(), wanted.snapshot(), wanted.timeout(), now);
+        begin(wanted.request(), wanted.snapshot(), wanted.tag(), wanted.timeout(), now);
       } catch (RefusedException e) {
         ended(wanted.request(), e.getMessage());
       }
@@ -397,6 +404,7 @@ public final class Restores {
     }
     String reason = refusalReason(peer, prepare, snapshot);
     if (reason == null) {
+      snapshots.markResult(snapshot, prepare.getTag()); // The decision may never arrive.
       State before = state;
       become(
           new State.Prepared(
@@ -424,6 +432,9 @@ public final class Restores {
       return "%s is in epoch %d, but %s is in a different epoch"
           .formatted(context.name(), local.epoch(), peer.name);
     }
+    if (hasOtherTag(snapshot, prepare.getTag())) {
+      return otherSnapshot(snapshot);
+    }
     // The coordinator knows that the snapshot is COMPLETE, even if this process doesn't know it
     // yet.
     return refusalReason(snapshot, snapshots.isResult(snapshot) || snapshots.isUndecided(snapshot));
@@ -441,6 +452,15 @@ public final class Restores {
         ? null
         : "%s no longer has its full state for snapshot %s: only later snapshots can be restored"
             .formatted(context.name(), snapshot);
+  }
+
+  private boolean hasOtherTag(SnapshotId snapshot, int tag) {
+    return snapshots.isResult(snapshot) && snapshots.tag(snapshot) != tag;
+  }
+
+  private String otherSnapshot(SnapshotId snapshot) {
+    return "%s has a different snapshot %s: the one you asked for was taken with other data directories"
+        .formatted(context.name(), snapshot);
   }
 
   public void abortArrived(Peer peer, RestoreAbort abort) {

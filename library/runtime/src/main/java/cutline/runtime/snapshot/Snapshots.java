@@ -15,6 +15,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.Parts;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.Store;
+import cutline.runtime.TaggedId;
 import cutline.runtime.Warning;
 import cutline.runtime.channel.Context;
 import cutline.runtime.channel.LocalProcess;
@@ -265,7 +266,7 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
       events.report(new ProcessEvent.SnapshotFailed<>(id, status + ": " + decision.getReason()));
     }
     if (status == SnapshotStatus.COMPLETE) {
-      recorder.markResult(id);
+      markResult(id, decision.getTag());
     }
     Set<SnapshotId> over = new TreeSet<>(machine.decided(id));
     over.add(id);
@@ -315,6 +316,15 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     return recorder.isResult(id);
   }
 
+  void markResult(SnapshotId id, int tag) {
+    recorder.markResult(id, tag);
+  }
+
+  /** Returns the tag of a snapshot that {@link #isResult}. */
+  int tag(SnapshotId id) {
+    return recorder.tag(id);
+  }
+
   /** Returns whether this process has finished its part but doesn't know the decision yet. */
   boolean isUndecided(SnapshotId id) {
     return machine.isComplete(id);
@@ -329,9 +339,10 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
     return recorder.isFinished(id) && isKept(id);
   }
 
-  public List<SnapshotId> restorable() {
+  public List<TaggedId> restorable() {
     return recorder.ids().stream()
         .filter(id -> isResult(id) && isKept(id) && part(id).isPresent())
+        .map(id -> new TaggedId(tag(id), id))
         .toList();
   }
 

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.TaggedId;
 import cutline.runtime.wire.Refusal;
 import java.lang.reflect.Field;
 import java.time.Duration;
@@ -190,7 +191,7 @@ class InvariantsTest extends RestoreScene {
 
     b.says(helloOf(b, 1, ATTEMPT)).says(marker(1, id, 0));
 
-    assertThat(a.soon().access().restorable()).contains(id);
+    assertThat(a.soon().access().restorable()).map(TaggedId::id).contains(id);
     assertThat(b.acknowledgements()).containsExactly(1L);
   }
 

@@ -13,6 +13,7 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
+import cutline.runtime.TaggedId;
 import cutline.runtime.wire.KeyedEntries;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,7 +192,8 @@ class KeyedStateTest {
         };
     cuts.put(snapshot(), new TreeMap<>());
     for (int turn = 0; turn < 300; turn++) {
-      List<SnapshotId> restorable = call(NodeAccess::restorable);
+      List<SnapshotId> restorable =
+          call(access -> access.restorable().stream().map(TaggedId::id).toList());
       SnapshotId any = restorable.get(random.nextInt(restorable.size()));
       switch (random.nextInt(10)) {
         case 0 -> node = start();
@@ -273,7 +275,8 @@ class KeyedStateTest {
     while (ids.size() < 17) {
       ids.add(snapshot());
     }
-    List<SnapshotId> restorable = call(NodeAccess::restorable);
+    List<SnapshotId> restorable =
+        call(access -> access.restorable().stream().map(TaggedId::id).toList());
     assertThat(restorable).isEqualTo(ids.subList(1, 17));
     assertThatThrownBy(() -> fetch(ids.getFirst(), () -> node.step(0)))
         .hasRootCauseMessage(
@@ -288,7 +291,8 @@ class KeyedStateTest {
     change(map -> IntStream.range(0, 100_002).forEach(key -> map.put("job " + key, "")));
     change(map -> map.keySet().removeIf(key -> key.startsWith("job")));
     node = start();
-    List<SnapshotId> restorable = call(NodeAccess::restorable);
+    List<SnapshotId> restorable =
+        call(access -> access.restorable().stream().map(TaggedId::id).toList());
     assertThat(restorable).isEqualTo(ids.subList(1, 16));
     change(map -> map.put("job 1", ""));
     restore(ids.getLast());

@@ -29,6 +29,9 @@ import java.util.Optional;
 /** A connection between a {@link NodeUnderTest} and a peer that the test plays. */
 final class PlayedPeer implements Connection {
 
+  /** The tag of all snapshots, because it is also the nonce of a {@link NodeUnderTest}. */
+  static final int TAG = 1;
+
   private final NodeUnderTest under;
   private final String name;
   private final Transport.Receiver receiver;
@@ -147,6 +150,7 @@ final class PlayedPeer implements Connection {
             .setNumber(number)
             .setDecision(
                 Decision.newBuilder()
+                    .setTag(TAG)
                     .setSnapshot(Wire.id(id))
                     .setStatus(Decision.Status.COMPLETE)));
   }
@@ -157,6 +161,7 @@ final class PlayedPeer implements Connection {
             .setNumber(number)
             .setRestorePrepare(
                 RestorePrepare.newBuilder()
+                    .setTag(TAG)
                     .setAttempt(attempt)
                     .setEpoch(epoch)
                     .setSnapshot(Wire.id(id))));

@@ -15,6 +15,7 @@ import cutline.core.SnapshotStatus;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.Sender;
+import cutline.runtime.TaggedId;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.Wire;
 import cutline.runtime.node.Purse.Coins;
@@ -194,7 +195,7 @@ class RestoreCoordinatorTest extends RestoreScene {
   @Test
   void aPlannedRestoreThatHasTimedOutNeverStarts() {
     SnapshotId ofB = planRestore();
-    assertThat(a.access().restorable()).containsExactly(FIRST);
+    assertThat(a.access().restorable()).map(TaggedId::id).containsExactly(FIRST);
     assertThat(a.after(TIMEOUT).told.restoreEnds)
         .containsExactly(
             new RestoreEnd("early", "A has not learned whether snapshot B.1.1 is complete"));

@@ -6,6 +6,7 @@ import static cutline.runtime.node.PlayedPeer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.SnapshotId;
+import cutline.runtime.TaggedId;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class RestoreKeyedStateTest extends RestoreScene {
 
     assertThat(StoredProcess.canRestore(a.store, WITH_ENTRY)).isFalse();
     for (NodeUnderTest node : List.of(a, a.restarted(NodeUnderTest.config("A", 2)))) {
-      assertThat(node.access().restorable()).containsExactly(FIRST);
+      assertThat(node.access().restorable()).map(TaggedId::id).containsExactly(FIRST);
       assertThat(node.restore("back", WITH_ENTRY, TIMEOUT).orElseThrow())
           .startsWith("A no longer has its full state for snapshot B.1.1");
     }

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.runtime.PeerStatus;
+import cutline.runtime.TaggedId;
 import cutline.runtime.channel.Link;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.RestoreVote;
@@ -246,7 +247,7 @@ class RestoreMemberTest extends RestoreScene {
     b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
     b.says(helloOf(b, 1, "C.1.2"));
     assertThat(a.access().epoch()).isOne();
-    assertThat(a.access().restorable()).contains(id);
+    assertThat(a.access().restorable()).map(TaggedId::id).contains(id);
     assertThat(a.restarted(NodeUnderTest.config("A", 2)).access().part(id)).isPresent();
   }
 
@@ -319,5 +320,13 @@ class RestoreMemberTest extends RestoreScene {
     b = PlayedPeer.accepts(a.restarted(NodeUnderTest.config("A", 2)), "B");
     b.says(PlayedPeer.hello(b.greeting().setReceived(2).setSent(2)), prepare(0, OF_B, 1, FIRST));
     assertThat(votes(b)).containsExactly(RestoreVote.newBuilder().setAttempt(OF_B).build());
+  }
+
+  @Test
+  void anotherSnapshotWithTheSameIdIsRefused() {
+    var other = prepare(3, OF_B, 1, FIRST).toBuilder();
+    other.getEntryBuilder().getRestorePrepareBuilder().setTag(PlayedPeer.TAG + 1);
+    b.says(other.build());
+    assertThat(votes(b).getFirst().getReason()).contains("a different snapshot A.1.1");
   }
 }

@@ -18,6 +18,7 @@ import cutline.runtime.ChannelLimits;
 import cutline.runtime.ChannelOrderException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
+import cutline.runtime.TaggedId;
 import cutline.runtime.channel.Cursor;
 import cutline.runtime.channel.Wire;
 import cutline.runtime.node.Purse.Coins;
@@ -362,7 +363,7 @@ class UnorderedChannelTest {
     PlayedPeer again = PlayedPeer.accepts(a.step().soon(), "B");
     again.says(RestoreScene.helloOf(again, 1, RestoreScene.ATTEMPT), late(coins(1, 1, 5), 1, 2));
 
-    assertThat(a.access().restorable()).containsExactly(OF_B);
+    assertThat(a.access().restorable()).map(TaggedId::id).containsExactly(OF_B);
     assertThat(a.access().openSnapshots()).map(open -> open.id().number()).containsExactly(2L);
   }
 
