@@ -18,8 +18,8 @@ clashes() {
   name=${1#-XX:[+-]}
   for theirs in $user_options; do
     case $theirs in
-      --enable-native-access*) ;; # These add up.
-      *-XX:+Use*GC* | -XX:+AggressiveHeap) [ "$name" != UseSerialGC ] || return 0 ;;
+      --enable-native-access* | -Xlog:*:file=*) ;; # These add up.
+      *-XX:+Use*GC | -XX:+AggressiveHeap) [ "$name" != UseSerialGC ] || return 0 ;;
       @* | -XX:VMOptionsFile* | -XX:Flags*) [ "${1%%:*}" != -XX ] || return 0 ;; # A file may contain any of them.
       -Xlog* | -verbose*) [ "${name%%:*}" != -Xlog ] || return 0 ;;
       *"${name%%=*}"*) return 0 ;;
