@@ -154,7 +154,9 @@ public final class BranchServer implements AutoCloseable {
         return;
       }
       if (!isRunning() && isForbidden(bank)) {
-        String reason = "%s may only join bank %s, not %s".formatted(name, only, bank.id());
+        String reason =
+            "%s may only join bank %s, not %s: for a new bank, start it without ./branch --bank-id"
+                .formatted(name, only, bank.id());
         refuse(client, Refused.Code.OTHER_BANK, reason, "");
         return;
       }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Controller implements AutoCloseable {
 
   private static final Request INQUIRY =
-      Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build();
+      Request.newBuilder().setInquiry(Inquiry.newBuilder().setMembers(true)).build();
   private static final Request START =
       Request.newBuilder().setStart(Start.getDefaultInstance()).build();
 
@@ -47,7 +47,8 @@ public final class Controller implements AutoCloseable {
   private final ControllerLog log;
   private final Ticker ticker;
   private final BranchLinks links;
-  private final SnapshotTaker snapshots;
+  private final InstantSource clock;
+  private final long nonce;
   private final SplittableRandom random;
 
   /** {@code nonce} is a random number that makes this controller's request ids unique. */
@@ -64,23 +65,24 @@ public final class Controller implements AutoCloseable {
     this.log = log;
     this.ticker = ticker;
     this.links = new BranchLinks(bank.names(), transport, ticker);
-    this.snapshots =
-        new SnapshotTaker(bank.address(), links, options.timeout(), ticker, clock, nonce);
+    this.clock = clock;
+    this.nonce = nonce;
     this.random = new SplittableRandom(options.seed());
   }
 
   public void run() throws ControllerException, InterruptedException {
-    deal();
-    takeSnapshots();
+    takeSnapshots(deal());
   }
 
   /** Takes snapshots of the running bank, as many and as often as the options say. */
-  public void takeSnapshots() throws InterruptedException {
+  public void takeSnapshots(BankDefinition running) throws InterruptedException {
+    SnapshotTaker taker =
+        new SnapshotTaker(running.address(), links, options.timeout(), ticker, clock, nonce);
     Integer count = options.count();
     Duration pause = untilMoneyMoves();
     for (int number = 1; count == null || number <= count; number++) {
       links.pause(ticker.nanos() + pause.toNanos(), (_, _) -> false);
-      log.snapshot(snapshot());
+      log.snapshot(snapshot(taker));
       pause = options.interval();
     }
   }
@@ -90,9 +92,9 @@ public final class Controller implements AutoCloseable {
     return firstArrival.compareTo(options.interval()) < 0 ? firstArrival : options.interval();
   }
 
-  private BankSnapshot snapshot() throws InterruptedException {
+  private BankSnapshot snapshot(SnapshotTaker taker) throws InterruptedException {
     String initiator = bank.names().get(random.nextInt(bank.members().size()));
-    BankSnapshot decided = snapshots.take(initiator, log.taking());
+    BankSnapshot decided = taker.take(initiator, log.taking());
     if (!decided.snapshot().isComplete()) {
       return decided;
     }
@@ -130,6 +132,7 @@ public final class Controller implements AutoCloseable {
               .formatted(String.join(", ", fresh)));
     }
     requireOneBank(initBranches(bank.names(), agreed));
+    bank.members().stream().filter(member -> hasMoved(member, found)).forEach(log::moved);
     ask(bank.names(), _ -> START);
     log.running(agreed, started.size() == bank.members().size());
     return agreed;
@@ -149,6 +152,14 @@ public final class Controller implements AutoCloseable {
       throw new ControllerException(
           ControllerException.Kind.OTHER_BANK, first + ": " + e.getMessage());
     }
+  }
+
+  private static boolean hasMoved(Member member, Map<String, Status> found) {
+    return found.values().stream()
+        .flatMap(status -> status.getMembersList().stream())
+        .filter(known -> known.getName().equals(member.name()))
+        .anyMatch(
+            known -> !known.getHost().equals(member.host()) || known.getPort() != member.port());
   }
 
   /** Returns a branch that belongs to a bank; empty if all are fresh. */

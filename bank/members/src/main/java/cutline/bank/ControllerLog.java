@@ -1,5 +1,6 @@
 package cutline.bank;
 
+import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,4 +24,7 @@ public interface ControllerLog {
   default void notRetrieved(BankSnapshot snapshot, List<String> branches) {}
 
   default void snapshot(BankSnapshot snapshot) {}
+
+  /** Called when the branches have been told a new address for this one. */
+  default void moved(Member branch) {}
 }

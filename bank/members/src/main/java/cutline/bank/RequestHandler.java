@@ -85,6 +85,11 @@ final class RequestHandler implements Permissions.Requests {
     if (refuses(access, client, requestId, timeout)) {
       return;
     }
+    if (!request.getBank().isEmpty() && !request.getBank().equals(process.bank().id())) {
+      String reason = process.name() + " belongs to another bank now: start this program again";
+      reply(access, client, BankMessages.refused(Refused.Code.OTHER_BANK, reason, requestId));
+      return;
+    }
     Initiation initiation =
         process.initiate(
             access,

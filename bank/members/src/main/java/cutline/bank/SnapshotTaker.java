@@ -141,7 +141,8 @@ final class SnapshotTaker {
             InitSnapshot.newBuilder()
                 .setRequest(request)
                 .setTimeoutNanos(timeout.toNanos())
-                .setCancel(cancel))
+                .setCancel(cancel)
+                .setBank(bank.id()))
         .build();
   }
 

@@ -157,4 +157,12 @@ class SecondControllerTest {
           .hasMessageContaining("different banks: A (memory:1), C (memory:3)");
     }
   }
+
+  @Test
+  void aControllerOfAnEarlierBankGetsNoSnapshot() throws Exception {
+    branches.take(bank, 1);
+    try (BankConnection earlier = branches.connection(branches.of(4_000), MemoryBank.TIMEOUT)) {
+      assertThat(earlier.snapshot("A", null).snapshot().reason()).contains("another bank");
+    }
+  }
 }

@@ -182,9 +182,12 @@ public final class RunningBanks {
     all.sort(
         Comparator.comparing((Running each) -> each.supervisor() == null)
             .thenComparingLong(Running::pid));
-    // Compare the whole addresses, because banks on different hosts or ports can have the same id.
-    Map<BankAddress, Running> byBank = new LinkedHashMap<>();
-    all.forEach(running -> byBank.putIfAbsent(running.bank(), running));
+    // Compare the whole addresses, because two banks of clients can have the same id.
+    Map<List<?>, Running> byBank = new LinkedHashMap<>();
+    all.forEach(running ->
+        byBank.putIfAbsent(
+            List.of(running.bank().id(), running.bank().sockets(), running.bank().order()),
+            running));
     return List.copyOf(byBank.values());
   }
 

@@ -7,8 +7,10 @@ import cutline.bank.ControllerLog;
 import cutline.bank.ControllerOptions;
 import cutline.bank.SnapshotProgress;
 import cutline.bank.config.ConfigurationException;
+import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.CommandException;
+import cutline.cli.command.HostPort;
 import cutline.cli.command.Interrupts;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.ProgressBar;
@@ -85,8 +87,9 @@ public final class BankRun implements ControllerLog {
                 Clock.systemUTC(),
                 new SecureRandom().nextLong(),
                 this)) {
-      listener.started(controller.deal());
-      controller.takeSnapshots();
+      BankDefinition running = controller.deal();
+      listener.started(running);
+      controller.takeSnapshots(running);
     } catch (InterruptedException e) {
       interrupted = !out.checkError();
     } finally {
@@ -110,6 +113,14 @@ public final class BankRun implements ControllerLog {
       err.printf("waiting for %s%n", String.join(", ", branches));
       err.flush();
     }
+  }
+
+  @Override
+  public void moved(Member branch) {
+    progress.close();
+    err.printf(
+        "The branches now look for %s at %s%n",
+        branch.name(), HostPort.text(branch.host(), branch.port()));
   }
 
   @Override

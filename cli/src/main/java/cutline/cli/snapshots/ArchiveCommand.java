@@ -11,8 +11,10 @@ import cutline.cli.command.ExitCode;
 import cutline.cli.terminal.Colors;
 import cutline.cli.text.SnapshotText;
 import cutline.cli.text.TextTable;
+import cutline.core.SnapshotId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -65,9 +67,8 @@ abstract class ArchiveCommand implements Callable<Integer> {
       } else {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("SNAPSHOT", "TAKEN", "BALANCES", "IN FLIGHT", "TOTAL"));
-        boolean idsRepeat =
-            snapshots.stream().map(ArchivedSnapshot::id).distinct().count() < snapshots.size();
-        snapshots.forEach(each -> rows.add(row(each, idsRepeat)));
+        List<SnapshotId> ids = snapshots.stream().map(ArchivedSnapshot::id).toList();
+        snapshots.forEach(each -> rows.add(row(each, Collections.frequency(ids, each.id()) > 1)));
         TextTable.lines(rows).forEach(System.out::println);
       }
       return ExitCode.OK;

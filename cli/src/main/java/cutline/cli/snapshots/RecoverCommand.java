@@ -5,9 +5,11 @@ import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.core.SnapshotId;
 import cutline.operations.member.Recovery;
+import cutline.runtime.TaggedId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -36,7 +38,12 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException, ConfigurationException {
     try {
-      new Recovery(snapshot, directories).run(System.err::println);
+      TaggedId tagged = TaggedId.hasTag("" + snapshot) ? TaggedId.parse("" + snapshot) : null;
+      Recovery recovery =
+          tagged == null
+              ? new Recovery(snapshot, OptionalInt.empty(), directories)
+              : new Recovery(tagged.id(), OptionalInt.of(tagged.tag()), directories);
+      recovery.run(System.err::println);
     } catch (Recovery.MissingMembersException e) {
       throw new CommandException(ExitCode.USAGE, String.valueOf(e.getMessage()));
     }

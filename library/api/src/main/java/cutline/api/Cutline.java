@@ -286,6 +286,12 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
                     Reason.PEER_OFFLINE, peer + " is offline, but a restore needs all nodes");
               }
             }
+            if (!TaggedId.hasTag(snapshot)) {
+              throw new RefusedException(
+                  Reason.NOT_FOUND,
+                  "snapshot %s is not one of the ids that restorable() returns"
+                      .formatted(snapshot));
+            }
             TaggedId wanted = TaggedId.parse(snapshot);
             access.restore(request, wanted.id(), OptionalInt.of(wanted.tag()), RESTORE_TIMEOUT);
           });

@@ -303,6 +303,7 @@ class CutlineTest {
   @Test
   void unknownIdsAreRefused() throws Exception {
     try (var node = counter().start()) {
+      assertRefused(node.restore("A.1.1"), Reason.NOT_FOUND, "snapshot A.1.1");
       assertRefused(node.restore("5f3a9c01-A.1.1"), Reason.NOT_FOUND, "snapshot A.1.1");
       assertRefused(node.drop("1.1"), Reason.NOT_FOUND, "no message with the id 1.1");
     }

@@ -19,12 +19,17 @@ public record TaggedId(int tag, SnapshotId id) {
    * @throws IllegalArgumentException if the text has another form
    */
   public static TaggedId parse(String text) {
-    if (!text.matches("(?s)[0-9a-f]{8}-.*")) {
+    if (!hasTag(text)) {
       throw new IllegalArgumentException(
           "not a snapshot id: '" + text + "' (expected one like 5f3a9c01-A.1.7)");
     }
     return new TaggedId(
         HexFormat.fromHexDigits(text, 0, DIGITS), SnapshotId.parse(text.substring(DIGITS + 1)));
+  }
+
+  /** Returns whether the text starts with a tag. */
+  public static boolean hasTag(String text) {
+    return text.matches("(?s)[0-9a-f]{8}-.+\\.\\d+\\.\\d+");
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -59,21 +60,21 @@ public final class SnapshotArchive {
   }
 
   /**
-   * Adds a snapshot, unless it is already there. No file is ever replaced. If there are too many
-   * snapshots, the oldest are deleted.
+   * Adds a snapshot, but never in place of a different one. If there are too many snapshots, the
+   * oldest are deleted.
    */
   public ArchiveName add(ArchivedSnapshot snapshot) throws IOException {
     PrivateFiles.createDirectories(directory);
     ArchiveName name = ArchiveName.of(snapshot);
-    if (Files.exists(directory.resolve(name.file()))) {
-      return name;
+    byte[] content = Seal.seal(key.signJson(snapshot.json()));
+    if (isTaken(name, content)) {
+      throw new IOException(name.file() + " already holds a different snapshot");
     }
     // Snapshots are sorted by date, so the new file needs the latest date even if the clock was set
     // back.
     List<Dated> before = dated();
     long last = before.isEmpty() ? 0 : before.getLast().archivedAt();
-    String json = key.signJson(snapshot.json());
-    write(name.file(), Seal.seal(json), Math.max(System.currentTimeMillis(), last + 1));
+    write(name.file(), content, Math.max(System.currentTimeMillis(), last + 1));
     List<Dated> all = dated();
     for (Dated old : all.subList(0, Math.max(0, all.size() - maxSnapshots))) {
       if (!Files.exists(keepFile(old.name()))) {
@@ -81,6 +82,14 @@ public final class SnapshotArchive {
       }
     }
     return name;
+  }
+
+  private boolean isTaken(ArchiveName name, byte[] content) throws IOException {
+    try (InputStream in = Files.newInputStream(directory.resolve(name.file()))) {
+      return !Arrays.equals(in.readNBytes(content.length + 1), content);
+    } catch (NoSuchFileException e) {
+      return false;
+    }
   }
 
   /** Keeps a snapshot, however many newer ones are added. */

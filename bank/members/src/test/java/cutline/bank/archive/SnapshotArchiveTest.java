@@ -397,6 +397,9 @@ class SnapshotArchiveTest {
     ArchivedSnapshot second =
         new ArchivedSnapshot(Archived.BANK, Archived.of(Archived.OTHER_BANK, "A", 7).snapshot());
     archive().add(second);
+    ArchivedSnapshot sameTag =
+        new ArchivedSnapshot(Archived.OTHER_BANK, Archived.number(7).snapshot());
+    assertThatThrownBy(() -> archive().add(sameTag)).hasMessageContaining("a different snapshot");
     assertThat(archive().verify(first)).isEqualTo(Archived.number(7));
     assertThat(archive().verify(archive().find("A.1.7", Archived.BANK))).isEqualTo(second);
   }

@@ -4,18 +4,23 @@ import cutline.bank.config.ConfigurationException;
 import cutline.core.SnapshotId;
 import cutline.rocksdb.RocksDbStore;
 import cutline.runtime.Store;
+import cutline.runtime.TaggedId;
 import cutline.runtime.node.StoredProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Restores a snapshot of a stopped bank, directly in the data directories of all its members. */
-public record Recovery(SnapshotId snapshot, List<Path> directories) {
+/**
+ * Restores a snapshot of a stopped bank, directly in the data directories of all its members. If
+ * there is a {@code tag}, the snapshot must have it.
+ */
+public record Recovery(SnapshotId snapshot, OptionalInt tag, List<Path> directories) {
 
   public static final class MissingMembersException extends Exception {
     MissingMembersException(Set<String> missing) {
@@ -79,12 +84,12 @@ public record Recovery(SnapshotId snapshot, List<Path> directories) {
                     + " the snapshot is COMPLETE")
                 .formatted(process.name(), snapshot));
       }
-      if (StoredProcess.tag(stores.get(i), snapshot)
-          != StoredProcess.tag(stores.getFirst(), snapshot)) {
+      int wanted = tag.orElse(StoredProcess.tag(stores.getFirst(), snapshot));
+      if (StoredProcess.tag(stores.get(i), snapshot) != wanted) {
         throw refuse(
             directory,
-            "its snapshot %s belongs to a different bank than that in %s"
-                .formatted(snapshot, directories.getFirst()));
+            "its snapshot %s belongs to a different bank than %s"
+                .formatted(snapshot, new TaggedId(wanted, snapshot)));
       }
       all.add(process);
     }
