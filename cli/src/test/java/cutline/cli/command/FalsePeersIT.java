@@ -1,5 +1,14 @@
 package cutline.cli.command;
 
+import java.time.Duration;
+import java.net.SocketException;
+import java.net.ConnectException;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,6 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FalsePeersIT {
 
   private static final int COUNT = Integer.getInteger("cutline.false.peers", 300);
+  private static final int ABANDONED_HANDSHAKES = 100_000;
   private static final int AT_ONCE = 30;
 
   private static final int SNAPSHOTS_BEFORE = 3;
@@ -105,7 +115,7 @@ class FalsePeersIT {
     try {
       List<String> branches = new ArrayList<>();
       for (String name : List.of("A", "B", "C")) {
-        Program branch = start(protocol, name, "branch", name, "0", "--quiet");
+        Program branch = start(protocol, name, "branch", name, "0", "--quiet", "--bind", "127.0.0.1");
         programs.add(branch);
         branches.add("%s 127.0.0.1 %d".formatted(name, branch.port()));
       }
@@ -126,7 +136,7 @@ class FalsePeersIT {
               "50ms");
       programs.add(bank);
       await().atMost(SocketBank.TIMEOUT).until(() -> bank.out().size() >= SNAPSHOTS_BEFORE);
-      int before = bank.out().size();
+      long start = System.nanoTime();
       int linesBefore = programs.get(1).err().size();
 
       InetSocketAddress b =
@@ -145,7 +155,11 @@ class FalsePeersIT {
         }
       }
       awaitPlaces(AT_ONCE);
+      if (protocol == Protocol.TCP) {
+        abandonHandshakes(b);
+      }
 
+      int before = bank.out().size();
       await().atMost(SocketBank.TIMEOUT).until(() -> bank.out().size() > before + 3);
       assertThat(answered).hasValue(0);
       bank.signal("INT").exitCode();
@@ -153,14 +167,45 @@ class FalsePeersIT {
           .allMatch(line -> line.contains("\"status\":\"COMPLETE\""))
           .allMatch(line -> line.contains("\"consistent\":true"))
           .anyMatch(line -> !line.contains("\"inFlightTotal\":0,"));
-      // Each false peer may cause at most one line in the log. So does each of B's snapshots.
+      long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds() + 2;
+      // The branch and its libraries may each log ten warnings per second.
       assertThat(programs.get(1).err().stream().skip(linesBefore))
           .filteredOn(line -> !line.contains("asked to take a snapshot"))
-          .hasSizeLessThanOrEqualTo(COUNT);
+          .hasSizeLessThanOrEqualTo(Math.toIntExact(20 * seconds));
 
+      Program next = start(protocol, "controller", "controller", "3000", "branches.txt", "--count", "1");
+      programs.add(next);
+      assertThat(next.exitCode()).as("%s", next.err()).isZero();
     } finally {
       networks.forEach(Network::close);
       programs.forEach(Program::close);
+    }
+  }
+
+  /** Sends a valid hello of 30 kB on each connection, and leaves without reading the answer. */
+  private static void abandonHandshakes(InetSocketAddress server) throws Exception {
+    SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+    engine.setUseClientMode(true);
+    SSLParameters padded = engine.getSSLParameters();
+    padded.setApplicationProtocols(Collections.nCopies(120, "p".repeat(250)).toArray(String[]::new));
+    engine.setSSLParameters(padded);
+    ByteBuffer hello = ByteBuffer.allocate(64 * 1024);
+    do {
+      engine.wrap(ByteBuffer.allocate(0), hello);
+    } while (engine.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP);
+    byte[] bytes = new byte[hello.flip().remaining()];
+    hello.get(bytes);
+    assertThat(bytes.length).isGreaterThan(30_000);
+    int sent = 0;
+    while (sent < ABANDONED_HANDSHAKES) {
+      try (Socket socket = new Socket(server.getAddress(), server.getPort())) {
+        socket.getOutputStream().write(bytes);
+        sent++;
+      } catch (ConnectException e) {
+        throw new AssertionError("the branch is gone after " + sent + " handshakes", e);
+      } catch (SocketException e) {
+        // The branch is crowded, or this machine has no free port at the moment. Try again.
+      }
     }
   }
 
@@ -173,7 +218,7 @@ class FalsePeersIT {
   private Program start(Protocol protocol, String name, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--transport", protocol.word(), "--tls", "certificates/" + name));
-    return Program.start(directory, all.toArray(String[]::new));
+    return Program.start(directory, Map.of("CUTLINE_JAVA_OPTS", "-Xmx128m"), Program.command(all.toArray(String[]::new)));
   }
 
   private void cutOff(Protocol protocol, InetSocketAddress server) throws Exception {

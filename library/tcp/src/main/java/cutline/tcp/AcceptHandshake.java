@@ -21,6 +21,9 @@ final class AcceptHandshake extends Handshake {
 
   @Override
   void agreed(ChannelHandlerContext context) {
+    if (context.pipeline().get(TlsOnly.class) != null) {
+      context.pipeline().remove(TlsOnly.class);
+    }
     greet(context);
     receive(context, proven, admission.acceptor::accepted);
   }

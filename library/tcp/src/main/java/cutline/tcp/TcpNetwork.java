@@ -20,7 +20,6 @@ import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +32,7 @@ public final class TcpNetwork extends NettyNetwork {
   private static final int ACCEPTS_PER_LOOP = 64;
 
   private final Sockets sockets;
+  private final TlsTasks tlsTasks = new TlsTasks();
   private final @Nullable Supplier<SslContext> accepts;
   private final @Nullable Supplier<SslContext> dials;
 
@@ -64,11 +64,9 @@ public final class TcpNetwork extends NettyNetwork {
     sockets.keepAlive(channel.config());
   }
 
-  private static void secure(Channel channel, @Nullable Supplier<SslContext> tls) {
+  private void secure(Channel channel, @Nullable Supplier<SslContext> tls) {
     if (tls != null) {
-      // Strangers can cause a lot of TLS work, so TLS runs on other threads and can't delay
-      // payments.
-      channel.pipeline().addLast(tls.get().newHandler(channel.alloc(), ForkJoinPool.commonPool()));
+      channel.pipeline().addLast(tls.get().newHandler(channel.alloc(), tlsTasks.of(channel)));
     }
   }
 

@@ -96,4 +96,15 @@ class TcpProofTest extends ProofContract {
       // The connection has ended.
     }
   }
+
+  @Test
+  void theLimitForHandshakesDoesNotApplyToFrames() throws Exception {
+    End end = dial(of("A"), "B", listen("B")).end();
+    End other = accepted();
+    String text = "x".repeat(50_000);
+    for (int i = 0; i < 3; i++) {
+      end.send(text);
+      assertThat(other.takeText()).isEqualTo(text);
+    }
+  }
 }
