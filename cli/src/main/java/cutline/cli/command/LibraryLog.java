@@ -1,5 +1,7 @@
 package cutline.cli.command;
 
+import cutline.operations.member.WarningLines;
+import cutline.runtime.Ticker;
 import java.util.function.Consumer;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -14,10 +16,6 @@ import java.util.logging.SimpleFormatter;
  */
 public final class LibraryLog extends Handler {
 
-  static {
-    System.setProperty("java.util.logging.SimpleFormatter.format", "%5$s%6$s");
-  }
-
   /**
    * Warns if the machine has no network card. It is a field because the JDK forgets a logger's
    * level unless somebody holds on to the logger.
@@ -25,10 +23,10 @@ public final class LibraryLog extends Handler {
   private static final Logger MAC_ADDRESS =
       Logger.getLogger("io.netty.util.internal.MacAddressUtil");
 
-  private final Consumer<String> lines;
+  private final WarningLines warnings;
 
   private LibraryLog(Consumer<String> lines) {
-    this.lines = lines;
+    this.warnings = new WarningLines(lines, Ticker.system());
   }
 
   public static void to(Consumer<String> lines) {
@@ -41,8 +39,12 @@ public final class LibraryLog extends Handler {
 
   @Override
   public void publish(LogRecord logged) {
-    if (isLoggable(logged)) {
-      lines.accept(new SimpleFormatter().format(logged).strip());
+    String message = String.valueOf(new SimpleFormatter().formatMessage(logged));
+    Throwable thrown = logged.getThrown();
+    if (thrown == null || logged.getLevel().equals(Level.SEVERE)) {
+      warnings.line(message, thrown);
+    } else {
+      warnings.line("%s (%s)".formatted(message, thrown));
     }
   }
 

@@ -41,4 +41,18 @@ class LibraryLogTest {
     assertThat(lines).isEmpty();
     assertThat(others).containsExactly("once");
   }
+
+  @Test
+  void neitherMessagesNorExceptionsCanForgeLines() {
+    LibraryLog.to(lines::add);
+    String hostile = "x\nforged\u001b[31m";
+    Exception thrown = new IllegalStateException(hostile, new IllegalStateException(hostile));
+    LOG.log(System.Logger.Level.WARNING, hostile.repeat(1_000), thrown);
+    LOG.log(System.Logger.Level.WARNING, hostile, thrown);
+    LOG.log(System.Logger.Level.ERROR, hostile, thrown);
+    assertThat(lines)
+        .hasSize(3)
+        .noneMatch(line -> line.contains("\nforged") || line.contains("\u001b"));
+    assertThat(lines.getFirst()).hasSize(1_000);
+  }
 }

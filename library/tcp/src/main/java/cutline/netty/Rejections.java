@@ -1,5 +1,6 @@
 package cutline.netty;
 
+import cutline.runtime.Untrusted;
 import java.lang.System.Logger.Level;
 import java.util.EnumMap;
 import java.util.Map;
@@ -44,7 +45,7 @@ public final class Rejections {
       unlogged = 0;
     }
     String more = others == 0 ? "" : " (other closed connections not logged: " + others + ")";
-    log.accept("closed the connection with " + peer + ": " + why + more);
+    log.accept("closed the connection with " + peer + ": " + Untrusted.line(why) + more);
   }
 
   /** Returns how many connections have been closed for a reason. */

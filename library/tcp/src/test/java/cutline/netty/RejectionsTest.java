@@ -47,4 +47,10 @@ class RejectionsTest {
     assertThat(rejections.of(Rejection.VERSION)).isEqualTo(1);
     assertThat(rejections.of(Rejection.SILENCE)).isZero();
   }
+
+  @Test
+  void aPeerCannotForgeLinesInAnApplicationsLog() {
+    rejections.count("x", Rejection.UNPROVEN, "a\nb");
+    assertThat(lines).containsExactly("closed the connection with x: a b");
+  }
 }

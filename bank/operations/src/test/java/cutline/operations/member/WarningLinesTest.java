@@ -33,4 +33,12 @@ class WarningLinesTest {
     assertThat(lines.subList(10, 12))
         .containsExactly("later (earlier warnings suppressed: 1,000)", "and later");
   }
+
+  @Test
+  void aDailyWarningIsPrintedEveryDay() {
+    warnings.line("the certificate expires soon");
+    now += Duration.ofDays(1).toNanos();
+    warnings.line("the certificate expires soon");
+    assertThat(lines).hasSize(2);
+  }
 }
