@@ -19,7 +19,7 @@ final class Outgoing {
   static final int MAX_CHUNK = CHUNK + Frames.MAX_SIZE;
   private static final int ROOM = 256;
 
-  /** A packet has room for at least this many bytes. */
+  /** This many bytes fill a packet. */
   private static final int PACKET = 1_200;
 
   private final ByteBufAllocator allocator;

@@ -20,10 +20,10 @@ final class QuicCodecs {
   private static final int STREAMS = 1024;
 
   /**
-   * The maximum size of a datagram, in bytes. A datagram of this size fits into an Ethernet frame,
-   * even with IPv6.
+   * The maximum size of a datagram, in bytes. Every path that supports QUIC carries this size. A
+   * larger size that works at first may stop working, for example when a VPN comes up.
    */
-  private static final int DATAGRAM = 1_400;
+  private static final int DATAGRAM = 1_200;
 
   private QuicCodecs() {}
 
@@ -41,7 +41,6 @@ final class QuicCodecs {
         .sslEngineProvider(channel -> tls.get().newEngine(channel.alloc()))
         .maxIdleTimeout(QuicNetwork.IDLE.toMillis(), TimeUnit.MILLISECONDS)
         .maxSendUdpPayloadSize(DATAGRAM)
-        .discoverPmtu(true)
         .initialMaxData(CONNECTION_BYTES)
         .initialMaxStreamDataBidirectionalLocal(STREAM_BYTES)
         .initialMaxStreamDataBidirectionalRemote(STREAM_BYTES)

@@ -2,6 +2,7 @@ package cutline.quic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import cutline.netty.ConnectionLimits;
 import cutline.netty.NettyServer;
@@ -187,5 +188,14 @@ class HostileDatagramsTest {
       }
     }
     assertThat(accepted.getFirst().received()).isOne();
+  }
+
+  @Test
+  void ourOwnDatagramsFitEveryPath() {
+    End receiver = accepted.getFirst();
+    String text = "x".repeat(50_000);
+    good.send(text);
+    await().atMost(End.TIMEOUT).until(() -> receiver.takeText().equals(text));
+    assertThat(wire.recorded()).allMatch(datagram -> datagram.length <= 1_200);
   }
 }
