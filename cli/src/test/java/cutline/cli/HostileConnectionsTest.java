@@ -155,7 +155,7 @@ class HostileConnectionsTest {
 
   private static byte[] greeted(byte... bytes) throws IOException {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
-    said.write(new byte[] {'C', 'U', 'T', 'L', 3});
+    said.write(new byte[] {'C', 'U', 'T', 'L', 4});
     said.write(bytes);
     return said.toByteArray();
   }

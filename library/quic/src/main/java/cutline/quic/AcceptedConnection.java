@@ -1,6 +1,7 @@
 package cutline.quic;
 
 import cutline.netty.Admission;
+import cutline.netty.Rejection;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -32,6 +33,9 @@ final class AcceptedConnection extends QuicConnection {
     if (opened) {
       super.handle(message);
     } else if (message instanceof Control.Open) {
+      if (!checkVersion()) {
+        return;
+      }
       opened = true;
       sendControl(new Control.Opened());
       startHeartbeat(this::isPaused); // Unread data may block the dialer's heartbeat.
@@ -39,5 +43,10 @@ final class AcceptedConnection extends QuicConnection {
     } else {
       throw new CorruptedFrameException("its first control message is not Open");
     }
+  }
+
+  @Override
+  void versionsDiffer(String why) {
+    admission.rejections.count(remote(), Rejection.VERSION, why);
   }
 }

@@ -37,6 +37,9 @@ final class DialedConnection extends QuicConnection {
   }
 
   void begin() {
+ if (!checkVersion()) {
+ return;
+}
     Future<QuicStreamChannel> stream =
         channel.createStream(QuicStreamType.BIDIRECTIONAL, controlStream());
     if (!stream.isSuccess()) {
@@ -53,6 +56,12 @@ final class DialedConnection extends QuicConnection {
     sendControl(new Control.Open());
     startHeartbeat(() -> true);
   }
+
+  @Override
+  void versionsDiffer(String why) {
+ rejections.count(remote(), Rejection.VERSION, why);
+ fail(why);
+}
 
   private void tooSilent(String why) {
     rejections.count(remote(), Rejection.SILENCE, why);

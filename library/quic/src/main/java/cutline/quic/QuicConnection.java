@@ -1,5 +1,7 @@
 package cutline.quic;
 
+import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
+import io.netty.buffer.Unpooled;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
 import cutline.netty.Frames;
@@ -163,6 +165,18 @@ abstract class QuicConnection extends NettyConnection {
     stream.updatePriority(URGENT);
   }
 
+  /** Returns false if the peer is older, and closes the connection with our version as the error code. */
+  final boolean checkVersion() {
+    int version = QuicTls.version(Objects.requireNonNull(channel.sslEngine()));
+    if (version != NettyNetwork.VERSION) {
+      versionsDiffer(NettyNetwork.otherVersion(version));
+      channel.close(true, NettyNetwork.VERSION, Unpooled.EMPTY_BUFFER);
+    }
+    return version == NettyNetwork.VERSION;
+  }
+
+  abstract void versionsDiffer(String why);
+
   /** Starts delivering frames. Call this method when both sides have agreed to the connection. */
   final void receive(Function<Connection, Transport.Receiver> receivers) {
     open(
@@ -307,6 +321,8 @@ abstract class QuicConnection extends NettyConnection {
   public final void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof QuicStreamLimitChangedEvent) {
       drain();
+    } else if (event instanceof QuicConnectionCloseEvent close && close.isApplicationClose() && close.error() > NettyNetwork.VERSION) {
+      versionsDiffer(NettyNetwork.otherVersion(close.error()));
     }
     context.fireUserEventTriggered(event);
   }

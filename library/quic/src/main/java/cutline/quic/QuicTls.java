@@ -1,5 +1,9 @@
 package cutline.quic;
 
+import javax.net.ssl.SSLEngine;
+import java.util.stream.IntStream;
+import java.util.Arrays;
+import cutline.netty.NettyNetwork;
 import cutline.netty.CertifiedKey;
 import cutline.netty.Credentials;
 import io.netty.handler.codec.quic.QuicSslContext;
@@ -14,9 +18,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuicTls {
 
-  private static final String PROTOCOL = "cutline/2";
+  private static final String PREFIX = "cutline/";
+
+  /** Earlier versions are offered too, because a failed handshake wouldn't tell us which version the peer speaks. */
+  private static final String[] PROTOCOLS = IntStream.iterate(NettyNetwork.VERSION, version -> version > 0, version -> version - 1).mapToObj(version -> PREFIX + version).toArray(String[]::new);
 
   private QuicTls() {}
+
+  /** Returns the highest version that both sides have offered, or 0 if there is none. */
+  static int version(SSLEngine engine) {
+    String agreed = engine.getApplicationProtocol();
+    return Arrays.asList(PROTOCOLS).contains(agreed) ? Integer.parseInt(agreed.substring(PREFIX.length())) : 0;
+  }
 
   static QuicSslContext server(@Nullable Credentials credentials) {
     QuicSslContextBuilder builder =
@@ -28,7 +41,7 @@ final class QuicTls {
                     credentials.file(Credentials.CERTIFICATE))
                 .trustManager(credentials.file(Credentials.AUTHORITY))
                 .clientAuth(ClientAuth.REQUIRE);
-    return builder.applicationProtocols(PROTOCOL).build();
+    return builder.applicationProtocols(PROTOCOLS).build();
   }
 
   static QuicSslContext client(@Nullable Credentials credentials) {
@@ -42,7 +55,7 @@ final class QuicTls {
           .trustManager(credentials.file(Credentials.AUTHORITY))
           .endpointIdentificationAlgorithm(null);
     }
-    return builder.applicationProtocols(PROTOCOL).build();
+    return builder.applicationProtocols(PROTOCOLS).build();
   }
 
   private static QuicSslContextBuilder anonymous() {

@@ -280,9 +280,9 @@ class QuicConnectionTest {
 
   @Test
   void failedHandshakesDoNotUseUpConnections() throws Exception {
-    assertThat(RawPeer.canConnect(server.address(), "cutline/2")).isTrue();
+    assertThat(RawPeer.canConnect(server.address(), "cutline/4")).isTrue();
     for (int i = 0; i < 2 * LIMITS.unproven(); i++) {
-      assertThat(RawPeer.canConnect(server.address(), "cutline/1")).isFalse();
+      assertThat(RawPeer.canConnect(server.address(), "h3")).isFalse();
     }
     dial().send("there is room");
     await().atMost(End.TIMEOUT).until(() -> !accepted.isEmpty());

@@ -152,6 +152,10 @@ final class RawPeer implements AutoCloseable {
     return this;
   }
 
+  void closeWithError(int code) throws InterruptedException {
+    channel.close(true, code, Unpooled.EMPTY_BUFFER).await();
+  }
+
   boolean isClosedInTime() throws InterruptedException {
     return channel.closeFuture().await(30, TimeUnit.SECONDS);
   }

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /** A network that uses Netty. Each connection belongs to one of Netty's threads. */
 public abstract class NettyNetwork implements Network {
 
+  /** The version of Cutline's protocol, over both TCP and UDP. */
+  public static final byte VERSION = 4;
+
   /** The limits for both dialed and accepted connections. */
   protected final ConnectionLimits limits;
 
@@ -150,6 +153,11 @@ public abstract class NettyNetwork implements Network {
       return port + " is not allowed for this user";
     }
     return "cannot listen on " + port + ": " + cause.getMessage();
+  }
+
+  /** Returns the reason for refusing a peer that speaks this version. */
+  public static String otherVersion(int version) {
+    return "it speaks version " + version + ", but this process speaks version " + VERSION;
   }
 
   /** The address is {@code null} if the peer left before its connection was accepted. */

@@ -2,6 +2,7 @@ package cutline.tcp;
 
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
+import cutline.netty.NettyNetwork;
 import cutline.netty.Rejection;
 import cutline.netty.Rejections;
 import cutline.runtime.Connection;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 @SuppressWarnings("FutureReturnValueIgnored")
 abstract class Handshake extends ByteToMessageDecoder {
 
-  static final byte VERSION = 3;
+  static final byte VERSION = NettyNetwork.VERSION;
 
   private static final byte[] PREFACE = {'C', 'U', 'T', 'L', VERSION};
   private static final int MAGIC_LENGTH = 4;
@@ -57,10 +58,7 @@ abstract class Handshake extends ByteToMessageDecoder {
         agreed(context);
       } else {
         in.skipBytes(in.readableBytes());
-        reject(
-            context,
-            Rejection.VERSION,
-            "it speaks version " + version + ", but this process speaks version " + VERSION);
+        reject(context, Rejection.VERSION, NettyNetwork.otherVersion(version));
       }
     }
   }

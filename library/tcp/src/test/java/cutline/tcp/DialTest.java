@@ -114,7 +114,7 @@ class DialTest {
   void anotherVersion() throws Exception {
     byte[] answer = {'C', 'U', 'T', 'L', 2};
     assertThat(failureWhenAnswered(socket -> socket.getOutputStream().write(answer)))
-        .isEqualTo("127.0.0.1:PORT: it speaks version 2, but this process speaks version 3");
+        .isEqualTo("127.0.0.1:PORT: it speaks version 2, but this process speaks version 4");
     assertThat(network.rejected(Rejection.VERSION)).isOne();
   }
 

@@ -92,7 +92,7 @@ class HostileInputTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 2, 255})
+  @ValueSource(ints = {0, 3, 5, 255})
   void anotherVersionIsGreetedAndThenRejected(int version) throws IOException {
     try (RawPeer peer = new RawPeer(echo.address())) {
       peer.write('C', 'U', 'T', 'L', version);
@@ -161,15 +161,15 @@ class HostileInputTest {
       for (byte next : new byte[] {2, 'h', 'i'}) {
         peer.write(next);
       }
-      assertThat(peer.read(8)).isEqualTo(new byte[] {'C', 'U', 'T', 'L', 3, 2, 'h', 'i'});
+      assertThat(peer.read(8)).isEqualTo(new byte[] {'C', 'U', 'T', 'L', 4, 2, 'h', 'i'});
     }
   }
 
   @Test
   void aGreetingMayComeTogetherWithFrames() throws IOException {
     try (RawPeer peer = new RawPeer(echo.address())) {
-      peer.write("CUTL\u0003\u0002hi\u0001!".getBytes(StandardCharsets.US_ASCII));
-      assertThat(peer.read(10)).isEqualTo(new byte[] {'C', 'U', 'T', 'L', 3, 2, 'h', 'i', 1, '!'});
+      peer.write("CUTL\u0004\u0002hi\u0001!".getBytes(StandardCharsets.US_ASCII));
+      assertThat(peer.read(10)).isEqualTo(new byte[] {'C', 'U', 'T', 'L', 4, 2, 'h', 'i', 1, '!'});
     }
   }
 

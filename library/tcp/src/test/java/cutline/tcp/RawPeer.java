@@ -8,7 +8,7 @@ import java.net.SocketTimeoutException;
 
 final class RawPeer implements AutoCloseable {
 
-  static final byte[] PREFACE = {'C', 'U', 'T', 'L', 3};
+  static final byte[] PREFACE = {'C', 'U', 'T', 'L', 4};
 
   private final Socket socket = new Socket();
 

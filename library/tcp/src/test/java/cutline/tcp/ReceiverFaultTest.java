@@ -112,7 +112,7 @@ class ReceiverFaultTest {
   void aFailureToAcceptEndsTheConnection() throws IOException {
     failsToAccept = true;
     try (RawPeer peer = new RawPeer(echo.address())) {
-      peer.write("CUTL\u0003\u0002hi".getBytes(StandardCharsets.US_ASCII));
+      peer.write("CUTL\u0004\u0002hi".getBytes(StandardCharsets.US_ASCII));
       peer.awaitClosed();
     }
     assertOurFault("cannot accept");

@@ -21,11 +21,11 @@ class ConnectionFuzzTest {
 
   static Stream<byte[]> connections() {
     return Stream.of(
-            "CUTL\u0003\2hi\1!",
-            "CUTL\u0003\0",
-            "CUTL\u0003\u0081\0",
-            "CUTL\u0003\u0081\1" + "x".repeat(129),
-            "CUTL\u0003\u0080\u0080\u0080\1",
+            "CUTL\u0004\2hi\1!",
+            "CUTL\u0004\0",
+            "CUTL\u0004\u0081\0",
+            "CUTL\u0004\u0081\1" + "x".repeat(129),
+            "CUTL\u0004\u0080\u0080\u0080\1",
             "CUTL\u0002\1a",
             "CUT",
             "GET / HTTP/1.1\r\n\r\n")

@@ -1,0 +1,82 @@
+package cutline.quic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import cutline.netty.CertifiedKey;
+import cutline.netty.ConnectionLimits;
+import cutline.netty.NettyServer;
+import cutline.netty.Rejection;
+import cutline.netty.Sockets;
+import cutline.runtime.contract.Dial;
+import cutline.runtime.contract.End;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.quic.QuicSslContextBuilder;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class QuicVersionTest {
+
+  private static final InetSocketAddress ANY =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+  private final QuicNetwork network =
+      new QuicNetwork(1, new ConnectionLimits(End.TIMEOUT, End.TIMEOUT, 3, 5, 1 << 20), null);
+
+  @AfterEach
+  void end() {
+    network.close();
+  }
+
+  @Test
+  void anOlderDialerIsRefused() throws Exception {
+    NettyServer server = network.listen(ANY, End::new);
+    var tls =
+        QuicSslContextBuilder.forClient()
+            .trustManager(InsecureTrustManagerFactory.INSTANCE)
+            .applicationProtocols("cutline/2")
+            .build();
+    try (RawPeer old = new RawPeer(server.address(), QuicCodecs.client(() -> tls))) {
+      assertThat(old.sendControl(new Control.Open()).isClosedInTime()).isTrue();
+    }
+    assertThat(server.rejected(Rejection.VERSION)).isOne();
+  }
+
+  @Test
+  void aNewerDialersRefusalIsUnderstood() throws Exception {
+    NettyServer server = network.listen(ANY, End::new);
+    try (RawPeer newer = new RawPeer(server.address())) {
+      newer.closeWithError(5);
+      await().atMost(End.TIMEOUT).until(() -> server.rejected(Rejection.VERSION) == 1);
+    }
+  }
+
+  @Test
+  void anOlderListenersVersionIsNamed() throws Exception {
+    CertifiedKey key = CertifiedKey.selfSigned("old");
+    var tls =
+        QuicSslContextBuilder.forServer(key.key(), null, key.certificate())
+            .applicationProtocols("cutline/2")
+            .build();
+    var codec =
+        QuicCodecs.server(() -> tls)
+            .tokenHandler(new AddressTokens())
+            .streamHandler(QuicCodecs.streams())
+            .build();
+    var old =
+        new Bootstrap()
+            .group((EventLoop) network.executor())
+            .channel(Sockets.best().datagrams)
+            .handler(codec)
+            .bind(ANY)
+            .sync()
+            .channel();
+    Dial dial = new Dial();
+    network.dial((InetSocketAddress) old.localAddress(), dial);
+    assertThat(dial.failure()).endsWith("it speaks version 2, but this process speaks version 4");
+  }
+}
