@@ -12,6 +12,7 @@ import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.Decided;
+import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
@@ -361,8 +362,8 @@ public final class BankProcess implements AutoCloseable {
     }
 
     @Override
-    public void unreachable(String peer, String sentence) {
-      environment.log().unreachable(peer, sentence);
+    public void unreachable(String peer, DialFailure failure, String sentence) {
+      environment.log().unreachable(peer, failure, sentence);
     }
 
     @Override

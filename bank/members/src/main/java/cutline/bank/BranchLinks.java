@@ -3,6 +3,7 @@ package cutline.bank;
 import cutline.bank.wire.Reply;
 import cutline.bank.wire.Request;
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Ticker;
 import cutline.runtime.Transport;
@@ -111,7 +112,12 @@ final class BranchLinks implements AutoCloseable {
 
   String failure(String branch) {
     Link link = links.get(branch);
-    return link == null ? "" : link.failure;
+    return link == null || link.failure == null ? "" : link.failure.reason();
+  }
+
+  boolean isAbsent(String branch) {
+    Link link = links.get(branch);
+    return link != null && link.failure != null && link.failure.isAbsent();
   }
 
   List<String> unreachable() {
@@ -169,7 +175,7 @@ final class BranchLinks implements AutoCloseable {
     private final String name;
     private @Nullable Connection connection;
     private @Nullable Request unanswered;
-    private String failure = "";
+    private @Nullable DialFailure failure;
     private boolean dialled;
     private long dialAt;
 
@@ -201,14 +207,14 @@ final class BranchLinks implements AutoCloseable {
     private void handle(Reply reply, Answer answer) {
       try {
         boolean answered = answer.take(name, reply);
-        failure = "";
+        failure = null;
         unanswered = answered ? null : unanswered;
       } catch (MalformedException e) {
         close();
       }
     }
 
-    private void lost(String reason) {
+    private void lost(DialFailure reason) {
       failure = reason;
       connection = null;
       dialled = false;
@@ -235,8 +241,8 @@ final class BranchLinks implements AutoCloseable {
     }
 
     @Override
-    public void failed(String reason) {
-      enqueue(_ -> lost(reason));
+    public void failed(DialFailure failure) {
+      enqueue(_ -> lost(failure));
     }
 
     @Override
@@ -247,7 +253,7 @@ final class BranchLinks implements AutoCloseable {
 
     @Override
     public void closed() {
-      enqueue(_ -> lost("the connection has ended"));
+      enqueue(_ -> lost(DialFailure.of("the connection has ended")));
     }
   }
 }

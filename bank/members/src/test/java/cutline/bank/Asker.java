@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.bank.wire.Reply;
 import cutline.bank.wire.Request;
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
 import cutline.runtime.node.Client;
@@ -70,8 +71,8 @@ final class Asker implements Transport.Dialer, Transport.Receiver, AutoCloseable
   }
 
   @Override
-  public void failed(String reason) {
-    connected.completeExceptionally(new AssertionError(reason));
+  public void failed(DialFailure failure) {
+    connected.completeExceptionally(new AssertionError(failure));
   }
 
   @Override

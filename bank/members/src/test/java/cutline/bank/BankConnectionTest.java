@@ -10,6 +10,7 @@ import cutline.bank.wire.Peer;
 import cutline.bank.wire.Status;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Ticker;
 import cutline.runtime.Transport;
 import java.time.Duration;
@@ -111,7 +112,7 @@ class BankConnectionTest {
           if (peer.equals("A")) {
             branches.transport("asker").dial(peer, dialer);
           } else {
-            dialer.failed("no route to " + peer);
+            dialer.failed(DialFailure.of("no route to " + peer));
           }
         };
     try (BankConnection connection =

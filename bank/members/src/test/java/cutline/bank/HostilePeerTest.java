@@ -9,6 +9,7 @@ import com.google.protobuf.UnknownFieldSet;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.Status;
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
 import cutline.runtime.wire.Acknowledgement;
@@ -129,8 +130,8 @@ class HostilePeerTest {
     }
 
     @Override
-    public void failed(String reason) {
-      throw new AssertionError(reason);
+    public void failed(DialFailure failure) {
+      throw new AssertionError(failure);
     }
 
     @Override

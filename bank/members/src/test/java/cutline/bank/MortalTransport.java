@@ -1,6 +1,7 @@
 package cutline.bank;
 
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
 import java.util.List;
@@ -59,8 +60,8 @@ final class MortalTransport implements Transport {
           }
 
           @Override
-          public void failed(String reason) {
-            dialer.failed(reason);
+          public void failed(DialFailure failure) {
+            dialer.failed(failure);
           }
         });
   }

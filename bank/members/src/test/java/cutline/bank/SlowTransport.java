@@ -1,6 +1,7 @@
 package cutline.bank;
 
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
 import java.util.ArrayDeque;
@@ -50,8 +51,8 @@ final class SlowTransport implements Transport {
           }
 
           @Override
-          public void failed(String reason) {
-            dialer.failed(reason);
+          public void failed(DialFailure failure) {
+            dialer.failed(failure);
           }
         });
   }

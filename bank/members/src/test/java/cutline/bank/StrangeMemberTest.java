@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Ticker;
 import cutline.runtime.Transport;
 import java.time.Duration;
@@ -101,8 +102,8 @@ class StrangeMemberTest {
             }
 
             @Override
-            public void failed(String reason) {
-              closed.completeExceptionally(new AssertionError(reason));
+            public void failed(DialFailure failure) {
+              closed.completeExceptionally(new AssertionError(failure));
             }
           });
       await().atMost(MemoryBank.TIMEOUT).until(closed::isDone);

@@ -5,6 +5,7 @@ import cutline.core.Marker;
 import cutline.core.SnapshotId;
 import cutline.runtime.Arrival;
 import cutline.runtime.Decided;
+import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeListener;
 import cutline.runtime.ProcessObserver;
@@ -75,7 +76,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   }
 
   @Override
-  public void unreachable(String peer, String sentence) {}
+  public void unreachable(String peer, DialFailure failure, String sentence) {}
 
   @Override
   public void warning(Warning warning) {

@@ -2,6 +2,7 @@ package cutline.simulation;
 
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Transport;
 import cutline.runtime.node.Endpoint;
 import cutline.simulation.plan.Operation;
@@ -109,7 +110,8 @@ final class SimulatedNetwork {
             if (isReachable && to.isUp()) {
               connect(from, to, dialer);
             } else {
-              dialer.failed(isReachable ? "connection refused" : "no answer");
+              dialer.failed(
+                  new DialFailure(isReachable ? "connection refused" : "no answer", isReachable));
             }
             from.wake();
           }

@@ -1,14 +1,5 @@
 package cutline.cli.command;
 
-import java.time.Duration;
-import java.net.SocketException;
-import java.net.ConnectException;
-import java.nio.ByteBuffer;
-import java.util.Collections;
-import javax.net.ssl.SSLEngineResult;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,20 +9,26 @@ import cutline.netty.CertificateAuthority;
 import cutline.netty.Credentials;
 import cutline.operations.Protocol;
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Network;
 import cutline.runtime.Transport;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
+import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +36,10 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,7 +87,7 @@ class FalsePeersIT {
     }
 
     @Override
-    public void failed(String reason) {
+    public void failed(DialFailure failure) {
       places.release();
     }
   }
@@ -115,7 +116,8 @@ class FalsePeersIT {
     try {
       List<String> branches = new ArrayList<>();
       for (String name : List.of("A", "B", "C")) {
-        Program branch = start(protocol, name, "branch", name, "0", "--quiet", "--bind", "127.0.0.1");
+        Program branch =
+            start(protocol, name, "branch", name, "0", "--quiet", "--bind", "127.0.0.1");
         programs.add(branch);
         branches.add("%s 127.0.0.1 %d".formatted(name, branch.port()));
       }
@@ -173,7 +175,8 @@ class FalsePeersIT {
           .filteredOn(line -> !line.contains("asked to take a snapshot"))
           .hasSizeLessThanOrEqualTo(Math.toIntExact(20 * seconds));
 
-      Program next = start(protocol, "controller", "controller", "3000", "branches.txt", "--count", "1");
+      Program next =
+          start(protocol, "controller", "controller", "3000", "branches.txt", "--count", "1");
       programs.add(next);
       assertThat(next.exitCode()).as("%s", next.err()).isZero();
     } finally {
@@ -187,7 +190,8 @@ class FalsePeersIT {
     SSLEngine engine = SSLContext.getDefault().createSSLEngine();
     engine.setUseClientMode(true);
     SSLParameters padded = engine.getSSLParameters();
-    padded.setApplicationProtocols(Collections.nCopies(120, "p".repeat(250)).toArray(String[]::new));
+    padded.setApplicationProtocols(
+        Collections.nCopies(120, "p".repeat(250)).toArray(String[]::new));
     engine.setSSLParameters(padded);
     ByteBuffer hello = ByteBuffer.allocate(64 * 1024);
     do {
@@ -218,7 +222,10 @@ class FalsePeersIT {
   private Program start(Protocol protocol, String name, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--transport", protocol.word(), "--tls", "certificates/" + name));
-    return Program.start(directory, Map.of("CUTLINE_JAVA_OPTS", "-Xmx128m"), Program.command(all.toArray(String[]::new)));
+    return Program.start(
+        directory,
+        Map.of("CUTLINE_JAVA_OPTS", "-Xmx128m"),
+        Program.command(all.toArray(String[]::new)));
   }
 
   private void cutOff(Protocol protocol, InetSocketAddress server) throws Exception {

@@ -2,6 +2,7 @@ package cutline.cli.controller;
 
 import cutline.operations.Protocol;
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Network;
 import cutline.runtime.Transport;
@@ -57,7 +58,7 @@ final class Wiretap implements AutoCloseable {
                 }
 
                 @Override
-                public void failed(String reason) {
+                public void failed(DialFailure failure) {
                   caller.close();
                 }
               });

@@ -3,6 +3,7 @@ package cutline.quic;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Rejection;
 import cutline.netty.Rejections;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Transport;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -37,9 +38,9 @@ final class DialedConnection extends QuicConnection {
   }
 
   void begin() {
- if (!checkVersion()) {
- return;
-}
+    if (!checkVersion()) {
+      return;
+    }
     Future<QuicStreamChannel> stream =
         channel.createStream(QuicStreamType.BIDIRECTIONAL, controlStream());
     if (!stream.isSuccess()) {
@@ -59,9 +60,9 @@ final class DialedConnection extends QuicConnection {
 
   @Override
   void versionsDiffer(String why) {
- rejections.count(remote(), Rejection.VERSION, why);
- fail(why);
-}
+    rejections.count(remote(), Rejection.VERSION, why);
+    fail(why);
+  }
 
   private void tooSilent(String why) {
     rejections.count(remote(), Rejection.SILENCE, why);
@@ -89,7 +90,7 @@ final class DialedConnection extends QuicConnection {
     if (waiting != null) {
       dialer = null;
       cancel(deadline);
-      waiting.failed(remote() + ": " + why);
+      waiting.failed(DialFailure.of(remote() + ": " + why));
     }
   }
 

@@ -1,7 +1,5 @@
 package cutline.quic;
 
-import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
-import io.netty.buffer.Unpooled;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
 import cutline.netty.Frames;
@@ -11,6 +9,7 @@ import cutline.netty.Rejections;
 import cutline.runtime.Connection;
 import cutline.runtime.Transport;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,6 +17,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
@@ -165,7 +165,10 @@ abstract class QuicConnection extends NettyConnection {
     stream.updatePriority(URGENT);
   }
 
-  /** Returns false if the peer is older, and closes the connection with our version as the error code. */
+  /**
+   * Returns false if the peer is older, and closes the connection with our version as the error
+   * code.
+   */
   final boolean checkVersion() {
     int version = QuicTls.version(Objects.requireNonNull(channel.sslEngine()));
     if (version != NettyNetwork.VERSION) {
@@ -321,7 +324,9 @@ abstract class QuicConnection extends NettyConnection {
   public final void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof QuicStreamLimitChangedEvent) {
       drain();
-    } else if (event instanceof QuicConnectionCloseEvent close && close.isApplicationClose() && close.error() > NettyNetwork.VERSION) {
+    } else if (event instanceof QuicConnectionCloseEvent close
+        && close.isApplicationClose()
+        && close.error() > NettyNetwork.VERSION) {
       versionsDiffer(NettyNetwork.otherVersion(close.error()));
     }
     context.fireUserEventTriggered(event);
@@ -439,8 +444,7 @@ abstract class QuicConnection extends NettyConnection {
         switch (cause) {
           case QuicException unused -> new CorruptedFrameException(cause);
           case SSLPeerUnverifiedException unused -> cause;
-          // The exception does not say why the handshake failed, so assume the most likely reason.
-          case SSLException unused -> new SSLException("its certificate is not trusted here");
+          case SSLException unused -> new SSLException(QuicTls.UNTRUSTED);
           default -> cause;
         });
   }

@@ -1,5 +1,9 @@
 package cutline.quic;
 
+import javax.net.ssl.SSLException;
+import java.net.NoRouteToHostException;
+import java.net.InetAddress;
+import cutline.runtime.DialFailure;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.OwnFault;
 import cutline.netty.Rejections;
@@ -19,6 +23,7 @@ import java.nio.channels.ClosedChannelException;
 final class QuicDial extends ChannelInboundHandlerAdapter {
 
   private final String peer;
+  private final InetAddress address;
   private final Transport.Dialer dialer;
   private final ConnectionLimits limits;
 
@@ -28,8 +33,9 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
    */
   private boolean answered;
 
-  QuicDial(String peer, Transport.Dialer dialer, ConnectionLimits limits) {
+  QuicDial(String peer, InetAddress address, Transport.Dialer dialer, ConnectionLimits limits) {
     this.peer = peer;
+this.address = address;
     this.dialer = dialer;
     this.limits = limits;
   }
@@ -54,14 +60,25 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
         });
   }
 
-  private String whyNot(Throwable cause) {
+  private DialFailure whyNot(Throwable cause) {
     return switch (cause) {
-      case PortUnreachableException unused -> "nothing is listening at " + peer;
-      case ConnectTimeoutException unused ->
-          peer + " did not answer within " + limits.connect().toMillis() + " ms";
-      case ClosedChannelException unused -> peer + " closed the connection before answering";
-      default -> "cannot reach " + peer + ": " + cause.getMessage();
+      case PortUnreachableException unused -> DialFailure.absent("nothing is listening at " + peer);
+      case ConnectTimeoutException unused -> DialFailure.of(peer + " did not answer within " + limits.connect().toMillis() + " ms" + addressAdvice());
+      case NoRouteToHostException unused -> DialFailure.of("there is no route to " + peer);
+      case ClosedChannelException unused -> DialFailure.of(peer + " closed the connection before answering");
+      case SSLException unused -> DialFailure.of(peer + ": " + QuicTls.UNTRUSTED);
+      default -> DialFailure.of("cannot reach " + peer + ": " + cause.getMessage());
     };
+  }
+
+  /** A socket that listens on all addresses answers from its machine's first address. If we have dialed another one, the answer doesn't reach us. */
+  private String addressAdvice() {
+    if (address.equals(InetAddress.getLoopbackAddress())) {
+      return "";
+    }
+    return address.isLoopbackAddress()
+        ? " (that is %s here; over UDP, list the machine's IP address instead)".formatted(address.getHostAddress())
+        : " (if that is its machine's second address, it needs `--bind %s`)".formatted(address.getHostAddress());
   }
 
   void fail(Throwable cause) {

@@ -170,7 +170,7 @@ public final class QuicNetwork extends NettyNetwork {
   @Override
   protected void connect(
       EventLoop by, InetSocketAddress address, String peer, Transport.Dialer dialer) {
-    QuicDial dial = new QuicDial(peer, dialer, limits);
+    QuicDial dial = new QuicDial(peer, address.getAddress(), dialer, limits);
     bootstrap(by)
         .handler(
             initializer(socket -> {

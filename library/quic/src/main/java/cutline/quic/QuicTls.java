@@ -1,15 +1,15 @@
 package cutline.quic;
 
-import javax.net.ssl.SSLEngine;
-import java.util.stream.IntStream;
-import java.util.Arrays;
-import cutline.netty.NettyNetwork;
 import cutline.netty.CertifiedKey;
 import cutline.netty.Credentials;
+import cutline.netty.NettyNetwork;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,17 +18,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuicTls {
 
+  /** QUIC's exceptions don't say why a handshake has failed, so this names the likely reasons. */
+  static final String UNTRUSTED =
+      "a certificate is not trusted: check its authority, its expiry and both machines' clocks";
+
   private static final String PREFIX = "cutline/";
 
-  /** Earlier versions are offered too, because a failed handshake wouldn't tell us which version the peer speaks. */
-  private static final String[] PROTOCOLS = IntStream.iterate(NettyNetwork.VERSION, version -> version > 0, version -> version - 1).mapToObj(version -> PREFIX + version).toArray(String[]::new);
+  /**
+   * Earlier versions are offered too, because a failed handshake wouldn't tell us which version the
+   * peer speaks.
+   */
+  private static final String[] PROTOCOLS =
+      IntStream.iterate(NettyNetwork.VERSION, version -> version > 0, version -> version - 1)
+          .mapToObj(version -> PREFIX + version)
+          .toArray(String[]::new);
 
   private QuicTls() {}
 
   /** Returns the highest version that both sides have offered, or 0 if there is none. */
   static int version(SSLEngine engine) {
     String agreed = engine.getApplicationProtocol();
-    return Arrays.asList(PROTOCOLS).contains(agreed) ? Integer.parseInt(agreed.substring(PREFIX.length())) : 0;
+    return Arrays.asList(PROTOCOLS).contains(agreed)
+        ? Integer.parseInt(agreed.substring(PREFIX.length()))
+        : 0;
   }
 
   static QuicSslContext server(@Nullable Credentials credentials) {

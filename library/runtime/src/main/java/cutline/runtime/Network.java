@@ -40,7 +40,7 @@ public interface Network extends AutoCloseable {
     return (peer, dialer) -> {
       InetSocketAddress address = addresses.get(peer);
       if (address == null) {
-        dialer.failed("the address of " + peer + " is unknown");
+        dialer.failed(DialFailure.of("the address of " + peer + " is unknown"));
       } else {
         dial(address, new VerifyingDialer(peer, dialer));
       }

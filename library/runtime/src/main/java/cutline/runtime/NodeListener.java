@@ -58,7 +58,7 @@ public interface NodeListener<S, M> {
    * Called when a peer can't be reached. The node keeps trying to connect, and calls this method
    * again only if the reason changes.
    */
-  default void unreachable(String peer, String sentence) {
+  default void unreachable(String peer, DialFailure failure, String sentence) {
     warning(new Warning(Warning.Kind.UNREACHABLE, sentence));
   }
 

@@ -20,8 +20,8 @@ public interface Transport {
     /** Called before any frame arrives. Returns the receiver for the new connection. */
     Receiver connected(Connection connection);
 
-    /** Called if no connection could be established. {@code reason} says why, in a few words. */
-    void failed(String reason);
+    /** Called if no connection could be established. */
+    void failed(DialFailure failure);
   }
 
   /** Takes the connections that a server accepts. */

@@ -10,14 +10,15 @@ record VerifyingDialer(String peer, Transport.Dialer dialer) implements Transpor
     }
     connection.close();
     dialer.failed(
-        "%s has a certificate for %s, but not for %s"
-            .formatted(connection.remote(), connection.identity(), peer));
+        DialFailure.of(
+            "%s has a certificate for %s, but not for %s"
+                .formatted(connection.remote(), connection.identity(), peer)));
     return new Nobody();
   }
 
   @Override
-  public void failed(String reason) {
-    dialer.failed(reason);
+  public void failed(DialFailure failure) {
+    dialer.failed(failure);
   }
 
   private record Nobody() implements Transport.Receiver {

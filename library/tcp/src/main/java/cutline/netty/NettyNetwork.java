@@ -1,5 +1,6 @@
 package cutline.netty;
 
+import cutline.runtime.DialFailure;
 import cutline.runtime.Network;
 import cutline.runtime.Transport;
 import cutline.runtime.UserKey;
@@ -16,11 +17,12 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,6 +37,8 @@ public abstract class NettyNetwork implements Network {
 
   /** The version of Cutline's protocol, over both TCP and UDP. */
   public static final byte VERSION = 4;
+
+  private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
   /** The limits for both dialed and accepted connections. */
   protected final ConnectionLimits limits;
@@ -141,18 +145,15 @@ public abstract class NettyNetwork implements Network {
     if (address.isUnresolved()) {
       return "host " + host + " is unknown";
     }
-    // The JDK and the native transport throw different exceptions, so look at their messages.
-    String said = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-    if (said.contains("in use")) {
-      return port + " is taken";
-    }
-    if (said.contains("cannot assign")) {
+    // All failures to bind have the same type, and their messages depend on the locale.
+    try {
+      new DatagramSocket(0, address.getAddress()).close();
+    } catch (SocketException e) {
       return host + " is not an address of this machine";
     }
-    if (said.contains("permission denied")) {
-      return port + " is not allowed for this user";
-    }
-    return "cannot listen on " + port + ": " + cause.getMessage();
+    return cause instanceof IOException && address.getPort() >= FIRST_UNPRIVILEGED_PORT
+        ? port + " is taken"
+        : "cannot listen on " + port + ": " + cause.getMessage();
   }
 
   /** Returns the reason for refusing a peer that speaks this version. */
@@ -181,9 +182,9 @@ public abstract class NettyNetwork implements Network {
       EventLoop loop = group.next();
       begin(loop, () -> connect(loop, resolved, peer, dialer));
     } catch (UnknownHostException e) {
-      dialer.failed("host " + address.getHostString() + " is unknown");
+      dialer.failed(DialFailure.of("host " + address.getHostString() + " is unknown"));
     } catch (RejectedExecutionException e) {
-      dialer.failed("this network is closed");
+      dialer.failed(DialFailure.of("this network is closed"));
     }
   }
 

@@ -5,6 +5,7 @@ import cutline.netty.Credentials;
 import cutline.netty.OwnFault;
 import cutline.netty.Rejection;
 import cutline.netty.Rejections;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -33,7 +34,7 @@ final class DialHandshake extends Handshake {
     if (Objects.equals(channel.remoteAddress(), channel.localAddress())) {
       // If nothing is listening, the system may choose the dialed port as the local port, too. TCP
       // then connects the socket to itself.
-      fail("nothing is listening at " + remote);
+      fail(DialFailure.absent("nothing is listening at " + remote));
       channel.close();
       return;
     }
@@ -90,10 +91,14 @@ final class DialHandshake extends Handshake {
     }
   }
 
-  void fail(String why) {
+  private void fail(String why) {
+    fail(DialFailure.of(why));
+  }
+
+  void fail(DialFailure failure) {
     if (!answered) {
       answered = true;
-      dialer.failed(why);
+      dialer.failed(failure);
     }
   }
 }

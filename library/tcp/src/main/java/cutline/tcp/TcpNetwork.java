@@ -6,6 +6,7 @@ import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
 import cutline.netty.NettyNetwork;
 import cutline.netty.Sockets;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -20,6 +21,7 @@ import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,13 +133,13 @@ public final class TcpNetwork extends NettyNetwork {
         });
   }
 
-  private String whyNot(String peer, Throwable cause) {
+  private DialFailure whyNot(String peer, Throwable cause) {
     return switch (cause) {
       case ConnectTimeoutException unused ->
-          peer + " did not answer within " + limits.connect().toMillis() + " ms";
-      case ConnectException e when String.valueOf(e.getMessage()).contains("refused") ->
-          "nothing is listening at " + peer;
-      default -> "cannot reach " + peer + ": " + cause.getMessage();
+          DialFailure.of(peer + " did not answer within " + limits.connect().toMillis() + " ms");
+      case ConnectException unused -> DialFailure.absent("nothing is listening at " + peer);
+      case NoRouteToHostException unused -> DialFailure.of("there is no route to " + peer);
+      default -> DialFailure.of("cannot reach " + peer + ": " + cause.getMessage());
     };
   }
 }

@@ -43,6 +43,7 @@ class DialTest {
     network.dial(address, dial);
     String reason = dial.failure();
     assertThat(dial.answers()).isOne();
+    assertThat(dial.isAbsent()).isEqualTo(reason.startsWith("nothing is listening"));
     return reason;
   }
 

@@ -18,6 +18,7 @@ import cutline.bank.wire.Status;
 import cutline.cli.testing.SocketBank;
 import cutline.core.ChannelOrder;
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Ticker;
 import cutline.runtime.Transport;
@@ -172,8 +173,8 @@ class ChaosAuditTest {
                 }
 
                 @Override
-                public void failed(String reason) {
-                  dialer.failed(reason);
+                public void failed(DialFailure failure) {
+                  dialer.failed(failure);
                 }
               });
     }

@@ -2,6 +2,7 @@ package cutline.operations.member;
 
 import cutline.core.SnapshotId;
 import cutline.operations.log.LocalLogWriter;
+import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Ticker;
 import cutline.runtime.Warning;
@@ -71,10 +72,12 @@ public final class ClientLog extends MemberLog {
     lines.accept("Client %s is offline.".formatted(member));
   }
 
-  /** Reports each member only once, although this client keeps trying to connect to it. */
+  /** Reports an absent member only once, although this client keeps trying to connect to it. */
   @Override
-  public void unreachable(String member, String sentence) {
-    if (known.add(member)) {
+  public void unreachable(String member, DialFailure failure, String sentence) {
+    if (!failure.isAbsent()) {
+      warnings.line("Client " + sentence);
+    } else if (known.add(member)) {
       lines.accept("Client %s is not online yet.".formatted(member));
     }
   }

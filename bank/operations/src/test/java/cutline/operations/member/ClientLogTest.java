@@ -3,6 +3,7 @@ package cutline.operations.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.operations.log.LocalLogWriter;
+import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Warning;
 import java.util.ArrayList;
@@ -39,17 +40,18 @@ class ClientLogTest {
 
   /** The client keeps trying to connect, and each attempt may fail for a different reason. */
   @Test
-  void namesAnOfflineClientOnce() {
-    log.unreachable("2", "1 cannot reach 2: nothing is listening at 127.0.0.1:9102");
-    log.unreachable("3", "1 cannot reach 3: nothing is listening at 127.0.0.1:9103");
-    log.unreachable("2", "1 cannot reach 2: host x is unknown");
+  void namesAnOfflineClientOnceAndExplainsOtherFailures() {
+    unreachable("2", DialFailure.absent("nothing is listening at 127.0.0.1:9102"));
+    unreachable("3", DialFailure.absent("nothing is listening at 127.0.0.1:9103"));
+    unreachable("2", DialFailure.of("host x is unknown"));
     log.connected("2");
     log.disconnected("2");
-    log.unreachable("2", "1 cannot reach 2: nothing is listening at 127.0.0.1:9102");
+    unreachable("2", DialFailure.absent("nothing is listening at 127.0.0.1:9102"));
     assertThat(lines)
         .containsExactly(
             "Client 2 is not online yet.",
             "Client 3 is not online yet.",
+            "Client 1 cannot reach 2: host x is unknown",
             "Client 2 is online.",
             "Client 2 is offline.");
   }
@@ -78,5 +80,9 @@ class ClientLogTest {
   void aClientThatMustNotContinueStops() {
     log.halted(HaltCause.FENCED, "1 stops: a later incarnation of 1 is known");
     assertThat(halts).containsEntry(HaltCause.FENCED, "1 stops: a later incarnation of 1 is known");
+  }
+
+  private void unreachable(String peer, DialFailure failure) {
+    log.unreachable(peer, failure, "1 cannot reach %s: %s".formatted(peer, failure.reason()));
   }
 }

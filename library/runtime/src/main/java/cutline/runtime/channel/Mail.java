@@ -1,5 +1,6 @@
 package cutline.runtime.channel;
 
+import cutline.runtime.DialFailure;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Hello;
@@ -16,7 +17,7 @@ public sealed interface Mail {
 
   record Connected(Session session, String peer) implements Mail {}
 
-  record DialFailed(String peer, String reason) implements Mail {}
+  record DialFailed(String peer, DialFailure failure) implements Mail {}
 
   record Greeted(Session session, Hello hello) implements Mail {}
 

@@ -1,6 +1,7 @@
 package cutline.runtime.channel;
 
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
 import cutline.runtime.wire.Acknowledgement;
@@ -54,8 +55,8 @@ public final class Session implements Transport.Receiver {
       }
 
       @Override
-      public void failed(String reason) {
-        mailbox.post(new Mail.DialFailed(peer, reason));
+      public void failed(DialFailure failure) {
+        mailbox.post(new Mail.DialFailed(peer, failure));
       }
     };
   }

@@ -1,5 +1,6 @@
 package cutline.runtime.memory;
 
+import cutline.runtime.DialFailure;
 import cutline.runtime.Transport;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ public final class MemoryNetwork {
     return (to, dialer) -> {
       Transport.Acceptor acceptor = acceptors.get(to);
       if (acceptor == null) {
-        dialer.failed("no process is listening as " + to);
+        dialer.failed(DialFailure.absent("no process is listening as " + to));
         return;
       }
       MemoryConnection near = new MemoryConnection(from, to, ends::remove);

@@ -2,6 +2,7 @@ package cutline.runtime.node;
 
 import static cutline.runtime.Invariant.check;
 
+import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
@@ -195,10 +196,11 @@ final class Handshakes {
     greet(session, peer);
   }
 
-  public void dialFailed(Peer peer, String reason, long now) {
+  public void dialFailed(Peer peer, DialFailure failure, long now) {
+    String reason = failure.reason();
     if (peer.link.dialFailed(reason, now)) {
       String sentence = "%s cannot reach %s: %s".formatted(context.name(), peer.name, reason);
-      context.afterCommit(() -> context.listener().unreachable(peer.name, sentence));
+      context.afterCommit(() -> context.listener().unreachable(peer.name, failure, sentence));
     }
   }
 

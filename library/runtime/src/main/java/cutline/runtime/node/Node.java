@@ -206,7 +206,7 @@ public final class Node<S, M> {
       case Mail.Connected connected ->
           epoch.handshakes.connected(connected.session(), epoch.peers.get(connected.peer()), now);
       case Mail.DialFailed failed ->
-          epoch.handshakes.dialFailed(epoch.peers.get(failed.peer()), failed.reason(), now);
+          epoch.handshakes.dialFailed(epoch.peers.get(failed.peer()), failed.failure(), now);
       case Mail.Greeted greeted ->
           epoch.handshakes.greeted(greeted.session(), greeted.hello(), now);
       case Mail.Refused refused ->

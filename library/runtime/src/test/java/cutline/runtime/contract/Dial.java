@@ -1,6 +1,7 @@
 package cutline.runtime.contract;
 
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Transport;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,9 +32,9 @@ public final class Dial implements Transport.Dialer {
   }
 
   @Override
-  public void failed(String reason) {
+  public void failed(DialFailure failure) {
     answers.incrementAndGet();
-    answer.complete(reason);
+    answer.complete(failure);
   }
 
   public End end() {
@@ -44,10 +45,14 @@ public final class Dial implements Transport.Dialer {
   }
 
   public String failure() {
-    if (answered() instanceof String reason) {
-      return reason;
+    if (answered() instanceof DialFailure failure) {
+      return failure.reason();
     }
     throw new AssertionError("connected");
+  }
+
+  public boolean isAbsent() {
+    return answered() instanceof DialFailure failure && failure.isAbsent();
   }
 
   public int answers() {

@@ -6,6 +6,7 @@ import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.runtime.DialFailure;
 import cutline.runtime.Warning;
 import cutline.runtime.channel.Link;
 import cutline.runtime.wire.Refusal.Code;
@@ -170,7 +171,7 @@ class FencingTest extends HandshakeFixture {
     PlayedPeer b = PlayedPeer.connected(copy, "B");
     copy.after(Duration.ofMinutes(1));
     assertThat(b.numbers()).isEmpty();
-    copy.takeDial("C").failed("connection refused");
+    copy.takeDial("C").failed(DialFailure.absent("connection refused"));
     copy.step();
     assertThat(b.numbers()).containsExactly(1L);
   }

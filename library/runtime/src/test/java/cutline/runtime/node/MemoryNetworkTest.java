@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
 import cutline.runtime.memory.MemoryNetwork;
@@ -61,8 +62,8 @@ class MemoryNetworkTest {
     }
 
     @Override
-    public void failed(String reason) {
-      failures.add(reason);
+    public void failed(DialFailure failure) {
+      failures.add(failure.reason());
     }
   }
 
@@ -135,8 +136,8 @@ class MemoryNetworkTest {
               }
 
               @Override
-              public void failed(String reason) {
-                throw new AssertionError(reason);
+              public void failed(DialFailure failure) {
+                throw new AssertionError(failure);
               }
             });
     assertThat(accepted.getFirst().told).containsExactly("welcome", ".");
@@ -158,8 +159,8 @@ class MemoryNetworkTest {
               }
 
               @Override
-              public void failed(String reason) {
-                throw new AssertionError(reason);
+              public void failed(DialFailure failure) {
+                throw new AssertionError(failure);
               }
             });
     accepted.getFirst().send("ping");

@@ -7,6 +7,7 @@ import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.runtime.DialFailure;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.Warning;
 import cutline.runtime.channel.Cursor;
@@ -96,7 +97,7 @@ class OutdatedStateTest extends HandshakeFixture {
     old.pay("B", 5);
     PlayedPeer b = PlayedPeer.connected(old, "B");
     assertThat(b.heard()).allMatch(Frame::hasHello);
-    old.takeDial("C").failed("connection refused");
+    old.takeDial("C").failed(DialFailure.absent("connection refused"));
     old.step();
     assertThat(b.numbers()).containsExactly(1L);
   }

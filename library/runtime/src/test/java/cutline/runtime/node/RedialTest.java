@@ -3,6 +3,7 @@ package cutline.runtime.node;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.runtime.DialFailure;
 import cutline.runtime.channel.Link;
 import cutline.runtime.wire.Refusal.Code;
 import java.time.Duration;
@@ -25,7 +26,7 @@ class RedialTest extends HandshakeFixture {
   void delaysBetweenAttemptsGrowUpToALimit() {
     long wait = Link.MIN_REDIAL_DELAY;
     for (int attempt = 0; attempt < 100; attempt++) {
-      b.takeDial("C").failed("connection refused");
+      b.takeDial("C").failed(DialFailure.absent("connection refused"));
       b.step();
       assertThat(b.node.nextStep()).isEqualTo(b.now + wait);
       b.after(wait - 1);
@@ -40,7 +41,7 @@ class RedialTest extends HandshakeFixture {
   @Test
   void anEntryResetsTheDelay() {
     for (int attempt = 0; attempt < 10; attempt++) {
-      b.takeDial("C").failed("connection refused");
+      b.takeDial("C").failed(DialFailure.absent("connection refused"));
       b.step().after(Link.MAX_REDIAL_DELAY);
     }
     PlayedPeer.connected(b, "C").says(PlayedPeer.coins(1, 1, 10)).close();

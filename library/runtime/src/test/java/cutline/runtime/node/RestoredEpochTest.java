@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.runtime.Batch;
+import cutline.runtime.DialFailure;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.Transport;
 import cutline.runtime.channel.Link;
@@ -98,7 +99,7 @@ class RestoredEpochTest extends RestoreScene {
     b.says(helloOf(b, 1, OF_B));
     assertThat(a.access().epoch()).isOne();
     assertThat(a.isDialling("C")).isFalse();
-    pending.failed("nobody there");
+    pending.failed(DialFailure.of("nobody there"));
     a.step().after(Link.MIN_REDIAL_DELAY);
     assertThat(a.isDialling("C")).isTrue();
   }

@@ -8,6 +8,7 @@ import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.RefusedException;
@@ -263,7 +264,7 @@ final class World {
     Transport transport = network.transport(name);
     return (peer, dialer) -> {
       if (isApart(name, peer)) {
-        dialer.failed("there is no connection to " + peer);
+        dialer.failed(DialFailure.of("there is no connection to " + peer));
       } else {
         transport.dial(peer, dialer);
       }

@@ -8,6 +8,7 @@ import cutline.bank.ProcessStatus;
 import cutline.bank.config.Member;
 import cutline.operations.Protocol;
 import cutline.rocksdb.RocksDbStore;
+import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
@@ -166,7 +167,7 @@ final class EmbeddedBank implements AutoCloseable {
     }
 
     @Override
-    public void unreachable(String member, String sentence) {
+    public void unreachable(String member, DialFailure failure, String sentence) {
       // The other branch is still starting.
     }
 

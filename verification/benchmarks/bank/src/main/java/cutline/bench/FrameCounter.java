@@ -1,6 +1,7 @@
 package cutline.bench;
 
 import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
 import java.util.concurrent.atomic.LongAdder;
@@ -21,8 +22,8 @@ final class FrameCounter {
               }
 
               @Override
-              public void failed(String reason) {
-                dialer.failed(reason);
+              public void failed(DialFailure failure) {
+                dialer.failed(failure);
               }
             });
   }
