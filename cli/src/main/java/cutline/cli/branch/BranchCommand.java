@@ -108,6 +108,7 @@ public final class BranchCommand implements Callable<Integer> {
     storeChoice.prepare();
     Protocol protocol = transportChoice.protocol();
     check(protocol);
+    tls.requireOwner(names());
     Interrupts interrupts = new Interrupts();
     if (untilEndOfInput) {
       // Ctrl-C reaches all processes in the terminal. Ignore it here, because the parent process

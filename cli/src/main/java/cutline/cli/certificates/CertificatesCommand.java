@@ -12,9 +12,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -31,11 +28,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class CertificatesCommand implements Callable<Integer> {
 
-  private static final Pattern HOLDER =
-      Pattern.compile(
-          "(.+?)(?::(%s))?"
-              .formatted(
-                  Arrays.stream(Role.values()).map(Role::word).collect(Collectors.joining("|"))));
+  private record Holder(String name, String role) {}
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -65,16 +58,12 @@ public final class CertificatesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException {
     Usage.require(spec, days >= 1 && days <= 36_500, "--days must be between 1 and 36500");
+    List<Holder> parsed = holders.stream().map(this::parse).toList();
     try {
       CertificateAuthority authority = new CertificateAuthority(directory);
-      for (String each : holders) {
-        Matcher holder = HOLDER.matcher(each);
-        Usage.require(spec, holder.matches(), "a NAME is empty");
-        String name = holder.group(1);
-        String role = holder.group(2);
-        if (role == null) {
-          role = (name.equals("controller") ? Role.ADMINISTER : Role.VIEW).word();
-        }
+      for (Holder holder : parsed) {
+        String name = holder.name();
+        String role = holder.role();
         Path to = directory.resolve(SafeName.of(name));
         authority.issue(to, List.of(name.split(",", -1)), List.of(role), days);
         spec.commandLine().getOut().printf("%s: %s may %s, for %d days%n", to, name, role, days);
@@ -85,5 +74,18 @@ public final class CertificatesCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()));
     }
+  }
+
+  private Holder parse(String text) {
+    int colon = text.lastIndexOf(':');
+    String name = colon < 0 ? text : text.substring(0, colon);
+    Role usual = name.equals("controller") ? Role.ADMINISTER : Role.VIEW;
+    String role = colon < 0 ? usual.word() : text.substring(colon + 1);
+    Usage.require(spec, !name.isEmpty(), "a NAME is empty");
+    Usage.require(
+        spec,
+        Arrays.stream(Role.values()).anyMatch(each -> each.word().equals(role)),
+        text + ": the role must be view, operate or administer");
+    return new Holder(name, role);
   }
 }

@@ -1,5 +1,6 @@
 package cutline.cli.client;
 
+import java.util.List;
 import cutline.bank.BankDefinition;
 import cutline.bank.BankProcess;
 import cutline.bank.ProcessEnvironment;
@@ -126,6 +127,7 @@ public final class ClientCommand implements Callable<Integer> {
         bind == null ? "host %s of client %s".formatted(address, id) : "--bind " + bind,
         address,
         insecure || tls.isGiven());
+    tls.requireOwner(List.of(id));
     SecureRandom random = new SecureRandom();
     BankDefinition bank = BankDefinition.of(config, random).withOrder(protocol.order());
     Interrupts interrupts = new Interrupts();

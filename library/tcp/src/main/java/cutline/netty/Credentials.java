@@ -18,7 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -179,10 +181,17 @@ public final class Credentials {
       OwnFault.LOG.log(Level.WARNING, file(KEY) + ": " + e.getMessage());
     }
     try {
-      X509Certificate shown = used;
+      X509Certificate inUse = used;
+      X509Certificate shown = inUse == null ? certificate() : inUse;
       Instant now = Instant.now();
-      Instant end = (shown == null ? certificate() : shown).getNotAfter().toInstant();
-      if (end.isBefore(now.plus(EXPIRY_WARNING))) {
+      Instant start = shown.getNotBefore().toInstant();
+      Instant end = shown.getNotAfter().toInstant();
+      if (now.isBefore(start)) {
+        OwnFault.LOG.log(
+            Level.WARNING,
+            "%s is not valid before %s: check this machine's clock, which says %s"
+                .formatted(file(CERTIFICATE), start, now));
+      } else if (end.isBefore(now.plus(EXPIRY_WARNING))) {
         OwnFault.LOG.log(
             Level.WARNING,
             "%s %s %s: replace it (no restart needed)"
@@ -191,6 +200,15 @@ public final class Credentials {
       }
     } catch (IOException | CertificateException e) {
       // Ignore the error: the next connection that needs the files will report it.
+    }
+  }
+
+  /** Returns the names and roles in this process's own certificate, even if it has expired. */
+  public Identity owner() throws IOException {
+    try {
+      return subject(certificate());
+    } catch (IOException | CertificateException | InvalidNameException e) {
+      throw new IOException(unusable(e), e);
     }
   }
 
@@ -209,6 +227,12 @@ public final class Credentials {
     for (Throwable each = cause; each != null; each = each.getCause()) {
       if (each instanceof NotSslRecordException) {
         return "it does not speak TLS";
+      } else if (each instanceof CertificateNotYetValidException) {
+        return "its certificate is not valid yet (%s): check this machine's clock"
+            .formatted(each.getMessage());
+      } else if (each instanceof CertificateExpiredException) {
+        return "its certificate has expired (%s): replace it, or check this machine's clock"
+            .formatted(each.getMessage());
       } else if (why != null || each instanceof SSLException) {
         why = each.getMessage();
       }
@@ -226,21 +250,25 @@ public final class Credentials {
   }
 
   static Identity identity(X509Certificate shown) {
-    Set<String> names = new HashSet<>();
-    Set<String> roles = new HashSet<>();
     try {
       // In a resumed session, the certificate may have expired since it was checked.
       shown.checkValidity();
-      for (Rdn part : new LdapName(shown.getSubjectX500Principal().getName()).getRdns()) {
-        if (part.getType().equals("CN")) {
-          names.add(part.getValue().toString());
-        } else if (part.getType().equals("OU")) {
-          roles.add(part.getValue().toString());
-        }
-      }
+      return subject(shown);
     } catch (CertificateException | InvalidNameException e) {
       throw new DecoderException(
           new SSLPeerUnverifiedException("its certificate is invalid: " + e.getMessage()));
+    }
+  }
+
+  private static Identity subject(X509Certificate shown) throws InvalidNameException {
+    Set<String> names = new HashSet<>();
+    Set<String> roles = new HashSet<>();
+    for (Rdn part : new LdapName(shown.getSubjectX500Principal().getName()).getRdns()) {
+      if (part.getType().equals("CN")) {
+        names.add(part.getValue().toString());
+      } else if (part.getType().equals("OU")) {
+        roles.add(part.getValue().toString());
+      }
     }
     return new Identity(names, roles);
   }

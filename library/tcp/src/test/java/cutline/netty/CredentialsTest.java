@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,5 +75,18 @@ class CredentialsTest {
     assertThat(current.get()).isSameAs(first);
     readable.set(true);
     assertThat(current.get()).isNotSameAs(first);
+  }
+
+  /** Strict verifiers, such as Python's, reject an authority without this extension. */
+  @Test
+  void theAuthoritySaysThatItSignsCertificates() throws Exception {
+    int keyCertSign = 5;
+    assertThat(certificate("A", Credentials.AUTHORITY).getKeyUsage()[keyCertSign]).isTrue();
+  }
+
+  @Test
+  void aCertificateFromTheFuturePointsToTheClock() {
+    Exception early = new SSLException(new CertificateNotYetValidException("NotBefore: May"));
+    assertThat(Credentials.failure(early)).contains("not valid yet", "clock");
   }
 }

@@ -125,7 +125,7 @@ public abstract class ProofContract {
   @Test
   void anExpiredCertificateProvesNothing() throws Exception {
     assertRejected("old", "B");
-    assertThat(dial(of("B"), "A", listen("old")).failure()).contains("127.0.0.1:");
+    assertThat(dial(of("B"), "A", listen("old")).failure()).contains("127.0.0.1:", "clock");
   }
 
   @Test
