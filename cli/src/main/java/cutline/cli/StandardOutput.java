@@ -1,20 +1,20 @@
 package cutline.cli;
 
+import cutline.cli.command.Platform;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 final class StandardOutput extends OutputStream {
 
-  /**
-   * The error messages of Unix and Windows if the program that reads the output has ended, as in
-   * {@code cutline check LOG | head}. This error is normal, so it isn't reported.
-   */
-  private static final List<String> READER_GONE =
-      List.of("Broken pipe", "The pipe is being closed", "The pipe has been ended");
+  /** On Windows, only the error message shows that the output is a pipe. */
+  private static final List<String> WINDOWS_PIPE_ERRORS =
+      List.of("The pipe is being closed", "The pipe has been ended");
 
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private volatile @Nullable String failure;
@@ -34,7 +34,22 @@ final class StandardOutput extends OutputStream {
     }
   }
 
+  /**
+   * Ignores a pipe's failure: its reader may leave early, as in {@code cutline check LOG | head}.
+   */
   @Nullable String failure() {
-    return failure == null || READER_GONE.contains(failure) ? null : failure;
+    return failure == null || isPipe() ? null : failure;
+  }
+
+  private boolean isPipe() {
+    if (Platform.IS_WINDOWS) {
+      return WINDOWS_PIPE_ERRORS.contains(failure);
+    }
+    try {
+      int type = (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & 0xF000; // S_IFMT
+      return type == 0x1000 || type == 0xC000; // S_IFIFO, or S_IFSOCK, which ksh uses for pipes
+    } catch (IOException e) {
+      return false;
+    }
   }
 }
