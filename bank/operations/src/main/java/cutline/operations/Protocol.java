@@ -61,7 +61,9 @@ public enum Protocol {
     } catch (IOException | UncheckedIOException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     } catch (UnsupportedOperationException e) {
-      throw new UnavailableException("%s; use --transport tcp".formatted(e.getMessage()));
+      throw new UnavailableException(
+          "%s; use --transport tcp or, if the temporary directory is mounted noexec, `export CUTLINE_JAVA_OPTS=-Djava.io.tmpdir=$HOME`"
+              .formatted(e.getMessage()));
     }
   }
 

@@ -67,6 +67,10 @@ final class ClientPrompt {
    */
   void run() throws InterruptedException, ExecutionException {
     String line = console.readLine();
+    if (line == null && !console.isInteractive()) {
+      console.log(
+          "Standard input is empty, so this client stops. To keep it running, put `tail -f /dev/null |` before the command.");
+    }
     while (line != null) {
       execute(line);
       if (!console.isInteractive()) {

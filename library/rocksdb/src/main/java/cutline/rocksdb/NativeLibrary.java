@@ -62,8 +62,8 @@ final class NativeLibrary {
             e);
       }
       throw new StoreException(
-          "cannot load RocksDB's native library from %s: %s; choose another directory with %s"
-              .formatted(TEMPORARY, e.getMessage(), "-Djava.io.tmpdir"),
+          "cannot load RocksDB's native library from %s: %s; if that directory is mounted noexec, set java.io.tmpdir to another (for Cutline's commands: `export CUTLINE_JAVA_OPTS=-Djava.io.tmpdir=$HOME`)"
+              .formatted(TEMPORARY, e.getMessage()),
           e);
     }
   }
