@@ -11,7 +11,6 @@ import cutline.bank.wire.Reply;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.Start;
 import cutline.bank.wire.Status;
-import cutline.core.ChannelOrder;
 import cutline.runtime.Ticker;
 import cutline.runtime.Transport;
 import cutline.runtime.Untrusted;
@@ -25,7 +24,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,25 +220,10 @@ public final class Controller implements AutoCloseable {
       String message =
           "no answer within %s from %s"
               .formatted(Durations.text(options.timeout()), describe(missing));
-      Member first = bank.members().get(bank.names().indexOf(missing.getFirst()));
-      String names =
-          bank.members().stream()
-              .filter(member -> member.host().equals(first.host()) && member.port() == first.port())
-              .map(Member::name)
-              .collect(Collectors.joining(","));
-      boolean isDefault = first.host().matches("127\\.0\\.0\\.1|localhost");
-      String advice =
-          (isDefault
-                  ? ". Start each branch, as in `./branch %s %d%s`; if it is already running, it may be listening at another address (./branch --bind)"
-                  : ". Start each branch, as in `./branch %s %d%s --bind %s`; by default, a branch listens only on 127.0.0.1")
-              .formatted(
-                  names,
-                  first.port(),
-                  bank.order() == ChannelOrder.FIFO ? "" : " --transport udp",
-                  first.host());
       throw new ControllerException(
           ControllerException.Kind.UNREACHABLE,
-          message.contains("listen") ? message + advice : message);
+          message,
+          missing.stream().filter(links::isAbsent).findFirst().orElse(null));
     }
     return statuses;
   }

@@ -144,7 +144,7 @@ class LostBranchTest {
             ControllerException.class,
             e -> assertThat(e.kind()).isEqualTo(ControllerException.Kind.UNREACHABLE))
         .hasMessage(
-            "no answer within 1s from B (memory:2): no process is listening as B, C (memory:3): no process is listening as C. Start each branch, as in `./branch B 2 --bind memory`; by default, a branch listens only on 127.0.0.1");
+            "no answer within 1s from B (memory:2): no process is listening as B, C (memory:3): no process is listening as C");
   }
 
   /** Takes three snapshots. Calls {@code waiting} when the controller first waits for a branch. */

@@ -64,15 +64,14 @@ public final class BranchCommand implements Callable<Integer> {
   @Option(
       names = "--bind",
       paramLabel = "ADDRESS",
-      defaultValue = "127.0.0.1",
-      description = "The address to listen on (default: ${DEFAULT-VALUE}).")
-  private String bind = "";
+      description =
+          "The address to listen on (default: 127.0.0.1; with --tls or --insecure, all addresses).")
+  private @Nullable String bind;
 
   @Option(
       names = "--insecure",
       description =
-          "Allow an address that other machines can reach. Anyone who can connect can then control"
-              + " the bank.")
+          "Let other machines connect without --tls. Anyone who can connect can then control the bank.")
   private boolean insecure;
 
   @Option(
@@ -107,7 +106,8 @@ public final class BranchCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     storeChoice.prepare();
     Protocol protocol = transportChoice.protocol();
-    check(protocol);
+    check();
+    String address = address(protocol);
     tls.requireOwner(names());
     Interrupts interrupts = new Interrupts();
     if (untilEndOfInput) {
@@ -126,9 +126,11 @@ public final class BranchCommand implements Callable<Integer> {
         branches.add(new HostedBranch(each, store, logChoice.open(part, lines::line)));
       }
       BranchHost host = start(branches, network, lines, end);
-      Network.Server server = Listening.listen(network, bind, port, host.acceptor());
+      Network.Server server = Listening.listen(network, address, port, host.acceptor());
       try (server) {
-        String where = protocol.at("" + server.address().getPort());
+        String where =
+            protocol.at("" + server.address().getPort())
+                + (address.equals(Listening.ALL) ? ", at all addresses" : "");
         branches.forEach(branch -> lines.line(branch.greeting(where)));
         if (untilEndOfInput) {
           Thread.ofPlatform().daemon().start(() -> awaitEndOfInput(end));
@@ -151,7 +153,7 @@ public final class BranchCommand implements Callable<Integer> {
     return List.of(name.split(",", -1));
   }
 
-  private void check(Protocol protocol) {
+  private void check() {
     try {
       Topology.complete(names(), ChannelOrder.FIFO);
     } catch (IllegalArgumentException e) {
@@ -165,7 +167,13 @@ public final class BranchCommand implements Callable<Integer> {
         "a bank can have at most %d branches".formatted(Bank.MAX_MEMBERS));
     Usage.require(
         spec, port >= 0 && port <= 65_535, "port " + port + " is not between 1 and 65535");
-    Listening.check(spec, protocol, "--bind " + bind, bind, insecure || tls.isGiven());
+  }
+
+  private String address(Protocol protocol) {
+    if (bind != null) {
+      return Listening.checked(spec, protocol, bind, insecure || tls.isGiven());
+    }
+    return insecure || Listening.hasTlsOption(spec) ? Listening.ALL : Listening.LOOPBACK;
   }
 
   private BranchHost start(List<HostedBranch> branches, Network network, LineLog lines, End end)

@@ -1,6 +1,5 @@
 package cutline.cli.client;
 
-import java.util.List;
 import cutline.bank.BankDefinition;
 import cutline.bank.BankProcess;
 import cutline.bank.ProcessEnvironment;
@@ -38,6 +37,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -87,14 +87,14 @@ public final class ClientCommand implements Callable<Integer> {
   @Option(
       names = "--bind",
       paramLabel = "ADDRESS",
-      description = "The address to listen on (default: the client's host in FILE).")
+      description =
+          "The address to listen on (default: the client's host in FILE if that is localhost or a loopback address; otherwise, all addresses).")
   private @Nullable String bind;
 
   @Option(
       names = "--insecure",
       description =
-          "Allow an address that other machines can reach. Anyone who can connect can then control"
-              + " the bank.")
+          "Let other machines connect without --tls. Anyone who can connect can then control the bank.")
   private boolean insecure;
 
   @Option(names = "--quiet", description = "Do not log transfers or the steps of snapshots.")
@@ -117,16 +117,10 @@ public final class ClientCommand implements Callable<Integer> {
     Member self = config.member(id, file);
     // The configuration file overrides CUTLINE_TLS, because this variable names the certificate of
     // a program that controls a bank, not of a client.
-    if (!spec.commandLine().getParseResult().hasMatchedOption("--tls")) {
+    if (!Listening.hasTlsOption(spec)) {
       config.tls().ifPresent(all -> tls.set(file.resolveSibling(all).resolve(SafeName.of(id))));
     }
-    String address = bind == null ? self.host() : bind;
-    Listening.check(
-        spec,
-        protocol,
-        bind == null ? "host %s of client %s".formatted(address, id) : "--bind " + bind,
-        address,
-        insecure || tls.isGiven());
+    String address = address(protocol, config, self);
     tls.requireOwner(List.of(id));
     SecureRandom random = new SecureRandom();
     BankDefinition bank = BankDefinition.of(config, random).withOrder(protocol.order());
@@ -164,20 +158,33 @@ public final class ClientCommand implements Callable<Integer> {
                   address,
                   self.port(),
                   connection -> acceptor.join().accepted(connection))) {
+        String port = protocol.at("" + server.address().getPort());
+        String where =
+            address.equals(Listening.ALL) ? port + ", at all addresses" : address + ":" + port;
         console.log(
-            "Client %s of %d listening on %s:%s. Balance: $%,d"
-                .formatted(
-                    id,
-                    bank.members().size(),
-                    address,
-                    protocol.at("" + server.address().getPort()),
-                    process.balance()));
+            "Client %s of %d listening on %s. Balance: $%,d"
+                .formatted(id, bank.members().size(), where, process.balance()));
         acceptor.complete(process.start());
         return work(process, prompt, console, end, interrupts);
       }
     } catch (Store.StoreException e) {
       throw storeChoice.unusable("client-" + id, "", e);
     }
+  }
+
+  private String address(Protocol protocol, ClientsConfig config, Member self) {
+    if (bind != null) {
+      return Listening.checked(spec, protocol, bind, insecure || tls.isGiven());
+    }
+    if (self.isLoopback()) {
+      return self.host();
+    }
+    Usage.require(
+        spec,
+        insecure || Listening.hasTlsOption(spec) || config.tls().isPresent(),
+        "%s lists client %s at %s, so other machines must be able to connect; add --tls DIR (see ./cutline certificates), or `--insecure` to let anyone connect"
+            .formatted(file, id, self.host()));
+    return Listening.ALL;
   }
 
   private static int work(

@@ -1,5 +1,6 @@
 package cutline.cli.command;
 
+import cutline.bank.config.Member;
 import cutline.operations.Protocol;
 import cutline.runtime.Network;
 import cutline.runtime.Transport;
@@ -10,19 +11,39 @@ import java.net.UnknownHostException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
+/** Decides where a branch or a client listens. */
 public final class Listening {
+
+  public static final String LOOPBACK = "127.0.0.1";
+
+  /** Includes the IPv6 addresses. */
+  public static final String ALL = "0.0.0.0";
 
   private Listening() {}
 
   /**
-   * Refuses an address that other machines can reach, unless {@code insecure} is set.
-   *
-   * @param what the address as the user specified it, such as {@code --bind 0.0.0.0}
+   * Returns whether {@code --tls} is on the command line. A forgotten {@code CUTLINE_TLS} must not
+   * open a port to other machines.
    */
-  public static void check(
-      CommandSpec spec, Protocol protocol, String what, String address, boolean insecure) {
+  public static boolean hasTlsOption(CommandSpec spec) {
+    return spec.commandLine().getParseResult().hasMatchedOption("--tls");
+  }
+
+  /**
+   * Returns the value of {@code --bind}. Refuses an address that other machines can reach, unless
+   * {@code mayBeOpen} is set.
+   */
+  public static String checked(
+      CommandSpec spec, Protocol protocol, String bind, boolean mayBeOpen) {
+    String what = "--bind " + bind;
     try {
-      if (!InetAddress.getByName(address).isLoopbackAddress() && !insecure) {
+      InetAddress address = InetAddress.getByName(bind);
+      Usage.require(
+          spec,
+          !address.isLoopbackAddress() || Member.isLoopbackHost(bind),
+          "%s means %s here, which other machines can't reach; leave out --bind, or give an IP address"
+              .formatted(what, address.getHostAddress()));
+      if (!address.isLoopbackAddress() && !mayBeOpen) {
         throw new ParameterException(
             spec.commandLine(),
             what
@@ -33,6 +54,7 @@ public final class Listening {
                 + "; add --tls DIR (see ./cutline certificates), or --insecure to accept this"
                 + " risk");
       }
+      return bind;
     } catch (UnknownHostException e) {
       throw new ParameterException(spec.commandLine(), what + ": no such address", e);
     }

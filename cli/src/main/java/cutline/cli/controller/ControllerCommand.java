@@ -1,6 +1,7 @@
 package cutline.cli.controller;
 
 import cutline.bank.BankDefinition;
+import cutline.bank.ControllerException;
 import cutline.bank.ControllerOptions;
 import cutline.bank.archive.Archivist;
 import cutline.bank.config.BranchesFile;
@@ -156,6 +157,8 @@ public final class ControllerCommand implements Callable<Integer> {
     try (Publisher publisher = new Publisher()) {
       return new BankRun(System.out, System.err, json, new RunningBanks(), publisher)
           .run(bank, tls.directory(), options, interrupts);
+    } catch (ControllerException e) {
+      throw StartAdvice.addTo(e, address, tls.directory());
     }
   }
 

@@ -64,8 +64,12 @@ class TlsIT {
   @ParameterizedTest
   @ValueSource(strings = {"tcp", "udp"})
   void onlyCertificatesWithTheRoleControlABank(String transport) throws Exception {
-    Program a = start("branch", "A", "0", "--tls", of("A"), "--transport", transport);
-    Program b = start("branch", "B", "0", "--tls", of("B"), "--transport", transport);
+    Program a =
+        start(
+            "branch", "A", "0", "--bind", "127.0.0.1", "--tls", of("A"), "--transport", transport);
+    Program b =
+        start(
+            "branch", "B", "0", "--bind", "127.0.0.1", "--tls", of("B"), "--transport", transport);
     Path file = directory.resolve("branches.txt");
     Files.write(file, List.of("A 127.0.0.1 " + a.port(), "B 127.0.0.1 " + b.port()));
 
@@ -105,6 +109,7 @@ class TlsIT {
     Program a = Program.start(directory, environment, Program.command("client", "A"));
     programs.add(a);
     Program b = start("client", "B");
+    a.awaitErr("Client A of 2 listening on 127.0.0.1:.*");
     a.awaitErr("Client B is online\\.");
     b.type("snapshot", "exit");
     assertThat(b.exitCode()).isZero();

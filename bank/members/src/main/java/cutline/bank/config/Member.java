@@ -26,6 +26,10 @@ public record Member(String name, String host, int port) {
    * looked up, because Debian maps a machine's own name to 127.0.1.1.
    */
   public boolean isLoopback() {
+    return isLoopbackHost(host);
+  }
+
+  public static boolean isLoopbackHost(String host) {
     try {
       return host.equalsIgnoreCase("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();
     } catch (IllegalArgumentException e) {

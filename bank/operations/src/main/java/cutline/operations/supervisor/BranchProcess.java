@@ -51,7 +51,7 @@ public final class BranchProcess implements AutoCloseable {
       throws IOException {
     List<String> arguments = new ArrayList<>(program);
     arguments.addAll(List.of("branch", name, "" + port, "--quiet", "--until-end-of-input"));
-    arguments.addAll(List.of("--transport", protocol.word()));
+    arguments.addAll(List.of("--bind", "127.0.0.1", "--transport", protocol.word()));
     arguments.addAll(options);
     ProcessBuilder builder = new ProcessBuilder(arguments);
     // CUTLINE_TLS names the certificate of the program that controls the bank. A branch must not
