@@ -160,6 +160,15 @@ class ClientProcessesIT {
     assertThat(client.err()).last().isEqualTo("Client 1 stopped. Balance: $1,000");
   }
 
+  @Tag("long")
+  @Test
+  void saysWhyItStopsWithoutInput() throws Exception {
+    ClientBank.write(directory.resolve("config.json"), ClientBank.STILL);
+    try (Program client = Program.start(directory, "client", "1", "--store", "memory")) {
+      assertThat(client.endInput().awaitErr("Standard input is empty.*").exitCode()).isZero();
+    }
+  }
+
   /** Simulates a pipe to {@code head -1}, which stops reading after the first line. */
   @Tag("long")
   @Test

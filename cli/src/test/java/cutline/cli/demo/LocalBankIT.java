@@ -1,6 +1,7 @@
 package cutline.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.bank.BankDefinition;
@@ -23,6 +24,9 @@ import cutline.trace.EventLog;
 import cutline.trace.LogHeader;
 import cutline.trace.Verdict;
 import cutline.trace.Verification;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +40,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 @Tag("long")
 class LocalBankIT implements BankCommands.Listener {
@@ -69,6 +75,19 @@ class LocalBankIT implements BankCommands.Listener {
     Command command = CommandText.parse(line, List.of("A", "B"), commands.isPaused());
     Notice notice = commands.carryOut(command);
     return notice == null ? "" : notice.text();
+  }
+
+  /** On Linux, a socket that listens on all addresses would also answer at 127.0.0.2. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void staysOnLoopbackWithTls() throws Exception {
+    BankDefinition definition = BankDefinition.dealt(1_000, LocalBank.members(1), BUSY);
+    try (LocalBank _ = new LocalBank(definition, Program.command(), List.of(), _ -> {}, true)) {
+      int port = definition.members().getFirst().port();
+      new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close();
+      assertThatThrownBy(() -> new Socket(InetAddress.ofLiteral("127.0.0.2"), port).close())
+          .isInstanceOf(ConnectException.class);
+    }
   }
 
   @Test

@@ -1,12 +1,9 @@
 package cutline.quic;
 
-import javax.net.ssl.SSLException;
-import java.net.NoRouteToHostException;
-import java.net.InetAddress;
-import cutline.runtime.DialFailure;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.OwnFault;
 import cutline.netty.Rejections;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -16,8 +13,11 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelBootstrap;
 import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 import java.nio.channels.ClosedChannelException;
+import javax.net.ssl.SSLException;
 
 @SuppressWarnings("FutureReturnValueIgnored")
 final class QuicDial extends ChannelInboundHandlerAdapter {
@@ -35,7 +35,7 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
 
   QuicDial(String peer, InetAddress address, Transport.Dialer dialer, ConnectionLimits limits) {
     this.peer = peer;
-this.address = address;
+    this.address = address;
     this.dialer = dialer;
     this.limits = limits;
   }
@@ -63,22 +63,34 @@ this.address = address;
   private DialFailure whyNot(Throwable cause) {
     return switch (cause) {
       case PortUnreachableException unused -> DialFailure.absent("nothing is listening at " + peer);
-      case ConnectTimeoutException unused -> DialFailure.of(peer + " did not answer within " + limits.connect().toMillis() + " ms" + addressAdvice());
+      case ConnectTimeoutException unused ->
+          DialFailure.of(
+              peer
+                  + " did not answer within "
+                  + limits.connect().toMillis()
+                  + " ms"
+                  + addressAdvice());
       case NoRouteToHostException unused -> DialFailure.of("there is no route to " + peer);
-      case ClosedChannelException unused -> DialFailure.of(peer + " closed the connection before answering");
+      case ClosedChannelException unused ->
+          DialFailure.of(peer + " closed the connection before answering");
       case SSLException unused -> DialFailure.of(peer + ": " + QuicTls.UNTRUSTED);
       default -> DialFailure.of("cannot reach " + peer + ": " + cause.getMessage());
     };
   }
 
-  /** A socket that listens on all addresses answers from its machine's first address. If we have dialed another one, the answer doesn't reach us. */
+  /**
+   * A socket that listens on all addresses answers from its machine's first address. If we have
+   * dialed another one, the answer doesn't reach us.
+   */
   private String addressAdvice() {
     if (address.equals(InetAddress.getLoopbackAddress())) {
       return "";
     }
     return address.isLoopbackAddress()
-        ? " (that is %s here; over UDP, list the machine's IP address instead)".formatted(address.getHostAddress())
-        : " (if that is its machine's second address, it needs `--bind %s`)".formatted(address.getHostAddress());
+        ? " (that is %s here; over UDP, list the machine's IP address instead)"
+            .formatted(address.getHostAddress())
+        : " (if that is its machine's second address, it must listen only there, as in ./branch NAME PORT --bind %s)"
+            .formatted(address.getHostAddress());
   }
 
   void fail(Throwable cause) {
