@@ -117,7 +117,7 @@
     <test.moduleTimeoutSeconds>7200</test.moduleTimeoutSeconds>
     <!-- Most tests end before the full JIT compiler would pay off. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- A module whose unit tests share no state sets this, to run four classes at a time. -->
+    <!-- A module whose unit tests share no state sets this, to run three classes at a time. -->
     <test.parallel>false</test.parallel>
     <!-- Tests provoke warnings, which belong in target/*-reports and not in the build's log. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -508,7 +508,7 @@
               <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
               <junit.jupiter.execution.parallel.config.executor-service>worker_thread_pool</junit.jupiter.execution.parallel.config.executor-service>
               <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
-              <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
+              <junit.jupiter.execution.parallel.config.fixed.parallelism>3</junit.jupiter.execution.parallel.config.fixed.parallelism>
               <cutline.repeat>${test.repeat}</cutline.repeat>
               <cutline.root>${maven.multiModuleProjectDirectory}</cutline.root>
               <cutline.skipped>${maven.multiModuleProjectDirectory}/target/skipped-tests.tsv</cutline.skipped>

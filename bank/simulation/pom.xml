@@ -14,10 +14,6 @@
   <name>Cutline: simulation</name>
   <description>The real runtime in virtual time, with injected faults and a search for failures</description>
 
-  <properties>
-    <test.parallel>true</test.parallel>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>
