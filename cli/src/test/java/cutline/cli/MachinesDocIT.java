@@ -6,6 +6,7 @@ import cutline.cli.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -131,10 +132,12 @@ class MachinesDocIT {
     return started;
   }
 
-  private void assertExact(Step step) throws IOException {
-    try (Program controller = machines.on(step.machine(), step.command())) {
-      controller.awaitOut(".*\\$3,000  ✓ exact");
-    }
+  private void assertExact(Step step) throws Exception {
+    Program controller = machines.on(step.machine(), step.command() + " --count 1 --timeout 4m");
+    assertThat(controller.process().waitFor(Duration.ofMinutes(10))).isTrue();
+    assertThat(String.join("\n", controller.out()))
+        .as("%s", controller.err())
+        .endsWith("$3,000  ✓ exact");
   }
 
   /** On a busy machine, a controller needs a longer timeout to find out what is wrong. */
