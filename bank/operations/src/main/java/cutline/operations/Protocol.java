@@ -62,7 +62,7 @@ public enum Protocol {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     } catch (UnsupportedOperationException e) {
       throw new UnavailableException(
-          "%s; use --transport tcp or, if the temporary directory is mounted noexec, `export CUTLINE_JAVA_OPTS=-Djava.io.tmpdir=$HOME`"
+          "%s; use --transport tcp or, if the temporary directory is mounted noexec, `export CUTLINE_JAVA_OPTS=-Djava.io.tmpdir=$HOME` in each terminal"
               .formatted(e.getMessage()));
     }
   }

@@ -158,7 +158,7 @@ public final class ControllerCommand implements Callable<Integer> {
       return new BankRun(System.out, System.err, json, new RunningBanks(), publisher)
           .run(bank, tls.directory(), options, interrupts);
     } catch (ControllerException e) {
-      throw StartAdvice.addTo(e, address, tls.directory());
+      throw StartAdvice.addTo(e, bank.address(), tls.directory());
     }
   }
 

@@ -43,7 +43,7 @@ final class StartAdvice {
             : "";
     return new ControllerException(
         e.kind(),
-        "%s. Start each branch, as in `%s`%s; if it is already running, restart it that way"
+        "%s. Start each branch, as in `%s`%s; if it is already running, compare its options"
             .formatted(e.getMessage(), command, risk));
   }
 

@@ -89,7 +89,7 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
     return address.isLoopbackAddress()
         ? " (that is %s here; over UDP, list the machine's IP address instead)"
             .formatted(address.getHostAddress())
-        : " (if that is its machine's second address, it must listen only there, as in ./branch NAME PORT --bind %s)"
+        : " (if that is its machine's second address, it must listen only there: for a ./branch or ./client, add --bind %s)"
             .formatted(address.getHostAddress());
   }
 

@@ -62,7 +62,7 @@ final class NativeLibrary {
             e);
       }
       throw new StoreException(
-          "cannot load RocksDB's native library from %s: %s; if that directory is mounted noexec, set java.io.tmpdir to another (for Cutline's commands: `export CUTLINE_JAVA_OPTS=-Djava.io.tmpdir=$HOME`)"
+          "cannot load RocksDB's native library from %s: %s; if that directory is mounted noexec, set java.io.tmpdir to another (for Cutline's commands: `export CUTLINE_JAVA_OPTS=-Djava.io.tmpdir=$HOME` in each terminal)"
               .formatted(TEMPORARY, e.getMessage()),
           e);
     }

@@ -34,7 +34,8 @@ public final class TcpNetwork extends NettyNetwork {
   private static final int ACCEPTS_PER_LOOP = 64;
 
   private final Sockets sockets;
-  private final TlsTasks tlsTasks = new TlsTasks();
+  private final TlsTasks acceptTasks = new TlsTasks();
+  private final TlsTasks dialTasks = new TlsTasks(); // Our own dials don't wait for strangers.
   private final @Nullable Supplier<SslContext> accepts;
   private final @Nullable Supplier<SslContext> dials;
 
@@ -66,9 +67,9 @@ public final class TcpNetwork extends NettyNetwork {
     sockets.keepAlive(channel.config());
   }
 
-  private void secure(Channel channel, @Nullable Supplier<SslContext> tls) {
+  private static void secure(Channel channel, @Nullable Supplier<SslContext> tls, TlsTasks tasks) {
     if (tls != null) {
-      channel.pipeline().addLast(tls.get().newHandler(channel.alloc(), tlsTasks.of(channel)));
+      channel.pipeline().addLast(tls.get().newHandler(channel.alloc(), tasks.of(channel)));
     }
   }
 
@@ -100,7 +101,7 @@ public final class TcpNetwork extends NettyNetwork {
                                 (InetSocketAddress) channel.localAddress(),
                                 channel::remoteAddress)
                             : new TlsOnly());
-                secure(channel, accepts);
+                secure(channel, accepts, acceptTasks);
                 channel.pipeline().addLast(new AcceptHandshake(channel, remote, admission));
               }
             }))
@@ -122,7 +123,7 @@ public final class TcpNetwork extends NettyNetwork {
               if (dials == null) {
                 channel.pipeline().addLast(sameUser(true, address, channel::localAddress));
               }
-              secure(channel, dials);
+              secure(channel, dials, dialTasks);
               channel.pipeline().addLast(handshake);
             }))
         .connect(address)

@@ -133,10 +133,10 @@ class HostileInputTest {
   @CsvSource({
     "nothing, ''",
     "half a greeting, 4355",
-    "a greeting only, 4355544c03",
-    "half a length, 4355544c0380",
-    "a length only, 4355544c0305",
-    "half a frame, 4355544c03056869"
+    "a greeting only, 4355544c04",
+    "half a length, 4355544c0480",
+    "a length only, 4355544c0405",
+    "half a frame, 4355544c04056869"
   })
   void hangingUpHalfwayIsNotRejected(String name, String hex) throws IOException {
     try (RawPeer peer = new RawPeer(echo.address())) {
