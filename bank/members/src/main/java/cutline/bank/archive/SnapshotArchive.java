@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -264,6 +265,16 @@ public final class SnapshotArchive {
   public BankDefinition startFrom(String id, BankDefinition bank, Map<String, String> heirs)
       throws ConfigurationException {
     ArchiveName name = find(id, null);
+    List<ArchiveName> namesakes = only(names(), each -> each.id().equals(name.id()));
+    if (namesakes.size() > 1 && !id.startsWith(name.tag())) {
+      throw new ConfigurationException(
+          "several banks have a snapshot %s; name one of these (oldest first): %s"
+              .formatted(
+                  name.id(),
+                  namesakes.stream()
+                      .map(ArchiveName::qualified)
+                      .collect(Collectors.joining(", "))));
+    }
     ArchivedSnapshot archived = verify(name);
     try {
       BankDefinition started = bank.from(archived.snapshot(), heirs);

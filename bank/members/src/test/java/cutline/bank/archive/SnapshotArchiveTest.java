@@ -3,7 +3,11 @@ package cutline.bank.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.bank.BankDefinition;
 import cutline.bank.config.ConfigurationException;
+import cutline.bank.config.Member;
+import cutline.bank.domain.DurationRange;
+import cutline.bank.domain.Traffic;
 import cutline.runtime.UserKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -335,6 +340,15 @@ class SnapshotArchiveTest {
     assertThatThrownBy(() -> archive().find(word, null))
         .isInstanceOf(ConfigurationException.class)
         .hasMessage(message.replace("$DIR", directory.toString()));
+  }
+
+  @Test
+  void aNewBankDoesNotStartFromAnAmbiguousId() throws Exception {
+    snapshotsOfTwoBanks();
+    Traffic traffic = Traffic.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
+    BankDefinition bank = BankDefinition.dealt(1_000, List.of(new Member("A", "one", 1)), traffic);
+    assertThatThrownBy(() -> archive().startFrom("A.1.1", bank, Map.of()))
+        .hasMessageEndingWith("aade64b1-A.1.1, 01234567-A.1.1");
   }
 
   @Test
