@@ -42,7 +42,7 @@ final class BackupCommand implements Runnable {
         names = "--config",
         paramLabel = "FILE",
         required = true,
-        description = "Names the databases and topics.")
+        description = "Names the databases and topics; see docs/backup/guide.md.")
     Path config = Path.of("");
 
     @Option(

@@ -70,7 +70,11 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
                   + limits.connect().toMillis()
                   + " ms"
                   + addressAdvice());
-      case NoRouteToHostException unused -> DialFailure.of("there is no route to " + peer);
+      case NoRouteToHostException unused ->
+          DialFailure.of(
+              "there is no route to "
+                  + peer
+                  + " (is its machine off, or has its address changed?)");
       case ClosedChannelException unused ->
           DialFailure.of(peer + " closed the connection before answering");
       case SSLException unused -> DialFailure.of(peer + ": " + QuicTls.UNTRUSTED);

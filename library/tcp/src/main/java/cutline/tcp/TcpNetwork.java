@@ -139,7 +139,11 @@ public final class TcpNetwork extends NettyNetwork {
       case ConnectTimeoutException unused ->
           DialFailure.of(peer + " did not answer within " + limits.connect().toMillis() + " ms");
       case ConnectException unused -> DialFailure.absent("nothing is listening at " + peer);
-      case NoRouteToHostException unused -> DialFailure.of("there is no route to " + peer);
+      case NoRouteToHostException unused ->
+          DialFailure.of(
+              "there is no route to "
+                  + peer
+                  + " (is its machine off, or has its address changed?)");
       default -> DialFailure.of("cannot reach " + peer + ": " + cause.getMessage());
     };
   }

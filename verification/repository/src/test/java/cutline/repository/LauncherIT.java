@@ -23,7 +23,7 @@ class LauncherIT extends LauncherFixture {
 
   private static final String BUILD =
       """
-      root=$PWD program=${5:-cli}
+      root=$PWD program=${6:-cli}
       for module in bank/console $program; do (cd ./$module; sh "$root/packaging/clear-module.sh"); done
       cat bank/console/src/main/* >$program/target/cutline.jar; cd ./$program
       sh "$root/packaging/install-program.sh" "$PWD/target/cutline.jar" "$root/bank/console/target/a.jar"
