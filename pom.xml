@@ -34,7 +34,7 @@
     <module>library/rocksdb</module>
     <module>library/api</module>
     <module>bank/trace</module>
-    <module>bank/members</module>
+    <module>bank/core</module>
     <module>bank/simulation</module>
     <module>bank/console</module>
     <module>bank/operations</module>
@@ -197,7 +197,7 @@
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
-        <artifactId>cutline-members</artifactId>
+        <artifactId>cutline-bank</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-members</artifactId>
+      <artifactId>cutline-bank</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>

@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-members</artifactId>
+      <artifactId>cutline-bank</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>

@@ -52,7 +52,7 @@
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-members</artifactId>
+      <artifactId>cutline-bank</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

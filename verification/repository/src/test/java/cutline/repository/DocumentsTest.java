@@ -110,7 +110,7 @@ class DocumentsTest {
 
   @Test
   void optionsMentionedWithoutACommandExistInAllPrograms() throws IOException {
-    for (Path source : sources("bank/members", "library/(quic|rocksdb|runtime|tcp)")) {
+    for (Path source : sources("bank/core", "library/(quic|rocksdb|runtime|tcp)")) {
       for (String option : options(COMMAND.matcher(read(source)).replaceAll(""))) {
         for (String program : List.of("branch", "client", "controller")) {
           assertThat(known(program, "")).as("%s in %s", program, source).contains(option);

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-members</artifactId>
+  <artifactId>cutline-bank</artifactId>
 
   <name>Cutline: bank</name>
   <description>A distributed bank: domain, wire format, branches, controller and clients</description>
