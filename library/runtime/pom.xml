@@ -75,7 +75,7 @@
             <configuration>
               <!-- The code that commits events and recovers from crashes. -->
               <targetClasses combine.self="override">
-                <param>cutline.runtime.Parts</param>
+                <param>cutline.runtime.Fragments</param>
                 <param>cutline.runtime.channel.*</param>
                 <param>cutline.runtime.snapshot.*</param>
                 <param>cutline.runtime.node.*</param>

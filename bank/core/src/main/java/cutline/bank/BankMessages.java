@@ -29,13 +29,13 @@ import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.MalformedException;
 import cutline.runtime.OpenSnapshot;
-import cutline.runtime.Parts;
+import cutline.runtime.Fragments;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.Untrusted;
-import cutline.runtime.node.Client;
+import cutline.runtime.node.ControlConnection;
 import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,11 +68,11 @@ final class BankMessages {
     return request;
   }
 
-  static void send(Client client, Reply reply) {
+  static void send(ControlConnection client, Reply reply) {
     send(client, List.of(reply));
   }
 
-  static void send(Client client, List<Reply> replies) {
+  static void send(ControlConnection client, List<Reply> replies) {
     client.send(replies.stream().map(Reply::toByteArray).toList());
   }
 
@@ -210,7 +210,7 @@ final class BankMessages {
         .formatted(difference, step);
   }
 
-  static List<Reply> decided(String request, Decided<BranchState, Transfer> decided) {
+  static List<Reply> decided(String request, DecidedSnapshot<BranchState, Transfer> decided) {
     SnapshotResult<BranchState, Transfer> snapshot = decided.snapshot();
     WholeSnapshot.Builder whole = WholeSnapshot.newBuilder();
     snapshot.states().forEach((name, state) -> whole.putBalances(name, state.balance()));
@@ -233,7 +233,7 @@ final class BankMessages {
     if (reason != null) {
       message.setReason(Untrusted.line(reason)); // It must fit into a frame beside a part.
     }
-    List<byte[]> parts = Parts.split(whole.build().toByteArray());
+    List<byte[]> parts = Fragments.split(whole.build().toByteArray());
     message.setParts(parts.size());
     List<Reply> replies = new ArrayList<>();
     for (byte[] part : parts) {
@@ -320,7 +320,7 @@ final class BankMessages {
         .forEach((from, transfers) ->
             snapshot.addIncoming(
                 Incoming.newBuilder().setFrom(from).addAllAmounts(amounts(transfers))));
-    List<byte[]> parts = Parts.split(snapshot.build().toByteArray());
+    List<byte[]> parts = Fragments.split(snapshot.build().toByteArray());
     ReturnSnapshot.Builder message =
         ReturnSnapshot.newBuilder().setSnapshot(part.id().toString()).setParts(parts.size());
     List<Reply> replies = new ArrayList<>();

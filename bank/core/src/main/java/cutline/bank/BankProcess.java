@@ -11,7 +11,7 @@ import cutline.core.Initiation;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeConfig;
@@ -66,7 +66,7 @@ public final class BankProcess implements AutoCloseable {
   private final String requestPrefix;
   private long requests;
 
-  private final Map<String, Consumer<Decided<BranchState, Transfer>>> waiting =
+  private final Map<String, Consumer<DecidedSnapshot<BranchState, Transfer>>> waiting =
       new LinkedHashMap<>();
 
   /**
@@ -267,7 +267,7 @@ public final class BankProcess implements AutoCloseable {
       NodeAccess<BranchState, Transfer> access,
       String request,
       Duration timeout,
-      Consumer<Decided<BranchState, Transfer>> whenDecided) {
+      Consumer<DecidedSnapshot<BranchState, Transfer>> whenDecided) {
     waiting.put(request, whenDecided);
     Initiation initiation = access.initiate(request, timeout);
     if (initiation instanceof Initiation.Busy) {
@@ -322,8 +322,8 @@ public final class BankProcess implements AutoCloseable {
     }
 
     @Override
-    public void decided(String request, Decided<BranchState, Transfer> decided) {
-      Consumer<Decided<BranchState, Transfer>> callback = waiting.remove(request);
+    public void decided(String request, DecidedSnapshot<BranchState, Transfer> decided) {
+      Consumer<DecidedSnapshot<BranchState, Transfer>> callback = waiting.remove(request);
       if (callback != null) {
         callback.accept(decided);
       }

@@ -7,7 +7,7 @@ import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Ticker;
 import cutline.runtime.Transport;
-import cutline.runtime.node.Client;
+import cutline.runtime.node.ControlConnection;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -185,7 +185,7 @@ final class BranchLinks implements AutoCloseable {
 
     void tell(Request request) {
       if (connection != null) {
-        connection.send(List.of(Client.frame(name, request.toByteArray())));
+        connection.send(List.of(ControlConnection.frame(name, request.toByteArray())));
       }
     }
 
@@ -247,7 +247,7 @@ final class BranchLinks implements AutoCloseable {
 
     @Override
     public void received(byte[] frame) throws MalformedException {
-      Reply reply = BankMessages.reply(Client.message(frame));
+      Reply reply = BankMessages.reply(ControlConnection.message(frame));
       enqueue(answer -> handle(reply, answer));
     }
 

@@ -13,7 +13,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.Untrusted;
-import cutline.runtime.node.Client;
+import cutline.runtime.node.ControlConnection;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.StoredProcess;
@@ -101,7 +101,7 @@ public final class BranchServer implements AutoCloseable {
   private final class Requests implements Permissions.Requests {
 
     @Override
-    public void answer(Client client, Request request) throws MalformedException {
+    public void answer(ControlConnection client, Request request) throws MalformedException {
       BankProcess branch = running();
       if (request.hasInitBranch()) {
         init(client, request.getInitBranch());
@@ -120,7 +120,7 @@ public final class BranchServer implements AutoCloseable {
     }
 
     @Override
-    public void closed(Client client) {
+    public void closed(ControlConnection client) {
       BankProcess branch = running();
       if (branch != null) {
         branch.observers().closed(client);
@@ -128,7 +128,7 @@ public final class BranchServer implements AutoCloseable {
     }
   }
 
-  private static void refuse(Client client, Refused.Code code, String reason, String subject) {
+  private static void refuse(ControlConnection client, Refused.Code code, String reason, String subject) {
     BankMessages.send(client, BankMessages.refused(code, reason, subject));
   }
 
@@ -136,7 +136,7 @@ public final class BranchServer implements AutoCloseable {
     return new RequestHandler(branch, access -> save(access, branch));
   }
 
-  private void init(Client client, InitBranch request) throws MalformedException {
+  private void init(ControlConnection client, InitBranch request) throws MalformedException {
     if (!request.getYou().equals(name)) {
       String reason = "this is branch %s, not %s".formatted(name, request.getYou());
       refuse(client, Refused.Code.OTHER_NAME, reason, "");

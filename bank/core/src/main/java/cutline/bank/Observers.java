@@ -11,7 +11,7 @@ import cutline.core.SnapshotId;
 import cutline.runtime.Identity;
 import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
-import cutline.runtime.node.Client;
+import cutline.runtime.node.ControlConnection;
 import cutline.runtime.node.NodeAccess;
 import cutline.trace.Details;
 import cutline.trace.EventJson;
@@ -37,14 +37,14 @@ final class Observers {
 
   private final BankProcess process;
   private final InstantSource clock;
-  private final Map<Client, Subscription> subscriptions = new ConcurrentHashMap<>();
+  private final Map<ControlConnection, Subscription> subscriptions = new ConcurrentHashMap<>();
 
   Observers(BankProcess process, InstantSource clock) {
     this.process = process;
     this.clock = clock;
   }
 
-  void asked(Client client) throws MalformedException {
+  void asked(ControlConnection client) throws MalformedException {
     Subscription subscription = enter(client);
     if (subscription == null) {
       String reason =
@@ -58,7 +58,7 @@ final class Observers {
     }
   }
 
-  private synchronized @Nullable Subscription enter(Client client) {
+  private synchronized @Nullable Subscription enter(ControlConnection client) {
     Subscription subscription = subscriptions.get(client);
     Identity identity = client.identity();
     long same =
@@ -72,14 +72,14 @@ final class Observers {
     return subscription;
   }
 
-  void closed(Client client) {
+  void closed(ControlConnection client) {
     subscriptions.remove(client);
   }
 
   // Only the node's thread may call the following methods.
 
   private void begin(
-      NodeAccess<BranchState, Transfer> access, Client client, Subscription subscription) {
+      NodeAccess<BranchState, Transfer> access, ControlConnection client, Subscription subscription) {
     ObservationStart start =
         ObservationStart.newBuilder()
             .setBalance(process.branch.balance())

@@ -6,7 +6,7 @@ import cutline.runtime.Identity;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
-import cutline.runtime.node.Client;
+import cutline.runtime.node.ControlConnection;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -14,13 +14,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-final class Permissions implements Client.Handler {
+final class Permissions implements ControlConnection.Handler {
 
   interface Requests {
 
-    void answer(Client client, Request request) throws MalformedException;
+    void answer(ControlConnection client, Request request) throws MalformedException;
 
-    void closed(Client client);
+    void closed(ControlConnection client);
   }
 
   /**
@@ -44,7 +44,7 @@ final class Permissions implements Client.Handler {
   }
 
   @Override
-  public void received(Client client, byte[] message) throws MalformedException {
+  public void received(ControlConnection client, byte[] message) throws MalformedException {
     Request request = read(client, message);
     if (request != null) {
       requests.answer(client, request);
@@ -52,11 +52,11 @@ final class Permissions implements Client.Handler {
   }
 
   @Override
-  public void closed(Client client) {
+  public void closed(ControlConnection client) {
     requests.closed(client);
   }
 
-  private @Nullable Request read(Client client, byte[] message) throws MalformedException {
+  private @Nullable Request read(ControlConnection client, byte[] message) throws MalformedException {
     Request request = BankMessages.request(message);
     Identity identity = client.identity();
     Role needed = role(request);

@@ -13,7 +13,7 @@ import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
-import cutline.runtime.node.Client;
+import cutline.runtime.node.ControlConnection;
 import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
 import java.util.List;
@@ -35,12 +35,12 @@ final class RequestHandler implements Permissions.Requests {
   }
 
   @Override
-  public void closed(Client client) {
+  public void closed(ControlConnection client) {
     process.observers().closed(client);
   }
 
   @Override
-  public void answer(Client client, Request request) throws MalformedException {
+  public void answer(ControlConnection client, Request request) throws MalformedException {
     if (request.hasObserve()) {
       process.observers().asked(client);
       return;
@@ -49,11 +49,11 @@ final class RequestHandler implements Permissions.Requests {
         process.node::post, request.getSerializedSize(), access -> handle(access, client, request));
   }
 
-  void answerStatus(Client client) throws MalformedException {
+  void answerStatus(ControlConnection client) throws MalformedException {
     answer(client, Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build());
   }
 
-  private void handle(NodeAccess<BranchState, Transfer> access, Client client, Request request) {
+  private void handle(NodeAccess<BranchState, Transfer> access, ControlConnection client, Request request) {
     switch (request.getKindCase()) {
       case START -> {
         process.startTransfers();
@@ -79,7 +79,7 @@ final class RequestHandler implements Permissions.Requests {
   }
 
   private void initiate(
-      NodeAccess<BranchState, Transfer> access, Client client, InitSnapshot request) {
+      NodeAccess<BranchState, Transfer> access, ControlConnection client, InitSnapshot request) {
     String requestId = request.getRequest();
     Duration timeout = Duration.ofNanos(request.getTimeoutNanos());
     if (refuses(access, client, requestId, timeout)) {
@@ -124,7 +124,7 @@ final class RequestHandler implements Permissions.Requests {
   }
 
   private boolean refuses(
-      NodeAccess<BranchState, Transfer> access, Client client, String requestId, Duration timeout) {
+      NodeAccess<BranchState, Transfer> access, ControlConnection client, String requestId, Duration timeout) {
     String neverSeen = process.neverSeen(access);
     if (requestId.isEmpty() || timeout.isNegative() || timeout.compareTo(MAX_TIMEOUT) > 0) {
       String reason = "the request needs an id and a timeout of at most a day";
@@ -138,7 +138,7 @@ final class RequestHandler implements Permissions.Requests {
   }
 
   private void restore(
-      NodeAccess<BranchState, Transfer> access, Client client, RestoreSnapshot request) {
+      NodeAccess<BranchState, Transfer> access, ControlConnection client, RestoreSnapshot request) {
     String requestId = request.getRequest();
     Duration timeout = Duration.ofNanos(request.getTimeoutNanos());
     if (refuses(access, client, requestId, timeout)) {
@@ -162,7 +162,7 @@ final class RequestHandler implements Permissions.Requests {
             BankMessages.send(client, BankMessages.restoreEnded(requestId, snapshot, failure)));
   }
 
-  private void retrieve(NodeAccess<BranchState, Transfer> access, Client client, String snapshot) {
+  private void retrieve(NodeAccess<BranchState, Transfer> access, ControlConnection client, String snapshot) {
     Optional<LocalSnapshot<BranchState, Transfer>> part;
     try {
       part = access.part(SnapshotId.parse(snapshot));
@@ -184,7 +184,7 @@ final class RequestHandler implements Permissions.Requests {
     }
   }
 
-  private void reply(NodeAccess<BranchState, Transfer> access, Client client, Reply reply) {
+  private void reply(NodeAccess<BranchState, Transfer> access, ControlConnection client, Reply reply) {
     access.afterCommit(() -> BankMessages.send(client, reply));
   }
 }

@@ -12,7 +12,7 @@ import cutline.bank.wire.ReturnSnapshot;
 import cutline.core.Channel;
 import cutline.core.SnapshotResult;
 import cutline.runtime.MalformedException;
-import cutline.runtime.Parts;
+import cutline.runtime.Fragments;
 import cutline.runtime.Untrusted;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class Retrieval {
   private final BankSnapshot decided;
   private final SnapshotResult<BranchState, Transfer> copy;
   private final String id;
-  private final Map<String, Parts> arriving = new HashMap<>();
+  private final Map<String, Fragments> arriving = new HashMap<>();
   private final SortedMap<String, BranchState> states;
   private final SortedMap<Channel, List<Transfer>> channels;
   private final SortedSet<String> missing;
@@ -80,7 +80,7 @@ final class Retrieval {
     try {
       byte[] whole =
           arriving
-              .computeIfAbsent(branch, _ -> new Parts())
+              .computeIfAbsent(branch, _ -> new Fragments())
               .add(piece.getPart(), piece.getParts(), piece.getData().toByteArray());
       if (whole == null) {
         return false;

@@ -14,7 +14,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.MalformedException;
-import cutline.runtime.Parts;
+import cutline.runtime.Fragments;
 import cutline.runtime.Ticker;
 import cutline.runtime.Untrusted;
 import java.time.Duration;
@@ -73,7 +73,7 @@ final class SnapshotTaker {
     @Nullable SnapshotId id;
     @Nullable Duration maxWait;
 
-    Parts parts = new Parts();
+    Fragments parts = new Fragments();
 
     @Nullable SnapshotResult<BranchState, Transfer> snapshot;
     Duration took = Duration.ZERO;
@@ -170,7 +170,7 @@ final class SnapshotTaker {
       SnapshotId id = BankMessages.snapshotId(decided.getSnapshot());
       if (!id.equals(answers.id)) {
         answers.id = id;
-        answers.parts = new Parts();
+        answers.parts = new Fragments();
       }
       byte[] whole =
           answers.parts.add(decided.getPart(), decided.getParts(), decided.getData().toByteArray());

@@ -8,7 +8,7 @@ import cutline.runtime.Connection;
 import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
-import cutline.runtime.node.Client;
+import cutline.runtime.node.ControlConnection;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +33,7 @@ final class Asker implements Transport.Dialer, Transport.Receiver, AutoCloseable
   }
 
   Asker send(byte[] message) {
-    return sendFrame(Client.frame(message));
+    return sendFrame(ControlConnection.frame(message));
   }
 
   Asker sendFrame(byte[] frame) {
@@ -77,7 +77,7 @@ final class Asker implements Transport.Dialer, Transport.Receiver, AutoCloseable
 
   @Override
   public void received(byte[] frame) throws MalformedException {
-    replies.add(BankMessages.reply(Client.message(frame)));
+    replies.add(BankMessages.reply(ControlConnection.message(frame)));
   }
 
   @Override

@@ -21,9 +21,9 @@ import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.MalformedException;
-import cutline.runtime.Parts;
+import cutline.runtime.Fragments;
 import cutline.runtime.Untrusted;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -74,7 +74,7 @@ class BankMessagesTest {
             new TreeMap<>(),
             new TreeMap<>(),
             0);
-    Reply reply = BankMessages.decided("late", new Decided<>(late, Duration.ZERO, 0)).getFirst();
+    Reply reply = BankMessages.decided("late", new DecidedSnapshot<>(late, Duration.ZERO, 0)).getFirst();
     assertThat(reply.getSnapshotDecided().getReason()).hasSize(1_000);
   }
 
@@ -165,9 +165,9 @@ class BankMessagesTest {
     assertThat(decided.getTookNanos()).isEqualTo(5_000_000);
   }
 
-  private static Decided<BranchState, Transfer> decided(
+  private static DecidedSnapshot<BranchState, Transfer> decided(
       SnapshotStatus status, @Nullable String reason) {
-    return new Decided<>(
+    return new DecidedSnapshot<>(
         new SnapshotResult<>(ID, "A", status, reason, new TreeMap<>(), new TreeMap<>(), 0),
         Duration.ofMillis(5),
         0);
@@ -188,9 +188,9 @@ class BankMessagesTest {
   void aLargeSnapshotIsSentInParts(int transfers, int frames) throws MalformedException {
     SnapshotResult<BranchState, Transfer> snapshot =
         whole(SnapshotStatus.INCOMPLETE, "no report from C", transfers);
-    List<Reply> replies = BankMessages.decided("r", new Decided<>(snapshot, Duration.ZERO, 0));
+    List<Reply> replies = BankMessages.decided("r", new DecidedSnapshot<>(snapshot, Duration.ZERO, 0));
     assertThat(replies.size()).isEqualTo(frames);
-    Parts parts = new Parts();
+    Fragments parts = new Fragments();
     for (Reply reply : replies.reversed()) {
       assertThat(reply.getSerializedSize()).isLessThan(60 * 1024);
       SnapshotDecided decided = BankMessages.reply(reply.toByteArray()).getSnapshotDecided();
@@ -209,7 +209,7 @@ class BankMessagesTest {
   void aSnapshotOfAnotherBankIsRejected() {
     SnapshotDecided decided =
         BankMessages.decided(
-                "r", new Decided<>(whole(SnapshotStatus.COMPLETE, null, 1), Duration.ZERO, 0))
+                "r", new DecidedSnapshot<>(whole(SnapshotStatus.COMPLETE, null, 1), Duration.ZERO, 0))
             .getFirst()
             .getSnapshotDecided();
     byte[] whole = decided.getData().toByteArray();
@@ -252,7 +252,7 @@ class BankMessagesTest {
   void aLargeBranchSnapshotIsSentInParts(int transfers, int frames) throws MalformedException {
     List<Reply> replies = BankMessages.returnSnapshot(part(transfers));
     assertThat(replies.size()).isEqualTo(frames);
-    Parts parts = new Parts();
+    Fragments parts = new Fragments();
     byte[] whole = null;
     for (Reply reply : replies.reversed()) {
       assertThat(reply.getSerializedSize()).isLessThan(60 * 1024);

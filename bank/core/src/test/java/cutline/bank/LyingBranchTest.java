@@ -25,7 +25,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.Ticker;
 import cutline.runtime.Transport;
 import cutline.runtime.memory.MemoryNetwork;
-import cutline.runtime.node.Client;
+import cutline.runtime.node.ControlConnection;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import java.time.Duration;
@@ -50,7 +50,7 @@ class LyingBranchTest {
 
   private BankSnapshot take(Function<Request, List<Reply>> answers) throws Exception {
     return takeFrames(request ->
-        answers.apply(request).stream().map(reply -> Client.frame(reply.toByteArray())).toList());
+        answers.apply(request).stream().map(reply -> ControlConnection.frame(reply.toByteArray())).toList());
   }
 
   private BankSnapshot takeFrames(Function<Request, List<byte[]>> answers) throws Exception {
@@ -82,7 +82,7 @@ class LyingBranchTest {
 
     @Override
     public void received(byte[] frame) throws MalformedException {
-      connection.send(answers.apply(BankMessages.request(Client.message(frame))));
+      connection.send(answers.apply(BankMessages.request(ControlConnection.message(frame))));
     }
 
     @Override
@@ -107,10 +107,10 @@ class LyingBranchTest {
   @Test
   void malformedRepliesAreNoAnswer() {
     assertNoAnswer(new byte[] {(byte) 0xFF});
-    assertNoAnswer(Client.frame(new byte[] {(byte) 0xFF}));
-    assertNoAnswer(Client.frame(new byte[0]));
+    assertNoAnswer(ControlConnection.frame(new byte[] {(byte) 0xFF}));
+    assertNoAnswer(ControlConnection.frame(new byte[0]));
     assertNoAnswer(
-        Client.frame(
+        ControlConnection.frame(
             Reply.newBuilder()
                 .setSnapshotStarted(SnapshotStarted.getDefaultInstance())
                 .build()

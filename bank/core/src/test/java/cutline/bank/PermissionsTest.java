@@ -17,7 +17,7 @@ import cutline.runtime.Connection;
 import cutline.runtime.Identity;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Warning;
-import cutline.runtime.node.Client;
+import cutline.runtime.node.ControlConnection;
 import cutline.runtime.node.Endpoint;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,18 +65,18 @@ class PermissionsTest {
           () -> Instant.parse("2026-11-20T10:18:00.5Z"),
           new Permissions.Requests() {
             @Override
-            public void answer(Client client, Request request) {
+            public void answer(ControlConnection client, Request request) {
               allowed.add(request);
             }
 
             @Override
-            public void closed(Client client) {}
+            public void closed(ControlConnection client) {}
           });
 
   private void ask(@Nullable Identity identity, Request request) throws MalformedException {
     new Endpoint(permissions)
         .accepted(new Proven(identity))
-        .received(Client.frame(request.toByteArray()));
+        .received(ControlConnection.frame(request.toByteArray()));
   }
 
   private void assertMay(Set<String> roles, List<Request> requests, boolean may)
@@ -156,7 +156,7 @@ class PermissionsTest {
     public void send(List<byte[]> frames) {
       try {
         for (byte[] frame : frames) {
-          replies.add(BankMessages.reply(Client.message(frame)));
+          replies.add(BankMessages.reply(ControlConnection.message(frame)));
         }
       } catch (MalformedException e) {
         throw new AssertionError(e);

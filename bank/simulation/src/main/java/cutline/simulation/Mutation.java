@@ -2,7 +2,7 @@ package cutline.simulation;
 
 import cutline.core.Effects;
 import cutline.core.SnapshotId;
-import cutline.runtime.Arrival;
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.node.NodeAccess;
@@ -37,7 +37,7 @@ public interface Mutation {
      * Returns the messages from {@code sender} that this process has not acknowledged, oldest
      * first.
      */
-    List<Arrival<TracedTransfer>> outboxOf(int sender);
+    List<ArrivedMessage<TracedTransfer>> outboxOf(int sender);
 
     List<SnapshotId> undecided();
 
@@ -47,8 +47,8 @@ public interface Mutation {
     boolean hasFullChannel();
   }
 
-  default Effects<Arrival<TracedTransfer>> effects(
-      Site site, Effects<Arrival<TracedTransfer>> real) {
+  default Effects<ArrivedMessage<TracedTransfer>> effects(
+      Site site, Effects<ArrivedMessage<TracedTransfer>> real) {
     return real;
   }
 

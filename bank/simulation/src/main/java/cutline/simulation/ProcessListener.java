@@ -3,8 +3,8 @@ package cutline.simulation;
 import cutline.core.Effects;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
-import cutline.runtime.Arrival;
-import cutline.runtime.Decided;
+import cutline.runtime.ArrivedMessage;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeListener;
@@ -38,7 +38,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   }
 
   @Override
-  public Effects<Arrival<TracedTransfer>> effects(Effects<Arrival<TracedTransfer>> actual) {
+  public Effects<ArrivedMessage<TracedTransfer>> effects(Effects<ArrivedMessage<TracedTransfer>> actual) {
     return world.mutation.effects(
         process,
         new ForwardingEffects<>(actual) {
@@ -59,7 +59,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   }
 
   @Override
-  public void decided(String request, Decided<TracedState, TracedTransfer> decided) {
+  public void decided(String request, DecidedSnapshot<TracedState, TracedTransfer> decided) {
     if (!process.isCopy) {
       process.client.decided(request, decided.snapshot());
     }

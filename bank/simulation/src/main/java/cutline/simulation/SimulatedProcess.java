@@ -3,7 +3,7 @@ package cutline.simulation;
 import com.google.protobuf.ByteString;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
-import cutline.runtime.Arrival;
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
@@ -364,14 +364,14 @@ final class SimulatedProcess implements Mutation.Site {
   }
 
   @Override
-  public List<Arrival<TracedTransfer>> outboxOf(int sender) {
+  public List<ArrivedMessage<TracedTransfer>> outboxOf(int sender) {
     NodeAccess<TracedState, TracedTransfer> other = world.processes.get(sender).access;
     if (other == null) {
       return List.of();
     }
     return other.unacknowledgedMessages(name).stream()
         .map(message -> ByteString.copyFrom(world.codec.encodeMessage(message)))
-        .map(bytes -> Arrival.decode(world.oracle.name(sender), 0, List.of(), bytes, world.codec))
+        .map(bytes -> ArrivedMessage.decode(world.oracle.name(sender), 0, List.of(), bytes, world.codec))
         .toList();
   }
 

@@ -9,7 +9,7 @@ import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.rocksdb.RocksDbStore;
 import cutline.runtime.Application;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
@@ -99,7 +99,7 @@ class SnapshotsRecoverTest {
               network.transport(name),
               new NodeListener<>() {
                 @Override
-                public void decided(String request, Decided<Long, Long> decided) {
+                public void decided(String request, DecidedSnapshot<Long, Long> decided) {
                   taken.complete(Objects.requireNonNull(decided.snapshot().id()));
                 }
               },

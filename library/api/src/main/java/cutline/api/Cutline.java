@@ -7,7 +7,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.rocksdb.WaitingStore;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
@@ -86,7 +86,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
       ConcurrentHashMap.newKeySet();
 
-  private final Map<String, CompletableFuture<Decided<S, M>>> snapshots = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<DecidedSnapshot<S, M>>> snapshots = new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
 
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();
@@ -223,7 +223,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
     return requests.query(() -> {
       String request = UUID.randomUUID().toString();
-      CompletableFuture<Decided<S, M>> taken = new CompletableFuture<>();
+      CompletableFuture<DecidedSnapshot<S, M>> taken = new CompletableFuture<>();
       snapshots.put(request, taken);
       start(
           taken,
@@ -239,7 +239,7 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   }
 
   private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
-      Decided<S, M> decided, Duration timeout) {
+      DecidedSnapshot<S, M> decided, Duration timeout) {
     SnapshotResult<S, M> result = decided.snapshot();
     SnapshotId id = Objects.requireNonNull(result.id());
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
@@ -408,8 +408,8 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
     }
 
     @Override
-    public void decided(String request, Decided<S, M> decided) {
-      CompletableFuture<Decided<S, M>> future = snapshots.get(request);
+    public void decided(String request, DecidedSnapshot<S, M> decided) {
+      CompletableFuture<DecidedSnapshot<S, M>> future = snapshots.get(request);
       SnapshotResult<S, M> snapshot = decided.snapshot();
 
       if (future != null && snapshot.isComplete()) {

@@ -9,7 +9,7 @@ import cutline.core.Topology;
 import cutline.rocksdb.Account.Payment;
 import cutline.rocksdb.Account.State;
 import cutline.rocksdb.CrashingStore.Crash;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
@@ -213,7 +213,7 @@ final class DiskSystem implements AutoCloseable {
     }
 
     @Override
-    public void decided(String request, Decided<State, Payment> result) {
+    public void decided(String request, DecidedSnapshot<State, Payment> result) {
       decided.put(request, result.snapshot());
     }
 

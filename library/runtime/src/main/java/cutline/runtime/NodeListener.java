@@ -19,12 +19,12 @@ public interface NodeListener<S, M> {
    * Returns the {@link Effects} that the snapshot algorithm calls. A simulation can wrap {@code
    * actual} to watch or break the algorithm.
    */
-  default Effects<Arrival<M>> effects(Effects<Arrival<M>> actual) {
+  default Effects<ArrivedMessage<M>> effects(Effects<ArrivedMessage<M>> actual) {
     return actual;
   }
 
   /** Called when a snapshot that this process initiated has ended, whether it succeeded or not. */
-  default void decided(String request, Decided<S, M> decided) {}
+  default void decided(String request, DecidedSnapshot<S, M> decided) {}
 
   /**
    * Called when a restore that this process coordinated has ended. After a successful restore, some

@@ -20,7 +20,7 @@ import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.fuzz.Texts;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Ticker;
 import cutline.trace.Details;
@@ -109,7 +109,7 @@ class MessagesFuzzTest {
           BankMessages.snapshot(DECIDED, bytes, Set.copyOf(BANK.names()));
       if (snapshot.channels().values().stream().mapToInt(List::size).sum() < 1_000) {
         SnapshotDecided again =
-            BankMessages.decided("r", new Decided<>(snapshot, Duration.ZERO, 0))
+            BankMessages.decided("r", new DecidedSnapshot<>(snapshot, Duration.ZERO, 0))
                 .getFirst()
                 .getSnapshotDecided();
         byte[] data = again.getData().toByteArray();

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import cutline.core.Effects;
 import cutline.core.SnapshotId;
-import cutline.runtime.Arrival;
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.wire.Decision;
@@ -27,15 +27,15 @@ final class PlantedBug implements Mutation {
   private final Bug bug;
 
   /** The original {@link Effects} of each process, by process number. */
-  private final Map<Integer, Effects<Arrival<TracedTransfer>>> effects = new HashMap<>();
+  private final Map<Integer, Effects<ArrivedMessage<TracedTransfer>>> effects = new HashMap<>();
 
   PlantedBug(Bug bug) {
     this.bug = bug;
   }
 
   @Override
-  public Effects<Arrival<TracedTransfer>> effects(
-      Site site, Effects<Arrival<TracedTransfer>> real) {
+  public Effects<ArrivedMessage<TracedTransfer>> effects(
+      Site site, Effects<ArrivedMessage<TracedTransfer>> real) {
     effects.put(site.process(), real);
     return switch (bug) {
       case OUTBOX_COUNTED -> outboxCounted(site, real);
@@ -44,11 +44,11 @@ final class PlantedBug implements Mutation {
     };
   }
 
-  private static Effects<Arrival<TracedTransfer>> overtaking(
-      Site site, Effects<Arrival<TracedTransfer>> real) {
+  private static Effects<ArrivedMessage<TracedTransfer>> overtaking(
+      Site site, Effects<ArrivedMessage<TracedTransfer>> real) {
     return new ForwardingEffects<>(real) {
       @Override
-      public void deliver(int from, Arrival<TracedTransfer> arrival) {
+      public void deliver(int from, ArrivedMessage<TracedTransfer> arrival) {
         TracedTransfer message = Objects.requireNonNull(arrival.message());
         if (site.isBlocked(arrival.from()) && message.manner() == Operation.Manner.PLAIN) {
           site.deliver(from, arrival.bytes().toByteArray());
@@ -59,15 +59,15 @@ final class PlantedBug implements Mutation {
     };
   }
 
-  private static Effects<Arrival<TracedTransfer>> outboxCounted(
-      Site site, Effects<Arrival<TracedTransfer>> real) {
+  private static Effects<ArrivedMessage<TracedTransfer>> outboxCounted(
+      Site site, Effects<ArrivedMessage<TracedTransfer>> real) {
     return new ForwardingEffects<>(real) {
       @Override
       public void recordState(SnapshotId id) {
         real.recordState(id);
         for (int from = 0; from < site.processes(); from++) {
           if (from != site.process()) {
-            for (Arrival<TracedTransfer> message : site.outboxOf(from)) {
+            for (ArrivedMessage<TracedTransfer> message : site.outboxOf(from)) {
               real.recordMessage(id, from, message);
             }
           }
@@ -75,7 +75,7 @@ final class PlantedBug implements Mutation {
       }
 
       @Override
-      public void recordMessage(SnapshotId id, int from, Arrival<TracedTransfer> message) {}
+      public void recordMessage(SnapshotId id, int from, ArrivedMessage<TracedTransfer> message) {}
     };
   }
 
@@ -197,7 +197,7 @@ final class PlantedBug implements Mutation {
   }
 
   private void recordAgain(Site site, SnapshotId id) {
-    Effects<Arrival<TracedTransfer>> real = effects.get(site.process());
+    Effects<ArrivedMessage<TracedTransfer>> real = effects.get(site.process());
     if (real != null && site.undecided().contains(id)) {
       real.recordState(id);
     }

@@ -38,7 +38,7 @@ public final class Link {
    * A connection on which the peer has said hello, but whose handshake isn't complete yet. {@code
    * heard} contains the numbers of the entries that the peer has received from this process.
    */
-  public record Offer(Session session, Hello hello, Cursor heard) {}
+  public record Offer(Session session, Hello hello, SequenceSet heard) {}
 
   private sealed interface State {}
 

@@ -20,31 +20,31 @@ public final class LocalProcess {
   public static final String PROCESS = "process";
   public static final String TOPOLOGY = "topology";
 
-  private final Context<?, ?> context;
-  private final Journal journal;
+  private final NodeContext<?, ?> context;
+  private final BufferedStore store;
 
   private SavedProcess before = SavedProcess.getDefaultInstance();
 
   private @Nullable SnapshotId restored;
 
-  private LocalProcess(Context<?, ?> context) {
+  private LocalProcess(NodeContext<?, ?> context) {
     this.context = context;
-    this.journal = context.journal();
+    this.store = context.store();
   }
 
   /** Checks that the store belongs to the configured process, and begins a new incarnation. */
-  public static LocalProcess load(Context<?, ?> context) throws Store.StoreException {
+  public static LocalProcess load(NodeContext<?, ?> context) throws Store.StoreException {
     LocalProcess local = new LocalProcess(context);
-    Journal journal = context.journal();
-    journal.read(PROCESS, SavedProcess.parser(), (key, saved) -> local.resume(saved));
+    BufferedStore store = context.store();
+    store.read(PROCESS, SavedProcess.parser(), (key, saved) -> local.resume(saved));
     if (local.isResumed()) {
       local.requireSameProcess();
     }
     List<SavedTopology> topology = new ArrayList<>();
-    journal.read(TOPOLOGY, SavedTopology.parser(), (key, saved) -> topology.add(saved));
+    store.read(TOPOLOGY, SavedTopology.parser(), (key, saved) -> topology.add(saved));
     SavedTopology now = topology(context);
     if (topology.isEmpty()) {
-      journal.put(TOPOLOGY, now);
+      store.put(TOPOLOGY, now);
     } else if (!topology.getFirst().equals(now)) {
       throw otherTopology(topology.getFirst(), context.topology());
     }
@@ -53,7 +53,7 @@ public final class LocalProcess {
 
   private void resume(SavedProcess saved) throws MalformedException {
     before = saved;
-    restored = saved.getEpoch() == 0 ? null : Wire.id(saved.getRestored());
+    restored = saved.getEpoch() == 0 ? null : WireMessages.id(saved.getRestored());
   }
 
   private void requireSameProcess() throws Store.StoreException {
@@ -80,7 +80,7 @@ public final class LocalProcess {
                 String.join(", ", now.names())));
   }
 
-  private static SavedTopology topology(Context<?, ?> context) {
+  private static SavedTopology topology(NodeContext<?, ?> context) {
     Topology topology = context.topology();
     SavedTopology.Builder saved = SavedTopology.newBuilder().addAllProcesses(topology.names());
     for (int to : topology.outgoing(context.self())) {
@@ -93,7 +93,7 @@ public final class LocalProcess {
   }
 
   public void save(long lastSnapshot) {
-    journal.put(
+    store.put(
         PROCESS,
         before.toBuilder()
             .setIncarnation(incarnation())

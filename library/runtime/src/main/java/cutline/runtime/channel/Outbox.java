@@ -54,7 +54,7 @@ public final class Outbox {
   private static final long MAX_HELD_BYTES = 16 * 1024 * 1024;
 
   /** How many entries may be sent before the first of them is acknowledged. */
-  public static final int WINDOW = Cursor.SPAN;
+  public static final int WINDOW = SequenceSet.SPAN;
 
   static final int WINDOW_BYTES = 4 * 1024 * 1024;
 
@@ -65,25 +65,25 @@ public final class Outbox {
 
   private record Range(long first, long last) {}
 
-  private static final Comparator<Outgoing> FIRST_DUE =
-      Comparator.comparingLong(Outgoing::due).thenComparingLong(Outgoing::number);
+  private static final Comparator<OutboxEntry> FIRST_DUE =
+      Comparator.comparingLong(OutboxEntry::due).thenComparingLong(OutboxEntry::number);
 
-  private final Chunks chunks;
+  private final OutboxChunks chunks;
   private final ChannelLimits limits;
   private final boolean isFifo;
 
   // Positions in the log, in ascending order; see checkPositions.
-  private Cursor acknowledged = new Cursor(0);
-  private Cursor transmitted = new Cursor(0);
+  private SequenceSet acknowledged = new SequenceSet(0);
+  private SequenceSet transmitted = new SequenceSet(0);
   private long loaded;
   private long committed;
   private long last;
 
   /** The entries after {@link #committed}. */
-  private List<Outgoing> fresh = new ArrayList<>();
+  private List<OutboxEntry> fresh = new ArrayList<>();
 
   /** The entries after {@link #acknowledged}, up to {@link #loaded}. */
-  private final Deque<Outgoing> held = new ArrayDeque<>();
+  private final Deque<OutboxEntry> held = new ArrayDeque<>();
 
   private long heldBytes;
 
@@ -91,13 +91,13 @@ public final class Outbox {
   // three queues.
 
   /** Durable entries that must wait until earlier ones are acknowledged; see {@link #WINDOW}. */
-  private final Queue<Outgoing> beyond = new ArrayDeque<>();
+  private final Queue<OutboxEntry> beyond = new ArrayDeque<>();
 
   /** Entries that can be sent, in ascending order of both their numbers and their due times. */
-  private final Deque<Outgoing> next = new ArrayDeque<>();
+  private final Deque<OutboxEntry> next = new ArrayDeque<>();
 
   /** Entries that are due before an entry with a lower number. Always empty on a FIFO channel. */
-  private final Queue<Outgoing> earlier = new PriorityQueue<>(FIRST_DUE);
+  private final Queue<OutboxEntry> earlier = new PriorityQueue<>(FIRST_DUE);
 
   /** The unacknowledged entries, whether they are in memory or not. */
   private final Map<Kind, Amount> amounts = new EnumMap<>(Kind.class);
@@ -105,14 +105,14 @@ public final class Outbox {
   long bytesInFlight;
   private int messagesInFlight;
 
-  /** The sum of the {@link Digest}s of all entries that have been acknowledged and removed. */
+  /** The sum of the {@link LogDigest}s of all entries that have been acknowledged and removed. */
   private long digest;
 
   /** The chunks up to {@link #loaded} that are still in the store. */
   private final Deque<Range> loadedChunks = new ArrayDeque<>();
 
   Outbox(String peer, ChannelOrder order, ChannelLimits limits) {
-    this.chunks = new Chunks(peer, limits);
+    this.chunks = new OutboxChunks(peer, limits);
     this.limits = limits;
     this.isFifo = order == ChannelOrder.FIFO;
     for (Kind kind : Kind.values()) {
@@ -130,15 +130,15 @@ public final class Outbox {
 
   /** Appends a message. The frame must contain the number {@link #nextNumber}. */
   public void append(byte[] frame, long due) {
-    append(new Outgoing(nextNumber(), frame, due, Kind.MESSAGE));
+    append(new OutboxEntry(nextNumber(), frame, due, Kind.MESSAGE));
   }
 
   public void append(Entry.Builder entry) {
     Entry numbered = entry.setNumber(nextNumber()).build();
-    append(Outgoing.of(numbered, Frame.newBuilder().setEntry(numbered).build().toByteArray()));
+    append(OutboxEntry.of(numbered, Frame.newBuilder().setEntry(numbered).build().toByteArray()));
   }
 
-  private void append(Outgoing entry) {
+  private void append(OutboxEntry entry) {
     last++;
     fresh.add(entry);
     count(entry, 1);
@@ -153,7 +153,7 @@ public final class Outbox {
     last--;
   }
 
-  private void count(Outgoing entry, int sign) {
+  private void count(OutboxEntry entry, int sign) {
     Amount amount = amount(entry.kind());
     amount.count += sign;
     amount.bytes += (long) sign * entry.frame().length;
@@ -188,7 +188,7 @@ public final class Outbox {
   public List<byte[]> unacknowledgedMessages() {
     return Stream.concat(held.stream(), fresh.stream())
         .filter(entry -> entry.kind() == Kind.MESSAGE && !acknowledged.contains(entry.number()))
-        .map(Outgoing::frame)
+        .map(OutboxEntry::frame)
         .toList();
   }
 
@@ -203,9 +203,9 @@ public final class Outbox {
     return loaded;
   }
 
-  public void save(Journal journal) {
+  public void save(BufferedStore store) {
     checkPositions();
-    chunks.split(fresh).forEach(chunk -> chunks.write(journal, chunk));
+    chunks.split(fresh).forEach(chunk -> chunks.write(store, chunk));
   }
 
   /** Marks all new entries as durable, so that they can be sent. */
@@ -222,9 +222,9 @@ public final class Outbox {
    * #acknowledged()} before it sends them. Then a restart loads at least as far, and can check what
    * the peer has received.
    */
-  void refill(Journal journal) throws Store.StoreException {
+  void refill(BufferedStore store) throws Store.StoreException {
     while (canRefill()) {
-      hold(chunks.read(journal, loaded + 1));
+      hold(chunks.read(store, loaded + 1));
     }
   }
 
@@ -236,15 +236,15 @@ public final class Outbox {
     return held.size() < limits.inMemory() && heldBytes < MAX_HELD_BYTES;
   }
 
-  private void holdIfRoom(List<Outgoing> chunk) {
+  private void holdIfRoom(List<OutboxEntry> chunk) {
     if (chunk.getFirst().number() <= loaded + 1 && hasRoomInMemory()) {
       hold(chunk);
     }
   }
 
-  private void hold(List<Outgoing> chunk) {
+  private void hold(List<OutboxEntry> chunk) {
     loadedChunks.add(new Range(chunk.getFirst().number(), chunk.getLast().number()));
-    for (Outgoing entry : chunk) {
+    for (OutboxEntry entry : chunk) {
       if (entry.number() > loaded) {
         loaded++;
         check(entry.number() == loaded, "a log has no gaps");
@@ -260,9 +260,9 @@ public final class Outbox {
     return !loadedChunks.isEmpty() && loadedChunks.getFirst().last() <= acknowledged();
   }
 
-  void deleteAcknowledgedChunks(Journal journal) {
+  void deleteAcknowledgedChunks(BufferedStore store) {
     while (hasAcknowledgedChunk()) {
-      chunks.delete(journal, loadedChunks.removeFirst().first());
+      chunks.delete(store, loadedChunks.removeFirst().first());
     }
   }
 
@@ -270,17 +270,17 @@ public final class Outbox {
    * Loads the entries that haven't been acknowledged. {@code upTo} is the last acknowledged number,
    * and {@code digestUpTo} is the digest of all entries up to this number.
    */
-  public void load(Journal journal, long upTo, long digestUpTo, long now, LongSupplier delay)
+  public void load(BufferedStore store, long upTo, long digestUpTo, long now, LongSupplier delay)
       throws Store.StoreException {
-    acknowledged = new Cursor(upTo);
-    transmitted = new Cursor(upTo);
+    acknowledged = new SequenceSet(upTo);
+    transmitted = new SequenceSet(upTo);
     last = upTo;
     digest = digestUpTo;
     loaded = upTo;
     chunks.readAll(
-        journal,
+        store,
         (key, chunk) -> {
-          for (Outgoing entry : chunk) {
+          for (OutboxEntry entry : chunk) {
             if (entry.number() > nextNumber()) {
               throw new MalformedException("entry " + nextNumber() + " is missing");
             }
@@ -307,32 +307,32 @@ public final class Outbox {
   }
 
   /** Returns the digest of the received entries, which must include all acknowledged entries. */
-  public long digestOf(Cursor received) {
+  public long digestOf(SequenceSet received) {
     long sum = digest;
-    for (Outgoing entry : held) {
+    for (OutboxEntry entry : held) {
       if (entry.number() > received.highest()) {
         break;
       }
-      sum += received.contains(entry.number()) ? Digest.of(entry.frame()) : 0;
+      sum += received.contains(entry.number()) ? LogDigest.of(entry.frame()) : 0;
     }
     return sum;
   }
 
-  public boolean isOutOfOrder(Cursor received) {
+  public boolean isOutOfOrder(SequenceSet received) {
     return isFifo && received.highest() > received.upTo();
   }
 
-  public boolean canAcknowledge(Cursor received) {
+  public boolean canAcknowledge(SequenceSet received) {
     return transmitted.containsAll(received);
   }
 
-  public boolean hasAcknowledgedMoreThan(Cursor received) {
+  public boolean hasAcknowledgedMoreThan(SequenceSet received) {
     return !received.containsAll(acknowledged);
   }
 
-  public void acknowledge(Cursor received) {
+  public void acknowledge(SequenceSet received) {
     check(received.highest() <= loaded, "only entries that may have been sent are acknowledged");
-    for (Outgoing entry : held) {
+    for (OutboxEntry entry : held) {
       if (entry.number() > received.highest()) {
         break;
       }
@@ -347,17 +347,17 @@ public final class Outbox {
     acknowledged.addAll(received);
     transmitted.addAll(received);
     while (!held.isEmpty() && held.getFirst().number() <= acknowledged()) {
-      Outgoing entry = held.removeFirst();
-      digest += Digest.of(entry.frame());
+      OutboxEntry entry = held.removeFirst();
+      digest += LogDigest.of(entry.frame());
       heldBytes -= entry.frame().length;
     }
     admit();
     checkPositions();
   }
 
-  public void resume(Cursor received) {
+  public void resume(SequenceSet received) {
     acknowledge(received);
-    transmitted = new Cursor(0);
+    transmitted = new SequenceSet(0);
     transmitted.addAll(acknowledged);
     bytesInFlight = 0;
     messagesInFlight = 0;
@@ -375,30 +375,30 @@ public final class Outbox {
     }
   }
 
-  private boolean isWithinWindow(Outgoing entry) {
+  private boolean isWithinWindow(OutboxEntry entry) {
     return entry.number() <= acknowledged() + WINDOW;
   }
 
-  private void admit(Outgoing entry) {
+  private void admit(OutboxEntry entry) {
     if (!acknowledged.contains(entry.number())) {
       (next.isEmpty() || next.getLast().due() <= entry.due() ? next : earlier).add(entry);
     }
   }
 
-  private Queue<Outgoing> first() {
-    Outgoing early = earlier.peek();
-    Outgoing late = next.peek();
+  private Queue<OutboxEntry> first() {
+    OutboxEntry early = earlier.peek();
+    OutboxEntry late = next.peek();
     return early != null && (late == null || FIRST_DUE.compare(early, late) < 0) ? earlier : next;
   }
 
   long nextDue() {
-    Outgoing first = first().peek();
+    OutboxEntry first = first().peek();
     return first == null || bytesInFlight >= WINDOW_BYTES ? Long.MAX_VALUE : first.due();
   }
 
   public void transmit(long now, List<byte[]> into) {
     while (nextDue() <= now) {
-      Outgoing entry = first().remove();
+      OutboxEntry entry = first().remove();
       check(entry.number() <= committed, "only durable entries are sent");
       check(
           isFifo ? entry.number() == transmitted.upTo() + 1 : !transmitted.contains(entry.number()),
@@ -445,7 +445,7 @@ public final class Outbox {
     long bytes = 0;
     long sentBytes = 0;
     int sentMessages = 0;
-    for (Outgoing entry : held) {
+    for (OutboxEntry entry : held) {
       number++;
       check(entry.number() == number, "the held entries are consecutive");
       bytes += entry.frame().length;
@@ -462,8 +462,8 @@ public final class Outbox {
 
   private void checkQueues() {
     BitSet queued = new BitSet();
-    for (Queue<Outgoing> queue : List.of(beyond, next, earlier)) {
-      for (Outgoing entry : queue) {
+    for (Queue<OutboxEntry> queue : List.of(beyond, next, earlier)) {
+      for (OutboxEntry entry : queue) {
         int place = (int) (entry.number() - acknowledged());
         check(
             !transmitted.contains(entry.number()) && !queued.get(place),

@@ -39,11 +39,11 @@ public final class Peer {
   public final int index;
   public final String name;
   public final Outbox outbox;
-  public final Pressure pressure;
+  public final BackPressure pressure;
   public final Link link;
   public final boolean comesInOrder;
 
-  private Cursor received = new Cursor(0);
+  private SequenceSet received = new SequenceSet(0);
   private long receivedDigest;
 
   private @Nullable Incarnation incarnation;
@@ -74,7 +74,7 @@ public final class Peer {
     this.name = topology.name(index);
     this.outbox = new Outbox(name, order(topology, self, index), limits);
     this.comesInOrder = order(topology, index, self) == ChannelOrder.FIFO;
-    this.pressure = new Pressure(outbox, topology.size());
+    this.pressure = new BackPressure(outbox, topology.size());
     this.link = new Link(self < index);
   }
 
@@ -91,16 +91,16 @@ public final class Peer {
   }
 
   /** Also deletes acknowledged entries, and saves the number of the last one in the same commit. */
-  public void save(Journal journal, SnapshotMachine<?> machine) throws Store.StoreException {
+  public void save(BufferedStore store, SnapshotMachine<?> machine) throws Store.StoreException {
     if (isChanged() || outbox.hasAcknowledgedChunk()) {
-      put(journal, machine);
-      outbox.save(journal);
-      outbox.refill(journal);
-      outbox.deleteAcknowledgedChunks(journal);
+      put(store, machine);
+      outbox.save(store);
+      outbox.refill(store);
+      outbox.deleteAcknowledgedChunks(store);
     }
   }
 
-  private void put(Journal journal, SnapshotMachine<?> machine) {
+  private void put(BufferedStore store, SnapshotMachine<?> machine) {
     SavedPeer.Builder saved =
         SavedPeer.newBuilder()
             .setReceived(received.upTo())
@@ -118,7 +118,7 @@ public final class Peer {
     if (incarnation != null) {
       saved.setIncarnation(incarnation.counter()).setNonce(incarnation.nonce());
     }
-    journal.put(PEER + name, saved.build());
+    store.put(PEER + name, saved.build());
   }
 
   public void committed() {
@@ -126,14 +126,14 @@ public final class Peer {
     outbox.release();
   }
 
-  public void load(Context<?, ?> context, long now) throws Store.StoreException {
-    Journal journal = context.journal();
+  public void load(NodeContext<?, ?> context, long now) throws Store.StoreException {
+    BufferedStore store = context.store();
     SavedPeer.Builder found = SavedPeer.newBuilder();
-    journal.read(
+    store.read(
         PEER + name,
         SavedPeer.parser(),
         (key, saved) -> {
-          received = Cursor.of(saved.getReceived(), saved.getReceivedAbove());
+          received = SequenceSet.of(saved.getReceived(), saved.getReceivedAbove());
           if (comesInOrder && received.highest() != received.upTo()) {
             throw new MalformedException(
                 "the channel from " + name + " was created as non-FIFO, but is FIFO now");
@@ -147,7 +147,7 @@ public final class Peer {
       incarnation = new Incarnation(found.getIncarnation(), found.getNonce());
     }
     outbox.load(
-        journal,
+        store,
         found.getAcknowledged(),
         found.getAcknowledgedDigest(),
         now,
@@ -159,7 +159,7 @@ public final class Peer {
     }
   }
 
-  public Cursor received() {
+  public SequenceSet received() {
     return received;
   }
 
@@ -169,7 +169,7 @@ public final class Peer {
 
   /** Returns whether an entry with this number may arrive now. Duplicates may always arrive. */
   public boolean awaits(long number) {
-    return number > 0 && number - received.upTo() <= (comesInOrder ? 1 : Cursor.SPAN);
+    return number > 0 && number - received.upTo() <= (comesInOrder ? 1 : SequenceSet.SPAN);
   }
 
   public void receive(Mail.Numbered numbered) {
@@ -235,7 +235,7 @@ public final class Peer {
     if (isOwedAcknowledgement()) {
       int distance = pressure.distanceToReport(now);
       frames.add(Session.acknowledgement(received, ownStopReason, distance));
-      acknowledgeBy = distance > 0 ? now + Pressure.REPEAT_INTERVAL : Long.MAX_VALUE;
+      acknowledgeBy = distance > 0 ? now + BackPressure.REPEAT_INTERVAL : Long.MAX_VALUE;
       owedMarkers = 0;
     }
     frames.addAll(signals);
@@ -266,7 +266,7 @@ public final class Peer {
    * Continues on a new connection. {@code heard} contains the numbers of the entries that the peer
    * has received from this process.
    */
-  public void resumeWith(Incarnation current, Cursor heard) {
+  public void resumeWith(Incarnation current, SequenceSet heard) {
     changed |= !current.equals(incarnation);
     incarnation = current;
     signals.clear();

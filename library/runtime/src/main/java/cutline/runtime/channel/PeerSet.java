@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** All other processes in the system, sorted by name. */
 public final class PeerSet implements Iterable<Peer> {
 
-  private final Context<?, ?> context;
+  private final NodeContext<?, ?> context;
   private final List<Peer> peers = new ArrayList<>();
   private @Nullable String outdatedReason;
 
@@ -24,7 +24,7 @@ public final class PeerSet implements Iterable<Peer> {
    */
   private @Nullable SnapshotId restoring;
 
-  public PeerSet(Context<?, ?> context) {
+  public PeerSet(NodeContext<?, ?> context) {
     this.context = context;
     for (int index = 0; index < context.topology().size(); index++) {
       if (index != context.self()) {
@@ -152,9 +152,9 @@ public final class PeerSet implements Iterable<Peer> {
     restoring = snapshot;
   }
 
-  public void save(Journal journal, SnapshotMachine<?> machine) throws Store.StoreException {
+  public void save(BufferedStore store, SnapshotMachine<?> machine) throws Store.StoreException {
     for (Peer peer : peers) {
-      peer.save(journal, machine);
+      peer.save(store, machine);
     }
   }
 

@@ -21,18 +21,18 @@ public final class Session implements Transport.Receiver {
    * application is.
    */
   public static final int MAX_UNHANDLED =
-      Outbox.WINDOW_BYTES + Outbox.WINDOW * Backlog.weight(0) + 2 * Connection.MAX_FRAME;
+      Outbox.WINDOW_BYTES + Outbox.WINDOW * ReadThrottle.weight(0) + 2 * Connection.MAX_FRAME;
 
   /** Lets the process start on the first entries while more are being decoded. */
   private static final int MAX_ENTRIES_PER_MAIL = 256;
 
   private final Connection connection;
   private final Mailbox mailbox;
-  private final Backlog unhandled;
+  private final ReadThrottle unhandled;
   private boolean greeted;
   private boolean refused;
   private List<Mail.Numbered> entries = new ArrayList<>();
-  private Cursor acknowledged = new Cursor(0);
+  private SequenceSet acknowledged = new SequenceSet(0);
   private @Nullable Acknowledgement last;
 
   /** The peer that this process has connected to; {@code null} if the peer made the connection. */
@@ -41,7 +41,7 @@ public final class Session implements Transport.Receiver {
   public Session(Connection connection, Mailbox mailbox, @Nullable String dialled) {
     this.connection = connection;
     this.mailbox = mailbox;
-    this.unhandled = new Backlog(connection, MAX_UNHANDLED);
+    this.unhandled = new ReadThrottle(connection, MAX_UNHANDLED);
     this.dialled = dialled;
   }
 
@@ -63,7 +63,7 @@ public final class Session implements Transport.Receiver {
 
   @Override
   public void received(byte[] frame) throws MalformedException {
-    Frame parsed = Wire.parse(frame);
+    Frame parsed = WireMessages.parse(frame);
     if (refused) {
       throw new MalformedException("a frame after a refusal");
     }
@@ -81,7 +81,7 @@ public final class Session implements Transport.Receiver {
       }
       case ENTRY -> {
         requireGreeted();
-        entries.add(new Mail.Numbered(parsed.getEntry(), Digest.of(frame), frame.length));
+        entries.add(new Mail.Numbered(parsed.getEntry(), LogDigest.of(frame), frame.length));
         if (entries.size() == MAX_ENTRIES_PER_MAIL) {
           batchEnd();
         }
@@ -90,7 +90,7 @@ public final class Session implements Transport.Receiver {
         requireGreeted();
         Acknowledgement more = parsed.getAcknowledgement();
         last = more;
-        acknowledged.addAll(Cursor.of(more.getReceived(), more.getReceivedAbove()));
+        acknowledged.addAll(SequenceSet.of(more.getReceived(), more.getReceivedAbove()));
       }
       case CLIENT ->
           throw new MalformedException("a process sent a frame that only clients may send");
@@ -114,7 +114,7 @@ public final class Session implements Transport.Receiver {
     mailbox.post(new Mail.Arrived(this, entries, acknowledged, last));
     last = null;
     entries = new ArrayList<>();
-    acknowledged = new Cursor(0);
+    acknowledged = new SequenceSet(0);
   }
 
   @Override
@@ -123,13 +123,13 @@ public final class Session implements Transport.Receiver {
   }
 
   public void handled(Mail.Numbered entry) {
-    unhandled.remove(Backlog.weight(entry.bytes()));
+    unhandled.remove(ReadThrottle.weight(entry.bytes()));
   }
 
   private static int weight(List<Mail.Numbered> entries) {
     int weight = 0;
     for (Mail.Numbered entry : entries) {
-      weight += Backlog.weight(entry.bytes());
+      weight += ReadThrottle.weight(entry.bytes());
     }
     return weight;
   }
@@ -147,7 +147,7 @@ public final class Session implements Transport.Receiver {
     connection.send(frames);
   }
 
-  public static byte[] acknowledgement(Cursor received, String stopReason, int distance) {
+  public static byte[] acknowledgement(SequenceSet received, String stopReason, int distance) {
     return Frame.newBuilder()
         .setAcknowledgement(
             Acknowledgement.newBuilder()

@@ -27,22 +27,22 @@ public final class Endpoint implements Transport.Acceptor {
           .setReason("it is not part of a system yet")
           .build();
 
-  static final int MAX_CLIENTS = 64;
+  static final int MAX_CONTROL_CONNECTIONS = 64;
 
   /** Maximum number of clients per certificate, so that one user can't keep out all others. */
   static final int MAX_PER_IDENTITY = 16;
 
-  private final Client.Handler clients;
+  private final ControlConnection.Handler clients;
 
   /** The connected clients, least recently active first. */
-  private final LinkedHashSet<Client> admitted = new LinkedHashSet<>();
+  private final LinkedHashSet<ControlConnection> admitted = new LinkedHashSet<>();
 
   private final AtomicInteger waiting = new AtomicInteger();
 
   private volatile @Nullable Mailbox mailbox;
 
   /** Creates an endpoint that accepts only clients until {@link #attach} is called. */
-  public Endpoint(Client.Handler clients) {
+  public Endpoint(ControlConnection.Handler clients) {
     this.clients = clients;
   }
 
@@ -62,19 +62,19 @@ public final class Endpoint implements Transport.Acceptor {
   }
 
   /** Adds a client. If there are too many, disconnects the one that has been silent the longest. */
-  private Client admit(Client client) {
-    Client silent = null;
+  private ControlConnection admit(ControlConnection client) {
+    ControlConnection silent = null;
     synchronized (admitted) {
       admitted.add(client);
       Identity identity = client.identity();
-      List<Client> same =
+      List<ControlConnection> same =
           admitted.stream()
               .filter(each -> identity != null && identity.equals(each.identity()))
               .toList();
       if (same.size() > MAX_PER_IDENTITY) {
         silent = same.getFirst();
         admitted.remove(silent);
-      } else if (admitted.size() > MAX_CLIENTS) {
+      } else if (admitted.size() > MAX_CONTROL_CONNECTIONS) {
         silent = admitted.removeFirst();
       }
     }
@@ -92,7 +92,7 @@ public final class Endpoint implements Transport.Acceptor {
   private Transport.@Nullable Receiver choose(Connection connection, Frame first)
       throws MalformedException {
     return switch (first.getKindCase()) {
-      case CLIENT -> new ClientReceiver(admit(new Client(connection, waiting)));
+      case CLIENT -> new ClientReceiver(admit(new ControlConnection(connection, waiting)));
       case HELLO -> {
         String from = first.getHello().getFrom();
         Mailbox attached = mailbox;
@@ -115,9 +115,9 @@ public final class Endpoint implements Transport.Acceptor {
 
   private final class ClientReceiver implements Transport.Receiver {
 
-    private final Client client;
+    private final ControlConnection client;
 
-    ClientReceiver(Client client) {
+    ClientReceiver(ControlConnection client) {
       this.client = client;
     }
 
@@ -128,7 +128,7 @@ public final class Endpoint implements Transport.Acceptor {
           admitted.addLast(client);
         }
       }
-      clients.received(client, Client.message(frame));
+      clients.received(client, ControlConnection.message(frame));
     }
 
     @Override

@@ -2,7 +2,7 @@ package cutline.runtime.node;
 
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.Frame;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ final class FirstFrame implements Transport.Receiver {
   @Override
   public void received(byte[] frame) throws MalformedException {
     if (successor == null) {
-      successor = choice.by(Wire.parse(frame));
+      successor = choice.by(WireMessages.parse(frame));
     }
     if (successor != null) {
       successor.received(frame);

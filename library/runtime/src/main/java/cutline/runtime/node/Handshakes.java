@@ -6,15 +6,15 @@ import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Cursor;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Incarnation;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
-import cutline.runtime.snapshot.Restores;
+import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import java.util.function.BiConsumer;
@@ -37,11 +37,11 @@ final class Handshakes {
    */
   static final long COMPARISON_TIMEOUT = 2 * Link.MAX_REDIAL_DELAY;
 
-  private final Context<?, ?> context;
+  private final NodeContext<?, ?> context;
   private final LocalProcess local;
   private final long nonce;
   private final PeerSet peers;
-  private final Restores restores;
+  private final RestoreProtocol restores;
   private final BiConsumer<HaltCause, String> halt;
 
   /**
@@ -53,11 +53,11 @@ final class Handshakes {
   private boolean trustsState;
 
   Handshakes(
-      Context<?, ?> context,
+      NodeContext<?, ?> context,
       LocalProcess local,
       long nonce,
       PeerSet peers,
-      Restores restores,
+      RestoreProtocol restores,
       BiConsumer<HaltCause, String> halt,
       boolean trustsState) {
     this.context = context;
@@ -226,7 +226,7 @@ final class Handshakes {
         stopAsOutdated(peer, sentence);
         refuse(session, Refusal.Code.LOG_MISMATCH, sentence);
       }
-      case HelloVerdict.Welcome(Peer peer, Cursor heard) -> {
+      case HelloVerdict.Welcome(Peer peer, SequenceSet heard) -> {
         peer.link.offer(new Link.Offer(session, hello, heard));
         peers.setOutdatedReason(peer, null);
         settle(now);

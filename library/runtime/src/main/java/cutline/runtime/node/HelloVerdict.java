@@ -5,7 +5,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.Cursor;
+import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Incarnation;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
@@ -39,7 +39,7 @@ sealed interface HelloVerdict {
    * The peer's log matches this process's log. {@code heard} contains the numbers of the entries
    * that the peer has received from this process.
    */
-  record Welcome(Peer peer, Cursor heard) implements HelloVerdict {}
+  record Welcome(Peer peer, SequenceSet heard) implements HelloVerdict {}
 
   /**
    * Checks a peer's hello. {@code dialled} is the peer that this process has connected to; {@code
@@ -67,7 +67,7 @@ sealed interface HelloVerdict {
       return new OtherEpoch(peer);
     }
     try {
-      Cursor heard = Cursor.of(hello.getReceived(), hello.getReceivedAbove());
+      SequenceSet heard = SequenceSet.of(hello.getReceived(), hello.getReceivedAbove());
       if (peer.outbox.isOutOfOrder(heard)) {
         throw new MalformedException("it has gaps, although the channel is FIFO");
       }
@@ -102,9 +102,9 @@ sealed interface HelloVerdict {
     return hello.getIncarnation() < 1 ? "it names no incarnation" : null;
   }
 
-  private static HelloVerdict onLogs(Hello hello, Cursor heard, Peer peer) {
+  private static HelloVerdict onLogs(Hello hello, SequenceSet heard, Peer peer) {
     Outbox outbox = peer.outbox;
-    Cursor received = peer.received();
+    SequenceSet received = peer.received();
     boolean hasForgotten = outbox.hasAcknowledgedMoreThan(heard);
     if (heard.highest() > outbox.loaded()) {
       return new Outdated(

@@ -4,7 +4,7 @@ import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Session;
-import cutline.runtime.snapshot.Undelivered;
+import cutline.runtime.snapshot.UndeliveredMessages;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BiConsumer;
@@ -29,7 +29,7 @@ final class Inboxes {
     }
   }
 
-  private final Undelivered<?> undelivered;
+  private final UndeliveredMessages<?> undelivered;
   private final BiConsumer<Peer, Mail.Numbered> handler;
 
   /** The inboxes that aren't empty, in the order of their next turns. */
@@ -38,7 +38,7 @@ final class Inboxes {
   private int budget;
   private BooleanSupplier isOutOfTime = () -> false;
 
-  Inboxes(Undelivered<?> undelivered, BiConsumer<Peer, Mail.Numbered> handler) {
+  Inboxes(UndeliveredMessages<?> undelivered, BiConsumer<Peer, Mail.Numbered> handler) {
     this.undelivered = undelivered;
     this.handler = handler;
   }

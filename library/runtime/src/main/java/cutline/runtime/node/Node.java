@@ -9,15 +9,15 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
-import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Session;
-import cutline.runtime.snapshot.Restores;
-import cutline.runtime.snapshot.Undelivered;
+import cutline.runtime.snapshot.RestoreProtocol;
+import cutline.runtime.snapshot.UndeliveredMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,11 +40,11 @@ public final class Node<S, M> {
   private static final long TICK_RETRY_DELAY = Duration.ofSeconds(1).toNanos();
 
   private final NodeAccess<S, M> access = new NodeAccess<>(this::currentEpoch);
-  private final Context<S, M> context;
+  private final NodeContext<S, M> context;
   private final Transport transport;
   private final Mailbox mailbox = new Mailbox();
   private final long nonce;
-  private Epoch<S, M> epoch;
+  private NodeState<S, M> epoch;
   private long tickRetryAt = Long.MIN_VALUE;
   private long now;
 
@@ -66,7 +66,7 @@ public final class Node<S, M> {
       long time)
       throws Store.StoreException {
     this.context =
-        new Context<>(
+        new NodeContext<>(
             config,
             config.topology().index(config.name()),
             application,
@@ -74,12 +74,12 @@ public final class Node<S, M> {
             access,
             listener,
             listener.observer(),
-            new Journal(store),
+            new BufferedStore(store),
             new ArrayList<>());
     this.transport = transport;
     this.now = time;
     this.nonce = config.random().getAsLong();
-    this.epoch = new Epoch<>(context, this::halt, nonce, true, now);
+    this.epoch = new NodeState<>(context, this::halt, nonce, true, now);
   }
 
   /**
@@ -116,7 +116,7 @@ public final class Node<S, M> {
     return Thread.currentThread().equals(thread);
   }
 
-  private Epoch<S, M> currentEpoch() {
+  private NodeState<S, M> currentEpoch() {
     if (!isNodeThread()) {
       throw new IllegalStateException(
           "%s runs on another thread: use post or call".formatted(context.name()));
@@ -188,7 +188,7 @@ public final class Node<S, M> {
       return;
     }
     release();
-    Restores.State.Decided decision = epoch.restores.decision();
+    RestoreProtocol.State.Decided decision = epoch.restores.decision();
     if (decision != null) {
       startEpoch(decision, isOutOfTime);
     }
@@ -198,7 +198,7 @@ public final class Node<S, M> {
     switch (item) {
       case Mail.Arrived arrived -> epoch.arrived(arrived, now);
       case Mail.Task task -> {
-        Exception failure = epoch.calls.call(task.action());
+        Exception failure = epoch.invoker.call(task.action());
         if (failure != null) {
           context.afterCommit(() -> task.failed().accept(failure));
         }
@@ -222,7 +222,7 @@ public final class Node<S, M> {
   }
 
   private void tick() {
-    Exception failure = epoch.calls.call(() -> context.application().tick(now, context.sender()));
+    Exception failure = epoch.invoker.call(() -> context.application().tick(now, context.sender()));
     if (failure != null) {
       tickRetryAt = now + TICK_RETRY_DELAY;
       context.afterCommit(() ->
@@ -235,8 +235,8 @@ public final class Node<S, M> {
    * everything that leaves the process must be durable.
    */
   private void release() {
-    check(context.journal().isEmpty(), "nothing leaves a process before its commit");
-    Undelivered<M> undelivered = epoch.undelivered;
+    check(context.store().isEmpty(), "nothing leaves a process before its commit");
+    UndeliveredMessages<M> undelivered = epoch.undelivered;
     for (Peer peer : epoch.peers) {
       peer.transmit(now, undelivered.stopReason(peer.name));
       context
@@ -256,25 +256,25 @@ public final class Node<S, M> {
   }
 
   /** Restores this process to its part of a snapshot, with empty logs. */
-  private void startEpoch(Restores.State.Decided decision, BooleanSupplier isOutOfTime) {
-    Restores.Attempt attempt = decision.attempt();
-    Epoch<S, M> before = epoch;
+  private void startEpoch(RestoreProtocol.State.Decided decision, BooleanSupplier isOutOfTime) {
+    RestoreProtocol.Attempt attempt = decision.attempt();
+    NodeState<S, M> before = epoch;
     try {
       StoredProcess.restore(
-          context.journal(),
+          context.store(),
           attempt.snapshot(),
           attempt.epoch(),
           attempt.id(),
           0,
           decision.request());
-      epoch = new Epoch<>(context, this::halt, nonce, false, now);
+      epoch = new NodeState<>(context, this::halt, nonce, false, now);
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "a restore could not be made durable: " + e.getMessage());
       return;
     }
     epoch.restores.follow(before.restores, decision);
     epoch.events.follow(before.events);
-    before.transfers.failAll("snapshot %s was restored meanwhile".formatted(attempt.snapshot()));
+    before.fetcher.failAll("snapshot %s was restored meanwhile".formatted(attempt.snapshot()));
     for (Peer peer : before.peers) {
       before.peers.disconnect(peer);
       peer.link.leave();

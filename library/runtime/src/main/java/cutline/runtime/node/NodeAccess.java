@@ -15,11 +15,11 @@ import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import cutline.runtime.SetAsideMessage;
 import cutline.runtime.TaggedId;
-import cutline.runtime.channel.Context;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Outbox;
-import cutline.runtime.channel.Wire;
-import cutline.runtime.snapshot.Calls;
-import cutline.runtime.snapshot.Undelivered;
+import cutline.runtime.channel.WireMessages;
+import cutline.runtime.snapshot.ApplicationInvoker;
+import cutline.runtime.snapshot.UndeliveredMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +40,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeAccess<S, M> implements Sender<M> {
 
-  private final Supplier<Epoch<S, M>> epoch;
+  private final Supplier<NodeState<S, M>> epoch;
 
   /** An error that an operation has thrown at the application, which may have caught it. */
   private @Nullable AssertionError broken;
 
-  NodeAccess(Supplier<Epoch<S, M>> epoch) {
+  NodeAccess(Supplier<NodeState<S, M>> epoch) {
     this.epoch = epoch;
   }
 
@@ -107,12 +107,12 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   private long settle(Duration timeout) {
-    if (timeout.isNegative() || timeout.compareTo(Context.MAX_TIMEOUT) > 0) {
+    if (timeout.isNegative() || timeout.compareTo(NodeContext.MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
           "the timeout must be between zero and one day, not " + timeout);
     }
-    calls().settle();
-    return calls().now();
+    invoker().settle();
+    return invoker().now();
   }
 
   /** Returns how long a snapshot or restore with this timeout may take if messages are delayed. */
@@ -150,7 +150,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    */
   public void fetchKeyedState(
       SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, ByteString>> result) {
-    epoch.get().transfers.begin(id, timeout, settle(timeout), result);
+    epoch.get().fetcher.begin(id, timeout, settle(timeout), result);
   }
 
   /** Returns the complete snapshots that this process can restore, sorted by id. */
@@ -181,14 +181,14 @@ public final class NodeAccess<S, M> implements Sender<M> {
     release(undelivered -> undelivered.drop(id));
   }
 
-  private void release(Consumer<Undelivered<M>> action) {
-    calls().settle();
+  private void release(Consumer<UndeliveredMessages<M>> action) {
+    invoker().settle();
     try {
       action.accept(epoch.get().undelivered);
     } catch (AssertionError e) {
       throw remember(e);
     }
-    calls().settle();
+    invoker().settle();
   }
 
   /** Throws a {@link RefusedException} if this process knows that its state is outdated. */
@@ -198,7 +198,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /** Returns the snapshots whose results this process doesn't know yet. */
   public List<OpenSnapshot> openSnapshots() {
-    Epoch<S, M> now = epoch.get();
+    NodeState<S, M> now = epoch.get();
     SnapshotMachine<?> machine = now.snapshots.machine();
     return machine.undecided().stream()
         .map(id -> new OpenSnapshot(id, machine.closedChannels(id), now.initiator.reported(id)))
@@ -221,12 +221,12 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * StoredProcess#storedValue} can read the value.
    */
   public void store(String key, byte[] value) {
-    epoch.get().context.journal().put(StoredProcess.KEPT + key, value);
+    epoch.get().context.store().put(StoredProcess.KEPT + key, value);
   }
 
   /** Returns the other processes, sorted by name. */
   public List<PeerStatus> peers() {
-    Epoch<S, M> now = epoch.get();
+    NodeState<S, M> now = epoch.get();
     SnapshotMachine<?> counts = now.snapshots.machine();
     return now.peers.list().stream()
         .map(peer ->
@@ -248,7 +248,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     List<M> messages = new ArrayList<>();
     try {
       for (byte[] frame : outbox(to).unacknowledgedMessages()) {
-        byte[] message = Wire.parse(frame).getEntry().getMessage().toByteArray();
+        byte[] message = WireMessages.parse(frame).getEntry().getMessage().toByteArray();
         messages.add(epoch.get().context.codec().decodeMessage(message));
       }
     } catch (MalformedException e) {
@@ -269,8 +269,8 @@ public final class NodeAccess<S, M> implements Sender<M> {
     }
   }
 
-  private Calls<S, M> calls() {
-    return epoch.get().calls;
+  private ApplicationInvoker<S, M> invoker() {
+    return epoch.get().invoker;
   }
 
   Outbox outbox(String peer) {
@@ -280,7 +280,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   @Override
   public void send(String to, M message) {
     try {
-      calls().send(to, message);
+      invoker().send(to, message);
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -288,29 +288,29 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   @Override
   public boolean isConnected(String to) {
-    Context<S, M> context = epoch.get().context;
+    NodeContext<S, M> context = epoch.get().context;
     int index = context.topology().index(to);
     return index >= 0 && index != context.self() && epoch.get().peers.get(index).link.isConnected();
   }
 
   @Override
   public int inTransit(String to) {
-    return calls().inTransit(to);
+    return invoker().inTransit(to);
   }
 
   @Override
   public int unacknowledged(String to) {
-    return calls().unacknowledged(to);
+    return invoker().unacknowledged(to);
   }
 
   @Override
   public <V> Map<String, V> keyedState(String name, Class<V> type) {
-    return calls().keyedState(name, type);
+    return invoker().keyedState(name, type);
   }
 
   @Override
   public void afterCommit(Runnable action) {
-    Context<S, M> context = epoch.get().context;
+    NodeContext<S, M> context = epoch.get().context;
     context.afterCommit(() -> {
       try {
         action.run();

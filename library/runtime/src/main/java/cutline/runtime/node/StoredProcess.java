@@ -5,24 +5,24 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.saved.SavedResult;
 import cutline.runtime.saved.SavedTopology;
-import cutline.runtime.snapshot.Calls;
+import cutline.runtime.snapshot.ApplicationInvoker;
 import cutline.runtime.snapshot.Initiator;
 import cutline.runtime.snapshot.KeyedState;
-import cutline.runtime.snapshot.Recorder;
-import cutline.runtime.snapshot.Restores;
+import cutline.runtime.snapshot.PartRecorder;
+import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.snapshot.SavedMachine;
-import cutline.runtime.snapshot.Undelivered;
+import cutline.runtime.snapshot.UndeliveredMessages;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
@@ -58,8 +58,8 @@ public record StoredProcess(
           Outbox.ENTRIES,
           SavedMachine.RECORDING,
           SavedMachine.DECISIONS,
-          Undelivered.REPLAY,
-          Restores.RESTORE);
+          UndeliveredMessages.REPLAY,
+          RestoreProtocol.RESTORE);
 
   /**
    * Returns a value that was stored with {@link NodeAccess#store}; empty if there is none. The
@@ -83,16 +83,16 @@ public record StoredProcess(
    * @throws Store.StoreException if the store is empty or can't be read
    */
   public static StoredProcess read(Store store) throws Store.StoreException {
-    Journal journal = new Journal(store);
-    SavedProcess process = process(journal);
+    BufferedStore buffered = new BufferedStore(store);
+    SavedProcess process = process(buffered);
     List<String> processes = new ArrayList<>();
-    journal.read(
+    buffered.read(
         LocalProcess.TOPOLOGY,
         SavedTopology.parser(),
         (key, saved) -> processes.addAll(saved.getProcessesList()));
     Map<String, Long> incarnations = new TreeMap<>();
     incarnations.put(process.getName(), process.getIncarnation());
-    journal.scan(
+    buffered.scan(
         Peer.PEER,
         SavedPeer.parser(),
         (key, peer) -> incarnations.put(key.substring(Peer.PEER.length()), peer.getIncarnation()));
@@ -100,9 +100,9 @@ public record StoredProcess(
         process.getSystem(), process.getName(), process.getEpoch(), processes, incarnations);
   }
 
-  private static SavedProcess process(Journal journal) throws Store.StoreException {
+  private static SavedProcess process(BufferedStore buffered) throws Store.StoreException {
     List<SavedProcess> found = new ArrayList<>();
-    journal.read(LocalProcess.PROCESS, SavedProcess.parser(), (key, saved) -> found.add(saved));
+    buffered.read(LocalProcess.PROCESS, SavedProcess.parser(), (key, saved) -> found.add(saved));
     if (found.isEmpty()) {
       throw new Store.StoreException("it doesn't contain the state of a process");
     }
@@ -111,18 +111,18 @@ public record StoredProcess(
 
   /** Returns whether a snapshot is COMPLETE and the store still contains this process's part. */
   public static boolean canRestore(Store store, SnapshotId snapshot) throws Store.StoreException {
-    Journal journal = new Journal(store);
-    return journal.contains(Recorder.key(snapshot, Recorder.RESULT))
-        && (!journal.contains(Recorder.key(snapshot, Recorder.KEYED))
-            || new KeyedState(journal).load().hasCut(snapshot));
+    BufferedStore buffered = new BufferedStore(store);
+    return buffered.contains(PartRecorder.key(snapshot, PartRecorder.RESULT))
+        && (!buffered.contains(PartRecorder.key(snapshot, PartRecorder.KEYED))
+            || new KeyedState(buffered).load().hasCut(snapshot));
   }
 
   /** Returns the tag of a snapshot that this store {@link #canRestore}. */
   public static int tag(Store store, SnapshotId snapshot) throws Store.StoreException {
     List<SavedResult> found = new ArrayList<>();
-    new Journal(store)
+    new BufferedStore(store)
         .read(
-            Recorder.key(snapshot, Recorder.RESULT),
+            PartRecorder.key(snapshot, PartRecorder.RESULT),
             SavedResult.parser(),
             (key, saved) -> found.add(saved));
     return found.getFirst().getTag();
@@ -141,9 +141,9 @@ public record StoredProcess(
 
   /** Returns the name of the system that a store belongs to; empty if the store is new. */
   public static Optional<String> systemOf(Store store) throws Store.StoreException {
-    Journal journal = new Journal(store);
-    return journal.contains(LocalProcess.PROCESS)
-        ? Optional.of(process(journal).getSystem())
+    BufferedStore buffered = new BufferedStore(store);
+    return buffered.contains(LocalProcess.PROCESS)
+        ? Optional.of(process(buffered).getSystem())
         : Optional.empty();
   }
 
@@ -155,8 +155,8 @@ public record StoredProcess(
    */
   public static void create(Store store, String system, ChannelOrder order, ProcessPart part)
       throws Store.StoreException {
-    Journal journal = new Journal(store);
-    journal.put(
+    BufferedStore buffered = new BufferedStore(store);
+    buffered.put(
         LocalProcess.PROCESS,
         SavedProcess.newBuilder()
             .setSystem(system)
@@ -165,7 +165,7 @@ public record StoredProcess(
             .setNonFifo(order == ChannelOrder.NON_FIFO)
             .build());
     if (part.hasLocal()) {
-      journal.put(Calls.STATE, part.getLocal().getState().toByteArray());
+      buffered.put(ApplicationInvoker.STATE, part.getLocal().getState().toByteArray());
     }
     SavedInFlight.Builder inFlight = SavedInFlight.newBuilder();
     for (ChannelState channel : part.getLocal().getChannelsList()) {
@@ -175,14 +175,14 @@ public record StoredProcess(
       }
     }
     if (inFlight.getMessagesCount() > 0) {
-      journal.put(Undelivered.REPLAY, inFlight.build());
+      buffered.put(UndeliveredMessages.REPLAY, inFlight.build());
     }
     try {
-      new KeyedState(journal).addAll(KeyedEntries.parseFrom(part.getEntries()));
+      new KeyedState(buffered).addAll(KeyedEntries.parseFrom(part.getEntries()));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new Store.StoreException("the snapshot's keyed state is invalid: " + e.getMessage(), e);
     }
-    journal.commit();
+    buffered.commit();
   }
 
   /**
@@ -197,7 +197,7 @@ public record StoredProcess(
   public static void restore(
       Store store, SnapshotId snapshot, long epoch, String attempt, long incarnation)
       throws Store.StoreException {
-    restore(new Journal(store), snapshot, epoch, attempt, incarnation, "");
+    restore(new BufferedStore(store), snapshot, epoch, attempt, incarnation, "");
   }
 
   /**
@@ -205,7 +205,7 @@ public record StoredProcess(
    * process coordinated the restore.
    */
   static void restore(
-      Journal journal,
+      BufferedStore buffered,
       SnapshotId snapshot,
       long epoch,
       String attempt,
@@ -213,55 +213,55 @@ public record StoredProcess(
       String request)
       throws Store.StoreException {
     // Deletes the recordings of undecided snapshots, because these snapshots will never be decided.
-    journal.scan(
+    buffered.scan(
         SavedMachine.RECORDING,
         (key, value) -> {
           SnapshotId id = SnapshotId.parse(key.substring(SavedMachine.RECORDING.length()));
           if (!id.equals(snapshot)) {
-            journal.deletePrefix(Recorder.key(id, ""));
-            Initiator.delete(journal, id);
+            buffered.deletePrefix(PartRecorder.key(id, ""));
+            Initiator.delete(buffered, id);
           }
         });
-    DELETED_BY_RESTORE.forEach(journal::deletePrefix);
+    DELETED_BY_RESTORE.forEach(buffered::deletePrefix);
     // Keeps the newest incarnation of each peer, so that earlier incarnations can't connect again.
-    journal.scan(
+    buffered.scan(
         Peer.PEER,
         SavedPeer.parser(),
         (key, known) ->
-            journal.put(
+            buffered.put(
                 key,
                 SavedPeer.newBuilder()
                     .setIncarnation(known.getIncarnation())
                     .setNonce(known.getNonce())
                     .build()));
-    String part = Recorder.key(snapshot, "");
-    journal.scan(
+    String part = PartRecorder.key(snapshot, "");
+    buffered.scan(
         part,
         (key, value) -> {
           switch (key.substring(part.length())) {
-            case Recorder.STATE -> journal.put(Calls.STATE, value);
-            case Recorder.RESULT, Recorder.KEYED -> {}
-            case String chunk -> journal.put(Undelivered.REPLAY + " " + chunk, value);
+            case PartRecorder.STATE -> buffered.put(ApplicationInvoker.STATE, value);
+            case PartRecorder.RESULT, PartRecorder.KEYED -> {}
+            case String chunk -> buffered.put(UndeliveredMessages.REPLAY + " " + chunk, value);
           }
         });
-    new KeyedState(journal).load().restore(snapshot, journal.contains(part + Recorder.KEYED));
-    SavedProcess process = process(journal);
+    new KeyedState(buffered).load().restore(snapshot, buffered.contains(part + PartRecorder.KEYED));
+    SavedProcess process = process(buffered);
     List<String> requests = new ArrayList<>(process.getRestoreRequestsList());
     if (!request.isEmpty()) {
       requests.add(LocalProcess.storedRequest(request, snapshot));
     }
-    journal.put(
+    buffered.put(
         LocalProcess.PROCESS,
         process.toBuilder()
             .setIncarnation(Math.max(incarnation, process.getIncarnation()))
             .clearLastSnapshot()
             .setEpoch(epoch)
             .setEpochAttempt(attempt)
-            .setRestored(Wire.id(snapshot))
+            .setRestored(WireMessages.id(snapshot))
             .clearRestoreRequests()
             .addAllRestoreRequests(
                 requests.subList(Math.max(0, requests.size() - MAX_REQUESTS), requests.size()))
             .build());
-    journal.commit();
+    buffered.commit();
   }
 }

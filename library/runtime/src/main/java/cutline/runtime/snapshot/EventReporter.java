@@ -1,12 +1,12 @@
 package cutline.runtime.snapshot;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.Arrival;
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.ProcessObserver;
 import cutline.runtime.Store;
-import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.saved.SavedEventCount;
 import java.util.ArrayList;
@@ -25,8 +25,8 @@ public final class EventReporter<S, M> {
   /** How long an event may wait for a commit that is needed anyway, in nanoseconds. */
   private static final long MAX_DELAY = 20_000_000;
 
-  private final Context<S, M> context;
-  private final Journal journal;
+  private final NodeContext<S, M> context;
+  private final BufferedStore store;
   private final LocalProcess local;
   private @Nullable Consumer<ProcessEvent<S, M>> watcher;
   private long count;
@@ -35,7 +35,7 @@ public final class EventReporter<S, M> {
   private long dueAt = Long.MAX_VALUE;
 
   /** The message that the process is handling, if any. */
-  private @Nullable Arrival<M> arriving;
+  private @Nullable ArrivedMessage<M> arriving;
 
   /** Events caused by the arriving message, to be reported after its receipt. */
   private final List<ProcessEvent<S, M>> following = new ArrayList<>();
@@ -43,16 +43,16 @@ public final class EventReporter<S, M> {
   /** Reports an event. Unlike other actions after a commit, it holds up nobody if it waits. */
   private interface Notice extends Runnable {}
 
-  public EventReporter(Context<S, M> context, LocalProcess local) {
+  public EventReporter(NodeContext<S, M> context, LocalProcess local) {
     this.context = context;
-    this.journal = context.journal();
+    this.store = context.store();
     this.local = local;
   }
 
   public void load() throws Store.StoreException {
     // If the previous incarnation had no observer, skip a number to show that events are missing.
     count = local.isResumed() ? 1 : 0;
-    journal.read(
+    store.read(
         EVENT_COUNT,
         SavedEventCount.parser(),
         (key, saved) -> {
@@ -82,7 +82,7 @@ public final class EventReporter<S, M> {
     dueAt = Long.MAX_VALUE;
     if (changed && context.observer() != null) {
       changed = false;
-      journal.put(
+      store.put(
           EVENT_COUNT,
           SavedEventCount.newBuilder()
               .setIncarnation(local.incarnation())
@@ -149,7 +149,7 @@ public final class EventReporter<S, M> {
     }
   }
 
-  void startReceipt(Arrival<M> arrival) {
+  void startReceipt(ArrivedMessage<M> arrival) {
     arriving = arrival;
   }
 
@@ -161,7 +161,7 @@ public final class EventReporter<S, M> {
     report(new ProcessEvent.StateRecorded<>(snapshot, state, cause));
   }
 
-  void received(Arrival<M> arrival) {
+  void received(ArrivedMessage<M> arrival) {
     M message = arrival.message();
     if (message != null && hasListeners()) {
       report(

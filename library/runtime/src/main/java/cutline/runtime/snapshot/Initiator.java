@@ -8,17 +8,17 @@ import cutline.core.Report;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.MalformedException;
-import cutline.runtime.Parts;
+import cutline.runtime.Fragments;
 import cutline.runtime.Store;
-import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.saved.SavedInitiation;
 import cutline.runtime.saved.SavedReport;
 import cutline.runtime.wire.Decision;
@@ -53,11 +53,11 @@ public final class Initiator<S, M> {
    */
   private static final long SAVE_INTERVAL = Duration.ofMillis(100).toNanos();
 
-  private final Context<S, M> context;
-  private final Journal journal;
+  private final NodeContext<S, M> context;
+  private final BufferedStore store;
   private final LocalProcess local;
   private final PeerSet peers;
-  private final Snapshots<S, M> snapshots;
+  private final SnapshotParticipant<S, M> snapshots;
 
   /** Drawn at each start. No id repeats before the next start, so one number can tag them all. */
   private final long nonce;
@@ -66,7 +66,7 @@ public final class Initiator<S, M> {
   private long saveAt;
   private final LinkedHashMap<String, Past<S, M>> past = new LinkedHashMap<>();
 
-  private record Past<S, M>(SnapshotId id, Decided<S, M> decided) {}
+  private record Past<S, M>(SnapshotId id, DecidedSnapshot<S, M> decided) {}
 
   /** {@code startedAt} is adjusted after a restart, so that downtime doesn't use up the timeout. */
   private record Undecided<S, M>(
@@ -74,7 +74,7 @@ public final class Initiator<S, M> {
       Duration timeout,
       long startedAt,
       Assembly<S, M> assembly,
-      Map<String, Parts> parts) {
+      Map<String, Fragments> parts) {
 
     long deadline() {
       return startedAt + timeout.toNanos();
@@ -86,14 +86,14 @@ public final class Initiator<S, M> {
   }
 
   public Initiator(
-      Context<S, M> context,
+      NodeContext<S, M> context,
       LocalProcess local,
       PeerSet peers,
-      Snapshots<S, M> snapshots,
+      SnapshotParticipant<S, M> snapshots,
       long nonce) {
     this.nonce = nonce;
     this.context = context;
-    this.journal = context.journal();
+    this.store = context.store();
     this.local = local;
     this.peers = peers;
     this.snapshots = snapshots;
@@ -111,7 +111,7 @@ public final class Initiator<S, M> {
       return new Initiation.Started(earlier.id());
     }
     if (peers.restoring() != null) {
-      return new Initiation.Busy(Restores.inProgress(peers.restoring()));
+      return new Initiation.Busy(RestoreProtocol.inProgress(peers.restoring()));
     }
     String reason = snapshots.overloadReason();
     if (reason != null) {
@@ -138,10 +138,10 @@ public final class Initiator<S, M> {
     undecided.forEach((id, snapshot) -> {
       long timeout = snapshot.timeout().toNanos();
       saveAt = Math.min(saveAt, now + Math.max(SAVE_INTERVAL, timeout / 256));
-      journal.put(
+      store.put(
           INITIATION + id,
           SavedInitiation.newBuilder()
-              .setSnapshot(Wire.id(id))
+              .setSnapshot(WireMessages.id(id))
               .setRequest(snapshot.request())
               .setTimeoutNanos(timeout)
               .setWaitedNanos(now - snapshot.startedAt())
@@ -165,7 +165,7 @@ public final class Initiator<S, M> {
   }
 
   public void reportArrived(String member, ReportPart part, long now) throws MalformedException {
-    SnapshotId id = Wire.id(part.getSnapshot());
+    SnapshotId id = WireMessages.id(part.getSnapshot());
     if (!id.initiator().equals(context.name())) {
       throw new MalformedException("a report on " + id + ", which another process initiated");
     }
@@ -174,7 +174,7 @@ public final class Initiator<S, M> {
       return;
     }
     Report<S, M> report = join(id, snapshot, member, part);
-    journal.put(
+    store.put(
         REPORT + id + " " + member + " " + part.getPart(),
         SavedReport.newBuilder().setProcess(member).setPart(part).build());
     SnapshotResult<S, M> result = report == null ? null : snapshot.assembly().report(report);
@@ -189,9 +189,9 @@ public final class Initiator<S, M> {
     byte[] whole =
         snapshot
             .parts()
-            .computeIfAbsent(member, unused -> new Parts())
+            .computeIfAbsent(member, unused -> new Fragments())
             .add(part.getPart(), part.getParts(), part.getData().toByteArray());
-    return whole == null ? null : Wire.report(context, id, member, whole);
+    return whole == null ? null : WireMessages.report(context, id, member, whole);
   }
 
   /** Handles this process's own reports and expired deadlines. Called at the end of each step. */
@@ -275,9 +275,9 @@ public final class Initiator<S, M> {
     Undecided<S, M> snapshot = Objects.requireNonNull(undecided.remove(id));
     String request = snapshot.request();
     int tag = result.isComplete() ? Long.hashCode(nonce) : 0;
-    Decided<S, M> decision =
-        new Decided<>(result, Duration.ofNanos(now - snapshot.startedAt()), tag);
-    Decision wired = Wire.decision(id, result).toBuilder().setTag(tag).build();
+    DecidedSnapshot<S, M> decision =
+        new DecidedSnapshot<>(result, Duration.ofNanos(now - snapshot.startedAt()), tag);
+    Decision wired = WireMessages.decision(id, result).toBuilder().setTag(tag).build();
     for (Peer peer : peers) {
       if (peer.isLagging()) {
         peer.missesDecision(Math.max(peer.missedDecision(), id.number()));
@@ -285,26 +285,26 @@ public final class Initiator<S, M> {
         peer.outbox.append(Entry.newBuilder().setDecision(wired));
       }
     }
-    journal.put(
+    store.put(
         INITIATION + id,
         SavedInitiation.newBuilder()
-            .setSnapshot(Wire.id(id))
+            .setSnapshot(WireMessages.id(id))
             .setRequest(request)
             .setDecision(wired)
             .setTookNanos(decision.took().toNanos())
             .build());
     past.put(request, new Past<>(id, decision));
     if (past.size() > KEPT) {
-      delete(journal, past.pollFirstEntry().getValue().id());
+      delete(store, past.pollFirstEntry().getValue().id());
     }
     snapshots.decided(id, result.status(), wired);
     context.afterCommit(() -> context.listener().decided(request, decision));
   }
 
   /** Deletes everything that an initiator has stored about one of its snapshots. */
-  public static void delete(Journal journal, SnapshotId id) {
-    journal.delete(INITIATION + id);
-    journal.deletePrefix(REPORT + id + " ");
+  public static void delete(BufferedStore store, SnapshotId id) {
+    store.delete(INITIATION + id);
+    store.deletePrefix(REPORT + id + " ");
   }
 
   private void catchUp(Peer peer) {
@@ -318,7 +318,7 @@ public final class Initiator<S, M> {
           Entry.newBuilder()
               .setDecision(
                   Decision.newBuilder()
-                      .setSnapshot(Wire.id(last))
+                      .setSnapshot(WireMessages.id(last))
                       .setStatus(Decision.Status.INCOMPLETE)
                       .setReason(peer.name + " was offline")
                       .setDecidedUpTo(missed)));
@@ -328,25 +328,25 @@ public final class Initiator<S, M> {
   public void load(long now) throws Store.StoreException {
     // Sorted by id, not by key, so that the oldest snapshot is forgotten first.
     SortedMap<SnapshotId, SavedInitiation> all = new TreeMap<>();
-    journal.scan(
+    store.scan(
         INITIATION,
         SavedInitiation.parser(),
         (key, saved) -> {
           if (saved.hasDecision()) {
-            Wire.status(saved.getDecision().getStatus());
+            WireMessages.status(saved.getDecision().getStatus());
           }
-          all.put(Wire.id(saved.getSnapshot()), saved);
+          all.put(WireMessages.id(saved.getSnapshot()), saved);
         });
     all.forEach((id, saved) -> {
       Duration timeout = Duration.ofNanos(saved.getTimeoutNanos());
       long startedAt = now - saved.getWaitedNanos();
       undecided.put(id, undecided(id, saved.getRequest(), timeout, startedAt));
     });
-    journal.scan(
+    store.scan(
         REPORT,
         SavedReport.parser(),
         (key, saved) -> {
-          SnapshotId id = Wire.id(saved.getPart().getSnapshot());
+          SnapshotId id = WireMessages.id(saved.getPart().getSnapshot());
           Undecided<S, M> snapshot = undecided.get(id);
           Report<S, M> report =
               snapshot == null ? null : join(id, snapshot, saved.getProcess(), saved.getPart());
@@ -363,10 +363,10 @@ public final class Initiator<S, M> {
     save(now);
   }
 
-  private static <S, M> Decided<S, M> decided(SavedInitiation saved, Assembly<S, M> assembly) {
+  private static <S, M> DecidedSnapshot<S, M> decided(SavedInitiation saved, Assembly<S, M> assembly) {
     SnapshotStatus status = SnapshotStatus.valueOf(saved.getDecision().getStatus().name());
     String reason = status == SnapshotStatus.COMPLETE ? null : saved.getDecision().getReason();
-    return new Decided<>(
+    return new DecidedSnapshot<>(
         assembly.decide(status, reason),
         Duration.ofNanos(saved.getTookNanos()),
         saved.getDecision().getTag());

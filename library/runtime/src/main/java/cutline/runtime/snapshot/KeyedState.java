@@ -5,7 +5,7 @@ import static cutline.runtime.Invariant.check;
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.KeyedPiece;
@@ -54,7 +54,7 @@ public final class KeyedState {
   private static final int MAX_NAME_LENGTH = 64;
   static final int MAX_KEY_LENGTH = 512;
 
-  private final Journal journal;
+  private final BufferedStore store;
 
   /**
    * Nothing else refers to these arrays, so they can be overwritten. New arrays would lengthen the
@@ -92,8 +92,8 @@ public final class KeyedState {
    */
   private record Reading(NavigableMap<String, byte @Nullable []> old, long newestCut) {}
 
-  public KeyedState(Journal journal) {
-    this.journal = journal;
+  public KeyedState(BufferedStore store) {
+    this.store = store;
   }
 
   /**
@@ -232,13 +232,13 @@ public final class KeyedState {
         return; // There is no room for the cut, so its snapshot can't be restored.
       }
       long oldest = cuts.pollFirstEntry().getValue();
-      journal.delete(cutKey(CUT, oldest));
-      journal.deletePrefix(cutKey(OLD, oldest));
+      store.delete(cutKey(CUT, oldest));
+      store.deletePrefix(cutKey(OLD, oldest));
       unsaved.remove(oldest);
       readings.values().removeIf(abandoned -> abandoned.newestCut() <= oldest);
     }
     cuts.put(id, ++newestCut);
-    journal.put(cutKey(CUT, newestCut), id.getBytes(StandardCharsets.UTF_8));
+    store.put(cutKey(CUT, newestCut), id.getBytes(StandardCharsets.UTF_8));
     saved = new HashSet<>();
   }
 
@@ -307,7 +307,7 @@ public final class KeyedState {
   }
 
   private void readOld(long cut, Consumer<KeyedEntry> reader) throws Store.StoreException {
-    journal.scan(
+    store.scan(
         cutKey(OLD, cut),
         KeyedEntries.parser(),
         (key, old) -> old.getEntriesList().forEach(reader));
@@ -340,7 +340,7 @@ public final class KeyedState {
       addCut("no snapshot " + newestCut);
     }
     unsaved.forEach((cut, old) ->
-        journal.put(cutKey(OLD, cut) + " " + old.getEntries(0).getKey(), old.build()));
+        store.put(cutKey(OLD, cut) + " " + old.getEntries(0).getKey(), old.build()));
     unsaved.clear();
     if (changed.isEmpty()) {
       return false;
@@ -348,9 +348,9 @@ public final class KeyedState {
     for (String key : changed) {
       byte[] value = get(key);
       if (value == null) {
-        journal.delete(ENTRY + key);
+        store.delete(ENTRY + key);
       } else {
-        journal.put(ENTRY + key, value);
+        store.put(ENTRY + key, value);
       }
     }
     changed = LinkedHashSet.newLinkedHashSet(changed.size()); // The next step is probably similar.
@@ -358,12 +358,12 @@ public final class KeyedState {
   }
 
   private static String cutKey(String prefix, long cut) {
-    return prefix + Journal.padded(cut, 19);
+    return prefix + BufferedStore.padded(cut, 19);
   }
 
   public KeyedState load() throws Store.StoreException {
-    journal.scan(ENTRY, (key, value) -> put(key.substring(ENTRY.length()), value.clone()));
-    journal.scan(
+    store.scan(ENTRY, (key, value) -> put(key.substring(ENTRY.length()), value.clone()));
+    store.scan(
         CUT,
         (key, id) -> {
           newestCut = Long.parseLong(key.substring(CUT.length()));

@@ -7,7 +7,7 @@ import cutline.core.SnapshotMachine;
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.saved.SavedDecisions;
 import cutline.runtime.saved.SavedPeer;
@@ -26,13 +26,13 @@ public final class SavedMachine {
   public static final String RECORDING = "recording ";
   public static final String DECISIONS = "decisions ";
 
-  private final Journal journal;
+  private final BufferedStore store;
   private final Topology topology;
   private final Set<SnapshotId> changedRecordings = new LinkedHashSet<>();
   private final Set<Integer> changedDecisions = new LinkedHashSet<>();
 
-  SavedMachine(Journal journal, Topology topology) {
-    this.journal = journal;
+  SavedMachine(BufferedStore store, Topology topology) {
+    this.store = store;
     this.topology = topology;
   }
 
@@ -41,15 +41,15 @@ public final class SavedMachine {
     List<MachineState.Decisions> decisions = new ArrayList<>();
     for (String name : topology.names()) {
       SavedPeer.Builder peer = SavedPeer.newBuilder();
-      journal.read(Peer.PEER + name, SavedPeer.parser(), (key, saved) -> peer.mergeFrom(saved));
+      store.read(Peer.PEER + name, SavedPeer.parser(), (key, saved) -> peer.mergeFrom(saved));
       counts.add(new MachineState.Counts(peer.getMessagesSent(), peer.getMessagesReceived()));
       SavedDecisions.Builder decided = SavedDecisions.newBuilder();
-      journal.read(
+      store.read(
           DECISIONS + name, SavedDecisions.parser(), (key, saved) -> decided.mergeFrom(saved));
       decisions.add(new MachineState.Decisions(decided.getUpTo(), decided.getAboveList()));
     }
     List<RecordingState> recordings = new ArrayList<>();
-    journal.scan(
+    store.scan(
         RECORDING, SavedRecording.parser(), (key, saved) -> recordings.add(recording(key, saved)));
     return new MachineState(lastNumber, counts, decisions, recordings);
   }
@@ -81,7 +81,7 @@ public final class SavedMachine {
     changedRecordings.clear();
     for (int initiator : changedDecisions) {
       MachineState.Decisions decided = machine.decisions(initiator);
-      journal.put(
+      store.put(
           DECISIONS + topology.name(initiator),
           SavedDecisions.newBuilder().setUpTo(decided.upTo()).addAllAbove(decided.above()).build());
     }
@@ -91,7 +91,7 @@ public final class SavedMachine {
   private void saveRecording(SnapshotMachine<?> machine, SnapshotId id) {
     RecordingState state = machine.recording(id);
     if (state == null) {
-      journal.delete(RECORDING + id);
+      store.delete(RECORDING + id);
       return;
     }
     SavedRecording.Builder recording =
@@ -99,6 +99,6 @@ public final class SavedMachine {
     for (int from = 0; from < topology.size(); from++) {
       recording.addAnnounced(state.announced()[from]).addArrived(state.arrived()[from]);
     }
-    journal.put(RECORDING + id, recording.build());
+    store.put(RECORDING + id, recording.build());
   }
 }

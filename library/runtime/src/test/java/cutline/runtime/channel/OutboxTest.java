@@ -40,8 +40,8 @@ class OutboxTest {
     return frames.stream().map(frame -> (int) frame[0]).toList();
   }
 
-  private static Cursor received(long upTo, long... above) {
-    Cursor received = new Cursor(upTo);
+  private static SequenceSet received(long upTo, long... above) {
+    SequenceSet received = new SequenceSet(upTo);
     for (long number : above) {
       received.add(number);
     }
@@ -159,23 +159,23 @@ class OutboxTest {
 
   @Test
   void theOutboxIsUnchangedAfterARestart() throws Exception {
-    Journal journal = new Journal(new MemoryStore());
+    BufferedStore buffered = new BufferedStore(new MemoryStore());
     for (long message = 1; message <= 10; message++) {
       byte[] frame =
-          Wire.message(
+          WireMessages.message(
               Topology.complete(List.of("A", "B"), ChannelOrder.FIFO),
               message,
               List.of(),
               new byte[] {(byte) message});
       outbox.append(frame, 0);
       if (message % 5 == 0) {
-        outbox.save(journal);
+        outbox.save(buffered);
         outbox.release();
       }
     }
-    journal.commit();
+    buffered.commit();
     Outbox later = new Outbox("B", ChannelOrder.NON_FIFO, ChannelLimits.DEFAULT);
-    later.load(journal, 7, 99, 0, () -> 0);
+    later.load(buffered, 7, 99, 0, () -> 0);
     assertThat(later.acknowledgedDigest()).isEqualTo(99);
     assertThat(later.acknowledged()).isEqualTo(7);
     assertThat(later.last()).isEqualTo(10);
@@ -186,9 +186,9 @@ class OutboxTest {
     assertThat(later.canAcknowledge(received(10))).isTrue();
     assertThat(later.hasAcknowledgedChunk()).isTrue();
     later.acknowledge(received(10));
-    later.deleteAcknowledgedChunks(journal);
-    journal.commit();
-    journal.scan("", (key, _) -> fail(key));
+    later.deleteAcknowledgedChunks(buffered);
+    buffered.commit();
+    buffered.scan("", (key, _) -> fail(key));
   }
 
   @Test
@@ -200,7 +200,7 @@ class OutboxTest {
               "B",
               round % 2 == 0 ? ChannelOrder.FIFO : ChannelOrder.NON_FIFO,
               ChannelLimits.DEFAULT);
-      Cursor receiver = new Cursor(0);
+      SequenceSet receiver = new SequenceSet(0);
       TreeSet<Integer> arrived = new TreeSet<>();
       int count = 1 + random.nextInt(100);
       for (int number = 1; number <= count; number++) {
@@ -238,7 +238,7 @@ class OutboxTest {
   void theDigestLeavesOutEntriesThatWereOvertaken() {
     append(10, 0, 0, 0);
     assertThat(outbox.digestOf(received(1, 3)))
-        .isEqualTo(Digest.of(frame(1, 10)) + Digest.of(frame(3, 10)));
+        .isEqualTo(LogDigest.of(frame(1, 10)) + LogDigest.of(frame(3, 10)));
   }
 
   @Test
@@ -278,19 +278,19 @@ class OutboxTest {
 
   @Test
   void aCommitIsSplitIntoChunksByEntriesAndByBytes() {
-    Chunks chunks = new Chunks("B", new ChannelLimits(3, 1, 1));
-    List<Outgoing> entries =
+    OutboxChunks chunks = new OutboxChunks("B", new ChannelLimits(3, 1, 1));
+    List<OutboxEntry> entries =
         Stream.of(1, 1, 1, 1, 1, 1, 1 << 19, 1 << 19, 1)
-            .map(size -> new Outgoing(1, new byte[size], 0, Outbox.Kind.MESSAGE))
+            .map(size -> new OutboxEntry(1, new byte[size], 0, Outbox.Kind.MESSAGE))
             .toList();
     assertThat(chunks.split(entries)).map(List::size).containsExactly(3, 3, 2, 1);
-    assertThatThrownBy(() -> chunks.read(new Journal(new MemoryStore()), 1))
+    assertThatThrownBy(() -> chunks.read(new BufferedStore(new MemoryStore()), 1))
         .hasMessageEndingWith("is missing");
   }
 
   /** Digests are stored. If they changed, an upgraded process would look like an old copy. */
   @Test
   void digestsNeverChange() {
-    assertThat(Digest.of("123456789".getBytes(UTF_8))).isEqualTo(0xa1982590116e8599L);
+    assertThat(LogDigest.of("123456789".getBytes(UTF_8))).isEqualTo(0xa1982590116e8599L);
   }
 }

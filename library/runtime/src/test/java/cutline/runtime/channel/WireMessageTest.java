@@ -27,7 +27,7 @@ class WireMessageTest {
   }
 
   private byte[] frame(long number, List<SnapshotId> carried, byte[] message) {
-    return Wire.message(topology, number, carried, message);
+    return WireMessages.message(topology, number, carried, message);
   }
 
   private static byte[] generated(long number, byte[] message) {
@@ -49,26 +49,26 @@ class WireMessageTest {
   void allEntryNumbersAreEncodedCorrectly(long number) throws MalformedException {
     byte[] frame = frame(number, List.of(), message(9));
     assertThat(frame).isEqualTo(generated(number, message(9)));
-    Entry entry = Wire.parse(frame).getEntry();
+    Entry entry = WireMessages.parse(frame).getEntry();
     assertThat(entry.getNumber()).isEqualTo(number);
     assertThat(entry.getMessage().toByteArray()).isEqualTo(message(9));
-    assertThat(Wire.carried(topology, entry)).isEmpty();
+    assertThat(WireMessages.carried(topology, entry)).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
   void messagesThatCarrySnapshotsAreEncodedCorrectly(int size) throws MalformedException {
     List<SnapshotId> carried = List.of(new SnapshotId("B", 2, 3), new SnapshotId("A", 1, 9));
-    Entry entry = Wire.parse(frame(5, carried, message(size))).getEntry();
+    Entry entry = WireMessages.parse(frame(5, carried, message(size))).getEntry();
     assertThat(entry.getNumber()).isEqualTo(5);
     assertThat(entry.getMessage().toByteArray()).isEqualTo(message(size));
-    assertThat(Wire.carried(topology, entry)).isEqualTo(carried);
+    assertThat(WireMessages.carried(topology, entry)).isEqualTo(carried);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {60 * 1024 + 1, 1 << 20})
   void messagesThatAreTooLargeAreRejected(int size) {
-    assertThatThrownBy(() -> Wire.requireFit(new byte[size]))
+    assertThatThrownBy(() -> WireMessages.requireFit(new byte[size]))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("but the maximum is 61440");
   }

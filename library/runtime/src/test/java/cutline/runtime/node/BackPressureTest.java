@@ -11,7 +11,7 @@ import com.google.protobuf.ByteString;
 import cutline.runtime.Connection;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
-import cutline.runtime.channel.Backlog;
+import cutline.runtime.channel.ReadThrottle;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Session;
 import cutline.runtime.wire.Entry;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class BackPressureTest {
 
-  private static final int LIMIT = Session.MAX_UNHANDLED / Backlog.weight(0);
+  private static final int LIMIT = Session.MAX_UNHANDLED / ReadThrottle.weight(0);
 
   private static class Reading implements Connection {
     boolean paused;
@@ -160,7 +160,7 @@ class BackPressureTest {
    */
   @Test
   void aLatePauseDoesNotLastForever() {
-    Backlog[] backlog = new Backlog[1];
+    ReadThrottle[] backlog = new ReadThrottle[1];
     Reading connection =
         new Reading() {
           @Override
@@ -169,7 +169,7 @@ class BackPressureTest {
             super.pauseReading();
           }
         };
-    backlog[0] = new Backlog(connection, 10);
+    backlog[0] = new ReadThrottle(connection, 10);
     backlog[0].add(8);
     backlog[0].add(5);
     backlog[0].remove(5);

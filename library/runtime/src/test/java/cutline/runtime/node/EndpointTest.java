@@ -11,7 +11,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Session;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
@@ -24,7 +24,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class EndpointTest implements Client.Handler {
+class EndpointTest implements ControlConnection.Handler {
 
   private final Endpoint endpoint = new Endpoint(this);
   private final List<String> said = new ArrayList<>();
@@ -68,7 +68,7 @@ class EndpointTest implements Client.Handler {
     public void send(List<byte[]> frames) {
       for (byte[] frame : frames) {
         try {
-          answers.add(Wire.parse(frame));
+          answers.add(WireMessages.parse(frame));
         } catch (MalformedException e) {
           throw new AssertionError(e);
         }
@@ -96,7 +96,7 @@ class EndpointTest implements Client.Handler {
   }
 
   @Override
-  public void received(Client client, byte[] message) throws MalformedException {
+  public void received(ControlConnection client, byte[] message) throws MalformedException {
     String text = new String(message, StandardCharsets.UTF_8);
     if (text.equals("nonsense")) {
       throw new MalformedException("nonsense");
@@ -106,7 +106,7 @@ class EndpointTest implements Client.Handler {
   }
 
   @Override
-  public void closed(Client client) {
+  public void closed(ControlConnection client) {
     said.add("(gone: " + client.remote() + ")");
   }
 
@@ -125,7 +125,7 @@ class EndpointTest implements Client.Handler {
   }
 
   private static byte[] client(String text) {
-    return Client.frame(text.getBytes(StandardCharsets.UTF_8));
+    return ControlConnection.frame(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static byte[] hello() {
@@ -264,7 +264,7 @@ class EndpointTest implements Client.Handler {
     Transport.Receiver second = endpoint.accepted(new Other());
     second.received(client("second"));
     receiver.received(client("first again"));
-    for (int client = 3; client <= Endpoint.MAX_CLIENTS; client++) {
+    for (int client = 3; client <= Endpoint.MAX_CONTROL_CONNECTIONS; client++) {
       endpoint.accepted(new Other()).received(client("another"));
     }
     assertThat(others).isZero();
@@ -277,10 +277,10 @@ class EndpointTest implements Client.Handler {
   void clientsWithTheSameIdentityOnlyReplaceEachOther() throws MalformedException {
     receiver.received(client("somebody else"));
     Identity bob = new Identity(Set.of("bob"), Set.of());
-    for (int client = 1; client <= Endpoint.MAX_CLIENTS; client++) {
+    for (int client = 1; client <= Endpoint.MAX_CONTROL_CONNECTIONS; client++) {
       endpoint.accepted(new Other(bob)).received(client("bob"));
     }
-    assertThat(others).isEqualTo(Endpoint.MAX_CLIENTS - Endpoint.MAX_PER_IDENTITY);
+    assertThat(others).isEqualTo(Endpoint.MAX_CONTROL_CONNECTIONS - Endpoint.MAX_PER_IDENTITY);
     assertThat(closed).isFalse();
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.KeyedEntries;
@@ -33,7 +33,7 @@ class FetchKeyedStateTest extends RestoreScene {
   }
 
   private static KeyedRequest.Builder request(SnapshotId id, String after, int more) {
-    return KeyedRequest.newBuilder().setSnapshot(Wire.id(id)).setAfter(after).setMore(more);
+    return KeyedRequest.newBuilder().setSnapshot(WireMessages.id(id)).setAfter(after).setMore(more);
   }
 
   private static Frame asks(SnapshotId id, String after, int more) {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.runtime.Application;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
@@ -92,7 +92,7 @@ class NodeDriverTest {
 
   private final class Listener implements NodeListener<State, Coins> {
     @Override
-    public void decided(String request, Decided<State, Coins> decision) {
+    public void decided(String request, DecidedSnapshot<State, Coins> decision) {
       decided.add(decision.snapshot());
     }
 

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.runtime.DialFailure;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.Cursor;
-import cutline.runtime.channel.Digest;
+import cutline.runtime.channel.SequenceSet;
+import cutline.runtime.channel.LogDigest;
 import cutline.runtime.channel.Link;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
@@ -146,8 +146,8 @@ class OutdatedStateTest extends HandshakeFixture {
     NodeUnderTest node = NodeUnderTest.named("A");
     node.pay("B", 5);
     node.pay("B", 6);
-    long ofFirst = node.access().outbox("B").digestOf(new Cursor(1));
-    long ofBoth = node.access().outbox("B").digestOf(new Cursor(2));
+    long ofFirst = node.access().outbox("B").digestOf(new SequenceSet(1));
+    long ofBoth = node.access().outbox("B").digestOf(new SequenceSet(2));
     for (long digest : new long[] {ofBoth + 1, ofFirst, 7}) {
       PlayedPeer peer = PlayedPeer.accepts(node, "B");
       peer.says(hello(peer.greeting().setReceived(2).setReceivedDigest(digest)));
@@ -169,7 +169,7 @@ class OutdatedStateTest extends HandshakeFixture {
     PlayedPeer.connected(node, "B").says(first, second, second);
     PlayedPeer later = PlayedPeer.accepts(node.restarted(NodeUnderTest.config("A", 2)), "B");
     assertThat(later.helloHeard().orElseThrow().getReceivedDigest())
-        .isEqualTo(Digest.of(first.toByteArray()) + Digest.of(second.toByteArray()));
+        .isEqualTo(LogDigest.of(first.toByteArray()) + LogDigest.of(second.toByteArray()));
   }
 
   @Test

@@ -5,9 +5,9 @@ import cutline.core.SnapshotId;
 import cutline.runtime.Connection;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
-import cutline.runtime.channel.Cursor;
+import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Outbox;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Decision;
@@ -104,11 +104,11 @@ final class PlayedPeer implements Connection {
     Hello hello = frame.getHello();
     if (hello.getReceivedDigest() != 0
         || (hello.getReceived() == 0 && hello.getReceivedAbove().isEmpty())
-        || hello.getReceivedAbove().size() > Cursor.SPAN / Byte.SIZE) {
+        || hello.getReceivedAbove().size() > SequenceSet.SPAN / Byte.SIZE) {
       return frame;
     }
     Outbox outbox = under.access().outbox(name);
-    Cursor received = Cursor.of(hello.getReceived(), hello.getReceivedAbove());
+    SequenceSet received = SequenceSet.of(hello.getReceived(), hello.getReceivedAbove());
     return received.upTo() < outbox.acknowledged() || received.highest() > outbox.last()
         ? frame
         : hello(hello.toBuilder().setReceivedDigest(outbox.digestOf(received)));
@@ -141,7 +141,7 @@ final class PlayedPeer implements Connection {
         Entry.newBuilder()
             .setNumber(number)
             .setMarker(
-                Marker.newBuilder().setSnapshot(Wire.id(id)).setMessagesBefore(messagesBefore)));
+                Marker.newBuilder().setSnapshot(WireMessages.id(id)).setMessagesBefore(messagesBefore)));
   }
 
   static Frame decision(long number, SnapshotId id) {
@@ -151,7 +151,7 @@ final class PlayedPeer implements Connection {
             .setDecision(
                 Decision.newBuilder()
                     .setTag(TAG)
-                    .setSnapshot(Wire.id(id))
+                    .setSnapshot(WireMessages.id(id))
                     .setStatus(Decision.Status.COMPLETE)));
   }
 
@@ -164,7 +164,7 @@ final class PlayedPeer implements Connection {
                     .setTag(TAG)
                     .setAttempt(attempt)
                     .setEpoch(epoch)
-                    .setSnapshot(Wire.id(id))));
+                    .setSnapshot(WireMessages.id(id))));
   }
 
   /**
@@ -195,7 +195,7 @@ final class PlayedPeer implements Connection {
             .setNumber(number)
             .setReport(
                 ReportPart.newBuilder()
-                    .setSnapshot(Wire.id(id))
+                    .setSnapshot(WireMessages.id(id))
                     .setPart(part)
                     .setParts(parts)
                     .setData(ByteString.copyFrom(data))));
@@ -261,7 +261,7 @@ final class PlayedPeer implements Connection {
   public void send(List<byte[]> frames) {
     for (byte[] frame : frames) {
       try {
-        heard.add(Wire.parse(frame));
+        heard.add(WireMessages.parse(frame));
       } catch (MalformedException e) {
         throw new AssertionError(Arrays.toString(frame), e);
       }

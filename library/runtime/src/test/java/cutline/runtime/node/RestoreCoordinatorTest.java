@@ -17,7 +17,7 @@ import cutline.runtime.ProcessEvent;
 import cutline.runtime.Sender;
 import cutline.runtime.TaggedId;
 import cutline.runtime.channel.Link;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.node.Told.RestoreEnd;
@@ -36,7 +36,7 @@ class RestoreCoordinatorTest extends RestoreScene {
     assertThat(a.restore("back", FIRST, TIMEOUT)).isEmpty();
     assertThat(b.entries().getLast().getRestorePrepare().getAttempt()).isEqualTo(ATTEMPT);
     assertThat(b.entries().getLast().getRestorePrepare().getEpoch()).isOne();
-    assertThat(b.entries().getLast().getRestorePrepare().getSnapshot()).isEqualTo(Wire.id(FIRST));
+    assertThat(b.entries().getLast().getRestorePrepare().getSnapshot()).isEqualTo(WireMessages.id(FIRST));
     assertThat(c.entries().getLast().hasRestorePrepare()).isTrue();
     b.says(vote(3, ATTEMPT, ""));
     assertThat(a.access().epoch()).isZero();
@@ -181,7 +181,7 @@ class RestoreCoordinatorTest extends RestoreScene {
     assertThat(a.access().restoring()).isEmpty();
     b.says(decision(4, ofB));
     assertThat(a.access().restoring()).contains(ofB);
-    assertThat(c.entries().getLast().getRestorePrepare().getSnapshot()).isEqualTo(Wire.id(ofB));
+    assertThat(c.entries().getLast().getRestorePrepare().getSnapshot()).isEqualTo(WireMessages.id(ofB));
   }
 
   private SnapshotId planRestore() {

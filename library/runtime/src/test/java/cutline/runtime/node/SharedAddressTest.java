@@ -53,7 +53,7 @@ class SharedAddressTest {
 
   @Test
   void aClientsFrameSelectsTheProcessItNames() {
-    assertThat(receiverOf(Client.frame("B", new byte[] {7}))).isEqualTo("B");
+    assertThat(receiverOf(ControlConnection.frame("B", new byte[] {7}))).isEqualTo("B");
   }
 
   @Test
@@ -63,6 +63,6 @@ class SharedAddressTest {
 
   @Test
   void theFirstProcessHandlesFramesWithoutAName() {
-    assertThat(receiverOf(Client.frame(new byte[] {7}))).isEqualTo("A");
+    assertThat(receiverOf(ControlConnection.frame(new byte[] {7}))).isEqualTo("A");
   }
 }

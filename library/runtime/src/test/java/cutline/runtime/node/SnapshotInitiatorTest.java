@@ -17,7 +17,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
@@ -359,7 +359,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     assertThat(node.told.decisions).isEmpty();
     // The elapsed time is saved every 100 ms, so each of the 9 restarts may lose up to 100 ms.
     upFor(node, Duration.ofSeconds(1));
-    Decided<State, Coins> decided = node.told.decisions.getFirst().decided();
+    DecidedSnapshot<State, Coins> decided = node.told.decisions.getFirst().decided();
     assertThat(decided.snapshot().reason()).isEqualTo("no report from B, C");
     assertThat(decided.took()).isEqualTo(TIMEOUT);
   }

@@ -14,10 +14,10 @@ import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.Parts;
+import cutline.runtime.Fragments;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Outbox;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -174,7 +174,7 @@ class SnapshotMemberTest extends SnapshotScene {
         PlayedPeer.entry(
             Entry.newBuilder()
                 .setNumber(1)
-                .setDecision(Decision.newBuilder().setSnapshot(Wire.id(OF_B)))));
+                .setDecision(Decision.newBuilder().setSnapshot(WireMessages.id(OF_B)))));
     assertThat(b.isClosed()).isTrue();
     assertThat(a.told.warnings.getFirst()).endsWith("entry 1: a decision with an unknown status");
   }
@@ -318,7 +318,7 @@ class SnapshotMemberTest extends SnapshotScene {
     ReportPart.Builder large =
         ReportPart.newBuilder().setData(ByteString.copyFrom(new byte[60_000]));
     Outbox toA = member.access().outbox("A");
-    while (toA.bytes(Outbox.Kind.REPORT) <= Parts.MAX_TOTAL) {
+    while (toA.bytes(Outbox.Kind.REPORT) <= Fragments.MAX_TOTAL) {
       toA.append(Entry.newBuilder().setReport(large));
     }
     PlayedPeer.connected(member, "C").says(marker(1, FIRST, 0));

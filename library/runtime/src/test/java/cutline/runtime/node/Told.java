@@ -2,7 +2,7 @@ package cutline.runtime.node;
 
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
-import cutline.runtime.Decided;
+import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeListener;
 import cutline.runtime.ProcessObserver;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 final class Told implements NodeListener<State, Coins> {
 
-  record Decision(String request, Decided<State, Coins> decided) {}
+  record Decision(String request, DecidedSnapshot<State, Coins> decided) {}
 
   final List<Decision> decisions = new ArrayList<>();
   final List<String> warnings = new ArrayList<>();
@@ -49,7 +49,7 @@ final class Told implements NodeListener<State, Coins> {
   }
 
   @Override
-  public void decided(String request, Decided<State, Coins> decided) {
+  public void decided(String request, DecidedSnapshot<State, Coins> decided) {
     decisions.add(new Decision(request, decided));
   }
 

@@ -19,8 +19,8 @@ import cutline.runtime.ChannelOrderException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.TaggedId;
-import cutline.runtime.channel.Cursor;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.SequenceSet;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
@@ -96,8 +96,8 @@ class UnorderedChannelTest {
 
   @Test
   void theGapIsBounded() {
-    assertThat(b.says(coins(Cursor.SPAN, 1, 5)).isClosed()).isFalse();
-    assertThat(b.says(coins(Cursor.SPAN + 1, 2, 5)).isClosed()).isTrue();
+    assertThat(b.says(coins(SequenceSet.SPAN, 1, 5)).isClosed()).isFalse();
+    assertThat(b.says(coins(SequenceSet.SPAN + 1, 2, 5)).isClosed()).isTrue();
     assertThat(a.told.warnings.getLast())
         .contains("entry 16385 arrived too early: only entries up to 0 (and 1 above it)");
   }
@@ -256,7 +256,7 @@ class UnorderedChannelTest {
     PlayedPeer peer = PlayedPeer.accepts(node, "B");
     peer.says(
         hello(
-            peer.greeting().setReceivedAbove(ByteString.copyFrom(new byte[Cursor.SPAN / 8 + 1]))));
+            peer.greeting().setReceivedAbove(ByteString.copyFrom(new byte[SequenceSet.SPAN / 8 + 1]))));
     assertThat(peer.heard().getLast().getRefusal().getReason())
         .startsWith("its cursor is invalid: ");
   }
@@ -394,7 +394,7 @@ class UnorderedChannelTest {
     Topology topology = Topology.complete(List.of("A", "B"), ChannelOrder.NON_FIFO);
     List<SnapshotId> ids =
         Collections.nCopies(128, new SnapshotId("B", Long.MAX_VALUE, Long.MAX_VALUE));
-    assertThat(Wire.message(topology, Long.MAX_VALUE, ids, new byte[60 * 1024]).length)
+    assertThat(WireMessages.message(topology, Long.MAX_VALUE, ids, new byte[60 * 1024]).length)
         .isLessThan(64 * 1024);
     Limits limits = new Limits(129, 1_000, 1_024);
     assertThatThrownBy(() ->

@@ -16,12 +16,12 @@ import cutline.runtime.Sender;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.Untrusted;
-import cutline.runtime.channel.Cursor;
+import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Session;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
@@ -349,7 +349,7 @@ final class World {
         .entries()
         .forEach(entry ->
             host.pending.add(
-                new Mail.Arrived(arrived.session(), List.of(entry), new Cursor(0), null)));
+                new Mail.Arrived(arrived.session(), List.of(entry), new SequenceSet(0), null)));
   }
 
   private boolean isUnordered(Host host, Mail.Arrived arrived) {
@@ -466,7 +466,7 @@ final class World {
     return restoreRequests.stream()
         .map(Restore::snapshot)
         .filter(
-            snapshot -> Wire.id(Objects.requireNonNull(snapshot.id())).equals(saved.getRestored()))
+            snapshot -> WireMessages.id(Objects.requireNonNull(snapshot.id())).equals(saved.getRestored()))
         .findFirst()
         .orElseThrow();
   }

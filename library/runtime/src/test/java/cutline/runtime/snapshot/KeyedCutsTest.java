@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
@@ -20,8 +20,8 @@ class KeyedCutsTest {
 
   private static final SnapshotId FIRST = new SnapshotId("A", 1, 1);
 
-  private final Journal journal = new Journal(new MemoryStore());
-  private final KeyedState keyed = new KeyedState(journal);
+  private final BufferedStore buffered = new BufferedStore(new MemoryStore());
+  private final KeyedState keyed = new KeyedState(buffered);
   private int cuts;
 
   private void set(int key, int value) {
@@ -106,10 +106,10 @@ class KeyedCutsTest {
     set(1, 1);
     assertThat(keyed.save()).isTrue();
     keyed.restore(FIRST, false);
-    journal.commit();
+    buffered.commit();
 
     assertThat(keyed.contains("book 1")).isFalse();
-    journal.scan("", (key, _) -> fail(key));
+    buffered.scan("", (key, _) -> fail(key));
   }
 
   @Test
@@ -118,10 +118,10 @@ class KeyedCutsTest {
     cut(1);
     set(1, 2);
     keyed.save();
-    journal.commit();
+    buffered.commit();
 
     assertThat(keyed.save()).isFalse();
-    assertThat(journal.isEmpty()).isTrue();
+    assertThat(buffered.isEmpty()).isTrue();
   }
 
   @Test
@@ -130,7 +130,7 @@ class KeyedCutsTest {
     keyed.set(largest, new byte[KeyedState.MAX_BYTES]);
     set(1, 7);
     cut(1);
-    Journal other = new Journal(new MemoryStore());
+    BufferedStore other = new BufferedStore(new MemoryStore());
     new KeyedState(other).addAll(KeyedEntries.newBuilder().addAllEntries(read("")).build());
     other.commit();
 

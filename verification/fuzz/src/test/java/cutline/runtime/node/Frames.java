@@ -5,7 +5,7 @@ import cutline.bank.BankCodec;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.SnapshotId;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -52,7 +52,7 @@ final class Frames {
 
   static byte[] marker(long number, SnapshotId id) {
     return entry(
-        number, Entry.newBuilder().setMarker(Marker.newBuilder().setSnapshot(Wire.id(id))));
+        number, Entry.newBuilder().setMarker(Marker.newBuilder().setSnapshot(WireMessages.id(id))));
   }
 
   static byte[] refusal() {
@@ -83,7 +83,7 @@ final class Frames {
             Entry.newBuilder()
                 .setReport(
                     ReportPart.newBuilder()
-                        .setSnapshot(Wire.id(OF_B))
+                        .setSnapshot(WireMessages.id(OF_B))
                         .setParts(1)
                         .setData(report.toByteString()))),
         entry(
@@ -91,7 +91,7 @@ final class Frames {
             Entry.newBuilder()
                 .setDecision(
                     Decision.newBuilder()
-                        .setSnapshot(Wire.id(OF_A))
+                        .setSnapshot(WireMessages.id(OF_A))
                         .setStatus(Decision.Status.ABORTED)
                         .setReason("no longer needed"))),
         entry(
@@ -101,7 +101,7 @@ final class Frames {
                     RestorePrepare.newBuilder()
                         .setAttempt("A.1.1")
                         .setEpoch(1)
-                        .setSnapshot(Wire.id(OF_B)))),
+                        .setSnapshot(WireMessages.id(OF_B)))),
         entry(7, Entry.newBuilder().setRestoreVote(RestoreVote.newBuilder().setAttempt("B.1.1"))),
         entry(
             8, Entry.newBuilder().setRestoreAbort(RestoreAbort.newBuilder().setAttempt("A.1.1"))));

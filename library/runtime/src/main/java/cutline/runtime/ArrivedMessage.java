@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param message {@code null} if {@code bytes} can't be decoded
  * @param inFlight the snapshots that have recorded the message so far; this list grows
  */
-public record Arrival<M>(
+public record ArrivedMessage<M>(
     String from,
     long entry,
     List<SnapshotId> carried,
@@ -24,7 +24,7 @@ public record Arrival<M>(
     List<SnapshotId> inFlight) {
 
   /** Decodes a message that no snapshot has recorded yet. */
-  public static <M> Arrival<M> decode(
+  public static <M> ArrivedMessage<M> decode(
       String from,
       long entry,
       List<SnapshotId> carried,
@@ -36,6 +36,6 @@ public record Arrival<M>(
     } catch (MalformedException e) {
       message = null; // The attempt to deliver the message reports the reason.
     }
-    return new Arrival<>(from, entry, carried, bytes, message, new ArrayList<>());
+    return new ArrivedMessage<>(from, entry, carried, bytes, message, new ArrayList<>());
   }
 }

@@ -3,16 +3,16 @@ package cutline.runtime.snapshot;
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
-import cutline.runtime.Parts;
+import cutline.runtime.Fragments;
 import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
-import cutline.runtime.channel.Context;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedPiece;
@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
  * more. Instead, a request is repeated on each new connection. So a process that crashes answers
  * after its restart.
  */
-public final class KeyedTransfers {
+public final class KeyedStateFetcher {
 
   private static final int PIECES_PER_REQUEST = 8;
 
-  private final Context<?, ?> context;
+  private final NodeContext<?, ?> context;
   private final PeerSet peers;
-  private final Snapshots<?, ?> snapshots;
-  private final Map<SnapshotId, Transfer> transfers = new LinkedHashMap<>();
+  private final SnapshotParticipant<?, ?> snapshots;
+  private final Map<SnapshotId, Fetch> fetches = new LinkedHashMap<>();
 
   /** The peers' requests, oldest first. Each step answers one, so that other work gets its turn. */
   private final Deque<PeerRequest> unanswered = new ArrayDeque<>();
@@ -62,7 +62,7 @@ public final class KeyedTransfers {
    * @param awaited the processes that have more entries
    * @param entries for each process, the encoded entries that have arrived
    */
-  private record Transfer(
+  private record Fetch(
       long deadline,
       SortedMap<String, Awaited> awaited,
       SortedMap<String, ByteString> entries,
@@ -82,7 +82,7 @@ public final class KeyedTransfers {
     final Map<String, KeyedPiece> arrived = new TreeMap<>();
   }
 
-  public KeyedTransfers(Context<?, ?> context, PeerSet peers, Snapshots<?, ?> snapshots) {
+  public KeyedStateFetcher(NodeContext<?, ?> context, PeerSet peers, SnapshotParticipant<?, ?> snapshots) {
     this.context = context;
     this.peers = peers;
     this.snapshots = snapshots;
@@ -93,18 +93,18 @@ public final class KeyedTransfers {
       Duration timeout,
       long now,
       CompletableFuture<SortedMap<String, ByteString>> result) {
-    if (transfers.containsKey(id) || transfers.size() >= context.config().limits().maxSnapshots()) {
+    if (fetches.containsKey(id) || fetches.size() >= context.config().limits().maxSnapshots()) {
       throw new RefusedException(
           Kind.BUSY, "the keyed state of earlier snapshots is still in flight");
     }
     long deadline = now + context.totalTimeout(timeout).toNanos();
-    Transfer transfer = new Transfer(deadline, new TreeMap<>(), new TreeMap<>(), result);
-    transfers.put(id, transfer);
-    context.topology().names().forEach(process -> transfer.awaited().put(process, new Awaited()));
+    Fetch fetch = new Fetch(deadline, new TreeMap<>(), new TreeMap<>(), result);
+    fetches.put(id, fetch);
+    context.topology().names().forEach(process -> fetch.awaited().put(process, new Awaited()));
   }
 
   public void requestArrived(Peer peer, KeyedRequest request) throws MalformedException {
-    SnapshotId id = Wire.id(request.getSnapshot());
+    SnapshotId id = WireMessages.id(request.getSnapshot());
     if (context.topology().index(id.initiator()) < 0
         || Integer.toUnsignedLong(request.getMore()) >= PIECES_PER_REQUEST
         || request.getAfter().length() > KeyedState.MAX_KEY_LENGTH) {
@@ -129,7 +129,7 @@ public final class KeyedTransfers {
   }
 
   private static KeyedRequest request(SnapshotId id, String after, int more) {
-    return KeyedRequest.newBuilder().setSnapshot(Wire.id(id)).setAfter(after).setMore(more).build();
+    return KeyedRequest.newBuilder().setSnapshot(WireMessages.id(id)).setAfter(after).setMore(more).build();
   }
 
   private KeyedPiece.Builder piece(SnapshotId id, String after) {
@@ -145,13 +145,13 @@ public final class KeyedTransfers {
       throw new MalformedException("a piece of keyed state with an invalid key");
     }
     Untrusted.parse(KeyedEntries.parser(), piece.getEntries().toByteArray());
-    addInOrder(Wire.id(piece.getRequest().getSnapshot()), peer.name, piece);
+    addInOrder(WireMessages.id(piece.getRequest().getSnapshot()), peer.name, piece);
   }
 
   private void addInOrder(SnapshotId id, String process, KeyedPiece piece) {
-    Transfer transfer = transfers.get(id);
-    Awaited awaited = transfer == null ? null : transfer.awaited().get(process);
-    if (transfer == null || awaited == null || awaited.arrived.size() >= PIECES_PER_REQUEST) {
+    Fetch fetch = fetches.get(id);
+    Awaited awaited = fetch == null ? null : fetch.awaited().get(process);
+    if (fetch == null || awaited == null || awaited.arrived.size() >= PIECES_PER_REQUEST) {
       return;
     }
     awaited.arrived.put(piece.getRequest().getAfter(), piece);
@@ -161,30 +161,30 @@ public final class KeyedTransfers {
       if (next.getRequest().getMore() == 0) {
         awaited.session = null;
       }
-      if (!add(id, transfer, process, next)) {
+      if (!add(id, fetch, process, next)) {
         return;
       }
     }
   }
 
   /** Returns whether more pieces are needed from this process. */
-  private boolean add(SnapshotId id, Transfer transfer, String process, KeyedPiece piece) {
+  private boolean add(SnapshotId id, Fetch fetch, String process, KeyedPiece piece) {
     // Two encoded lists of entries, one after the other, are the encoding of the joined list.
-    ByteString all = transfer.entries().merge(process, piece.getEntries(), ByteString::concat);
+    ByteString all = fetch.entries().merge(process, piece.getEntries(), ByteString::concat);
     if (!piece.getFailed().isEmpty()) {
       fail(
           id,
           Kind.FAILED,
           process + " can't send its keyed state: " + Untrusted.line(piece.getFailed()));
-    } else if (all.size() > Parts.MAX_TOTAL) {
+    } else if (all.size() > Fragments.MAX_TOTAL) {
       fail(id, Kind.FAILED, "the keyed state of %s is larger than 256 MiB".formatted(process));
     } else if (!piece.getContinuesAfter().isEmpty()) {
       return true;
     } else {
-      transfer.awaited().remove(process);
-      if (transfer.awaited().isEmpty()) {
-        transfers.remove(id);
-        context.afterCommit(() -> transfer.result().complete(transfer.entries()));
+      fetch.awaited().remove(process);
+      if (fetch.awaited().isEmpty()) {
+        fetches.remove(id);
+        context.afterCommit(() -> fetch.result().complete(fetch.entries()));
       }
     }
     return false;
@@ -214,41 +214,41 @@ public final class KeyedTransfers {
           next.request(),
           piece -> next.peer().signal(Entry.newBuilder().setKeyedPiece(piece)));
     }
-    if (transfers.isEmpty()) {
+    if (fetches.isEmpty()) {
       return;
     }
-    new LinkedHashMap<>(transfers)
-        .forEach((id, transfer) -> {
-          new TreeMap<>(transfer.awaited())
+    new LinkedHashMap<>(fetches)
+        .forEach((id, fetch) -> {
+          new TreeMap<>(fetch.awaited())
               .forEach((process, awaited) -> requestNext(id, process, awaited));
-          if (transfer.deadline() <= now) {
+          if (fetch.deadline() <= now) {
             fail(
                 id,
                 Kind.TIMED_OUT,
                 "the keyed state of %s didn't arrive in time"
-                    .formatted(String.join(", ", transfer.awaited().keySet())));
+                    .formatted(String.join(", ", fetch.awaited().keySet())));
           }
         });
   }
 
   public long nextAction(long now) {
     long next = unanswered.isEmpty() ? Long.MAX_VALUE : now + 1;
-    for (Transfer transfer : transfers.values()) {
-      boolean hasOwnPiece = transfer.awaited().containsKey(context.name());
-      next = Math.min(next, hasOwnPiece ? now + 1 : transfer.deadline());
+    for (Fetch fetch : fetches.values()) {
+      boolean hasOwnPiece = fetch.awaited().containsKey(context.name());
+      next = Math.min(next, hasOwnPiece ? now + 1 : fetch.deadline());
     }
     return next;
   }
 
   public void failAll(String reason) {
-    List.copyOf(transfers.keySet()).forEach(id -> fail(id, Kind.FAILED, reason));
+    List.copyOf(fetches.keySet()).forEach(id -> fail(id, Kind.FAILED, reason));
   }
 
   private void fail(SnapshotId id, Kind kind, String reason) {
-    Transfer transfer = transfers.remove(id);
-    if (transfer != null) {
+    Fetch fetch = fetches.remove(id);
+    if (fetch != null) {
       context.afterCommit(
-          () -> transfer.result().completeExceptionally(new RefusedException(kind, reason)));
+          () -> fetch.result().completeExceptionally(new RefusedException(kind, reason)));
     }
   }
 }

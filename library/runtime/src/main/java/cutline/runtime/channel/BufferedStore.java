@@ -12,12 +12,12 @@ import cutline.runtime.Untrusted;
  * Collects the changes that a process makes during a step, and commits them to the {@link Store} as
  * one batch.
  */
-public final class Journal {
+public final class BufferedStore {
 
   private final Store store;
   private Batch batch = new Batch();
 
-  public Journal(Store store) {
+  public BufferedStore(Store store) {
     this.store = store;
   }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param self the index of this process in the topology
  * @param afterCommit actions to run after the next commit
  */
-public record Context<S, M>(
+public record NodeContext<S, M>(
     NodeConfig config,
     int self,
     Application<S, M> application,
@@ -26,7 +26,7 @@ public record Context<S, M>(
     Sender<M> sender,
     NodeListener<S, M> listener,
     @Nullable ProcessObserver<S, M> observer,
-    Journal journal,
+    BufferedStore store,
     List<Runnable> afterCommit) {
 
   /** Maximum timeout for a snapshot or restore, not counting the time added for message delays. */

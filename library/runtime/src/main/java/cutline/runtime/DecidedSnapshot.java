@@ -9,4 +9,4 @@ import java.time.Duration;
  * @param took the time from the start of the snapshot to the decision
  * @param tag a complete snapshot's {@link TaggedId#tag}; otherwise 0
  */
-public record Decided<S, M>(SnapshotResult<S, M> snapshot, Duration took, int tag) {}
+public record DecidedSnapshot<S, M>(SnapshotResult<S, M> snapshot, Duration took, int tag) {}

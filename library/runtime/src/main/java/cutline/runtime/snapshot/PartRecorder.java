@@ -8,12 +8,12 @@ import cutline.core.LocalSnapshot;
 import cutline.core.RecordingState;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
-import cutline.runtime.Arrival;
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
-import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedResult;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Stores this process's parts of undecided and recently decided snapshots. Each part consists of
  * the state, the messages in flight, and the tag if the snapshot is COMPLETE.
  */
-public final class Recorder<S, M> {
+public final class PartRecorder<S, M> {
 
   private static final String PART = "part ";
   public static final String STATE = "state";
@@ -51,8 +51,8 @@ public final class Recorder<S, M> {
   /** A part and its report keep several copies of each message in memory. */
   private static final long MAX_MESSAGE_BYTES = 64 * 1024 * 1024;
 
-  private final Context<S, M> context;
-  private final Journal journal;
+  private final NodeContext<S, M> context;
+  private final BufferedStore store;
 
   /**
    * All stored parts. When a snapshot is decided, its part moves to the end, so that {@link
@@ -113,9 +113,9 @@ public final class Recorder<S, M> {
     }
   }
 
-  Recorder(Context<S, M> context) {
+  PartRecorder(NodeContext<S, M> context) {
     this.context = context;
-    this.journal = context.journal();
+    this.store = context.store();
   }
 
   public static String key(SnapshotId id, String what) {
@@ -125,13 +125,13 @@ public final class Recorder<S, M> {
   public void begin(SnapshotId id, S state, boolean hasEntries) {
     check(!id.equals(pinned), "a part is never replaced while it may be restored");
     byte[] encoded = context.codec().encodeState(state);
-    journal.put(key(id, STATE), encoded);
+    store.put(key(id, STATE), encoded);
     Part<S, M> part = part(id, context.codec().isProven() ? state : copy(encoded));
     part.encodedState = encoded.clone();
     parts.put(id, part);
     if (hasEntries) {
       part.hasEntries = true;
-      journal.put(key(id, KEYED), new byte[0]);
+      store.put(key(id, KEYED), new byte[0]);
     }
   }
 
@@ -162,7 +162,7 @@ public final class Recorder<S, M> {
     return new Part<>(new LocalSnapshot<>(id, context.name(), state, channels));
   }
 
-  void record(SnapshotId id, Arrival<M> arrival) {
+  void record(SnapshotId id, ArrivedMessage<M> arrival) {
     recording(id).add(arrival.from(), arrival.message(), arrival.bytes());
     unsaved
         .computeIfAbsent(id, unused -> SavedInFlight.newBuilder())
@@ -244,7 +244,7 @@ public final class Recorder<S, M> {
     check(!id.equals(pinned), "a part is kept while it may be restored");
     parts.remove(id);
     unsaved.remove(id);
-    journal.deletePrefix(key(id, ""));
+    store.deletePrefix(key(id, ""));
   }
 
   void markResult(SnapshotId id, int tag) {
@@ -252,7 +252,7 @@ public final class Recorder<S, M> {
     if (part != null && part.isComplete && !part.isResult) {
       part.isResult = true;
       part.tag = tag;
-      journal.put(key(id, RESULT), SavedResult.newBuilder().setTag(tag).build());
+      store.put(key(id, RESULT), SavedResult.newBuilder().setTag(tag).build());
     }
   }
 
@@ -292,7 +292,7 @@ public final class Recorder<S, M> {
   public void save() {
     unsaved.forEach((id, messages) -> {
       Part<S, M> part = Objects.requireNonNull(parts.get(id));
-      journal.put(key(id, Journal.padded(part.chunks++, 9)), messages.build());
+      store.put(key(id, BufferedStore.padded(part.chunks++, 9)), messages.build());
     });
     unsaved.clear();
   }
@@ -300,14 +300,14 @@ public final class Recorder<S, M> {
   /** Loads all parts. Load {@code machine} first, because it knows which parts are undecided. */
   public void load(SnapshotMachine<?> machine) throws Store.StoreException {
     SortedMap<SnapshotId, Part<S, M>> found = new TreeMap<>();
-    journal.scan(
+    store.scan(
         PART,
         (key, value) -> {
           if (key.endsWith(" " + STATE)) {
             found.put(id(key), stored(id(key), value));
           }
         });
-    journal.scan(
+    store.scan(
         PART,
         (key, value) -> {
           Part<S, M> part = found.get(id(key));

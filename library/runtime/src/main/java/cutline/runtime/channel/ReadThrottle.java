@@ -4,7 +4,7 @@ import cutline.runtime.Connection;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Stops reading from a connection while too many of its bytes are still waiting to be handled. */
-public final class Backlog {
+public final class ReadThrottle {
 
   /**
    * Every frame counts as at least this many bytes, because even the smallest frame takes about
@@ -17,7 +17,7 @@ public final class Backlog {
   private final AtomicInteger size = new AtomicInteger();
   private volatile boolean paused;
 
-  public Backlog(Connection connection, int limit) {
+  public ReadThrottle(Connection connection, int limit) {
     this.connection = connection;
     this.limit = limit;
   }

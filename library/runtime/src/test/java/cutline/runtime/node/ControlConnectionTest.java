@@ -14,7 +14,7 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-class ClientTest implements Client.Handler {
+class ControlConnectionTest implements ControlConnection.Handler {
 
   private static final String FAILS = "fails";
 
@@ -25,7 +25,7 @@ class ClientTest implements Client.Handler {
   private int paused;
 
   @Override
-  public void received(Client client, byte[] message) throws MalformedException {
+  public void received(ControlConnection client, byte[] message) throws MalformedException {
     String request = new String(message, UTF_8);
     client.ask(
         process::add,
@@ -43,7 +43,7 @@ class ClientTest implements Client.Handler {
   }
 
   private static void ask(Transport.Receiver client, String request) throws MalformedException {
-    client.received(Client.frame(request.getBytes(UTF_8)));
+    client.received(ControlConnection.frame(request.getBytes(UTF_8)));
   }
 
   private void step() {

@@ -4,7 +4,7 @@ import static cutline.runtime.Invariant.check;
 
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
-import cutline.runtime.Arrival;
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.MalformedException;
 import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
@@ -12,9 +12,9 @@ import cutline.runtime.SetAsideMessage;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Journal;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import java.util.ArrayDeque;
@@ -35,22 +35,22 @@ import org.jspecify.annotations.Nullable;
  * retried or dropped. Right after a restore, the messages that were in flight are undelivered, too.
  * Every snapshot records undelivered messages as in flight, so none is lost.
  */
-public final class Undelivered<M> {
+public final class UndeliveredMessages<M> {
 
   public static final String REPLAY = "replay";
 
-  /** Maximum length of {@link Arrival#inFlight}. Older snapshots are dropped from the list. */
+  /** Maximum length of {@link ArrivedMessage#inFlight}. Older snapshots are dropped from the list. */
   private static final int MAX_IN_FLIGHT = 16;
 
-  private record Held<M>(long place, Arrival<M> arrival) {}
+  private record Held<M>(long place, ArrivedMessage<M> arrival) {}
 
-  private final Context<?, M> context;
-  private final Journal journal;
-  private final Calls<?, M> calls;
+  private final NodeContext<?, M> context;
+  private final BufferedStore store;
+  private final ApplicationInvoker<?, M> invoker;
   private final EventReporter<?, M> events;
 
   /** The messages found in the store, until {@link #replay} has tried to deliver them. */
-  private final List<Arrival<M>> loaded = new ArrayList<>();
+  private final List<ArrivedMessage<M>> loaded = new ArrayList<>();
 
   /** The undelivered messages, by sender and oldest first. No queue is empty. */
   private final SequencedMap<String, Deque<Held<M>>> queues = new LinkedHashMap<>();
@@ -60,18 +60,18 @@ public final class Undelivered<M> {
 
   private long lastPlace;
 
-  public Undelivered(Context<?, M> context, Calls<?, M> calls, EventReporter<?, M> events) {
-    this.calls = calls;
+  public UndeliveredMessages(NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, EventReporter<?, M> events) {
+    this.invoker = invoker;
     this.events = events;
     this.context = context;
-    this.journal = context.journal();
+    this.store = context.store();
   }
 
   /** Delivers a message, unless it must wait for earlier ones. Returns whether it was delivered. */
-  boolean offer(Arrival<M> arrival) {
+  boolean offer(ArrivedMessage<M> arrival) {
     String from = arrival.from();
     if (!queues.containsKey(from)) {
-      Exception failure = calls.deliver(arrival);
+      Exception failure = invoker.deliver(arrival);
       if (failure == null) {
         return true;
       }
@@ -147,29 +147,29 @@ public final class Undelivered<M> {
         : "";
   }
 
-  private void save(long place, Arrival<M> arrival) {
+  private void save(long place, ArrivedMessage<M> arrival) {
     SavedMessage saved =
         SavedMessage.newBuilder()
             .setFrom(arrival.from())
             .setMessage(arrival.bytes())
             .setEntry(arrival.entry())
-            .addAllInFlight(arrival.inFlight().stream().map(Wire::id).toList())
+            .addAllInFlight(arrival.inFlight().stream().map(WireMessages::id).toList())
             .build();
-    journal.put(key(place), SavedInFlight.newBuilder().addMessages(saved).build());
+    store.put(key(place), SavedInFlight.newBuilder().addMessages(saved).build());
   }
 
   public void load() throws Store.StoreException {
-    journal.scan(
+    store.scan(
         REPLAY,
         SavedInFlight.parser(),
         (key, all) -> {
           for (SavedMessage saved : all.getMessagesList()) {
             List<SnapshotId> inFlight = new ArrayList<>();
             for (cutline.runtime.wire.SnapshotId id : saved.getInFlightList()) {
-              inFlight.add(Wire.id(id));
+              inFlight.add(WireMessages.id(id));
             }
             loaded.add(
-                new Arrival<>(
+                new ArrivedMessage<>(
                     saved.getFrom(),
                     saved.getEntry(),
                     List.of(),
@@ -187,10 +187,10 @@ public final class Undelivered<M> {
    */
   public void replay(BooleanSupplier isOutOfTime) {
     if (!loaded.isEmpty()) {
-      journal.deletePrefix(REPLAY);
+      store.deletePrefix(REPLAY);
     }
-    for (Arrival<M> arrival : loaded) {
-      Arrival<M> decoded = decoded(arrival);
+    for (ArrivedMessage<M> arrival : loaded) {
+      ArrivedMessage<M> decoded = decoded(arrival);
       if (!events.hasListeners() && isOutOfTime.getAsBoolean()) {
         enqueue(decoded);
       } else if (offer(decoded)) {
@@ -200,7 +200,7 @@ public final class Undelivered<M> {
     loaded.clear();
   }
 
-  private void enqueue(Arrival<M> arrival) {
+  private void enqueue(ArrivedMessage<M> arrival) {
     queues
         .computeIfAbsent(arrival.from(), unused -> new ArrayDeque<>())
         .add(new Held<>(++lastPlace, arrival));
@@ -208,8 +208,8 @@ public final class Undelivered<M> {
   }
 
   private @Nullable Exception deliverFirst(String from) {
-    Arrival<M> arrival = decoded(queue(from).element().arrival());
-    Exception failure = calls.deliver(arrival);
+    ArrivedMessage<M> arrival = decoded(queue(from).element().arrival());
+    Exception failure = invoker.deliver(arrival);
     if (failure == null) {
       removeFirst(from);
       reportReceipt(arrival);
@@ -217,14 +217,14 @@ public final class Undelivered<M> {
     return failure;
   }
 
-  private void reportReceipt(Arrival<M> arrival) {
+  private void reportReceipt(ArrivedMessage<M> arrival) {
     if (arrival.entry() > 0) {
       events.received(arrival);
     }
   }
 
   private void removeFirst(String from) {
-    journal.delete(key(queue(from).remove().place()));
+    store.delete(key(queue(from).remove().place()));
     blocked.remove(from);
     if (queue(from).isEmpty()) {
       queues.remove(from);
@@ -245,9 +245,9 @@ public final class Undelivered<M> {
   }
 
   /** Decodes the message anew, because the application may have changed the earlier object. */
-  private Arrival<M> decoded(Arrival<M> arrival) {
-    Arrival<M> copy =
-        Arrival.decode(
+  private ArrivedMessage<M> decoded(ArrivedMessage<M> arrival) {
+    ArrivedMessage<M> copy =
+        ArrivedMessage.decode(
             arrival.from(), arrival.entry(), List.of(), arrival.bytes(), context.codec());
     copy.inFlight().addAll(arrival.inFlight());
     return copy;
@@ -289,13 +289,13 @@ public final class Undelivered<M> {
   }
 
   private static String key(long place) {
-    return REPLAY + " " + Journal.padded(place, 19);
+    return REPLAY + " " + BufferedStore.padded(place, 19);
   }
 
-  public void record(SnapshotId id, Recorder<?, M> recorder) {
+  public void record(SnapshotId id, PartRecorder<?, M> recorder) {
     check(loaded.isEmpty(), "stored messages are replayed before the first cut");
     for (Held<M> each : queues.values().stream().flatMap(Deque::stream).toList()) {
-      Arrival<M> arrival = each.arrival();
+      ArrivedMessage<M> arrival = each.arrival();
       arrival.inFlight().add(id);
       if (arrival.inFlight().size() > MAX_IN_FLIGHT) {
         arrival.inFlight().removeFirst();

@@ -8,12 +8,12 @@ import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
-import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.saved.SavedRestore;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Hello;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * vote. A vote for any attempt but the current one is answered with an abort (presumed abort:
  * Mohan, Lindsay and Obermarck 1986).
  */
-public final class Restores {
+public final class RestoreProtocol {
 
   public static final String RESTORE = "restore";
 
@@ -79,11 +79,11 @@ public final class Restores {
     record Decided(Attempt attempt, String request, long deadline) implements State {}
   }
 
-  private final Context<?, ?> context;
-  private final Journal journal;
+  private final NodeContext<?, ?> context;
+  private final BufferedStore store;
   private final LocalProcess local;
   private final PeerSet peers;
-  private final Snapshots<?, ?> snapshots;
+  private final SnapshotParticipant<?, ?> snapshots;
   private final Initiator<?, ?> initiator;
 
   private State state = new State.Idle();
@@ -98,14 +98,14 @@ public final class Restores {
    */
   private final Map<String, Long> successes = new TreeMap<>();
 
-  public Restores(
-      Context<?, ?> context,
+  public RestoreProtocol(
+      NodeContext<?, ?> context,
       LocalProcess local,
       PeerSet peers,
-      Snapshots<?, ?> snapshots,
+      SnapshotParticipant<?, ?> snapshots,
       Initiator<?, ?> initiator) {
     this.context = context;
-    this.journal = context.journal();
+    this.store = context.store();
     this.local = local;
     this.peers = peers;
     this.snapshots = snapshots;
@@ -128,14 +128,14 @@ public final class Restores {
     peers.restoring(snapshot);
     snapshots.pin(snapshot);
     if (after == null) {
-      journal.delete(RESTORE);
+      store.delete(RESTORE);
     } else {
-      journal.put(
+      store.put(
           RESTORE,
           SavedRestore.newBuilder()
               .setAttempt(after.id())
               .setEpoch(after.epoch())
-              .setSnapshot(Wire.id(after.snapshot()))
+              .setSnapshot(WireMessages.id(after.snapshot()))
               .setCoordinator(after.coordinator())
               .build());
     }
@@ -178,11 +178,11 @@ public final class Restores {
   }
 
   public void load() throws Store.StoreException {
-    journal.read(
+    store.read(
         RESTORE,
         SavedRestore.parser(),
         (key, saved) -> {
-          SnapshotId snapshot = Wire.id(saved.getSnapshot());
+          SnapshotId snapshot = WireMessages.id(saved.getSnapshot());
           Attempt found =
               new Attempt(saved.getAttempt(), saved.getEpoch(), snapshot, saved.getCoordinator());
           become(new State.Prepared(found));
@@ -196,7 +196,7 @@ public final class Restores {
     return state instanceof State.Decided decided ? decided : null;
   }
 
-  public void follow(Restores before, State.Decided decision) {
+  public void follow(RestoreProtocol before, State.Decided decision) {
     successes.putAll(before.successes);
     if (!decision.request().isEmpty()) {
       successes.put(decision.request(), decision.deadline());
@@ -313,7 +313,7 @@ public final class Restores {
             RestorePrepare.newBuilder()
                 .setAttempt(attempt.id())
                 .setEpoch(attempt.epoch())
-                .setSnapshot(Wire.id(attempt.snapshot()))
+                .setSnapshot(WireMessages.id(attempt.snapshot()))
                 .setTag(snapshots.tag(attempt.snapshot())));
   }
 
@@ -392,7 +392,7 @@ public final class Restores {
 
   public void prepareArrived(Peer peer, RestorePrepare prepare, long now)
       throws MalformedException {
-    SnapshotId snapshot = Wire.id(prepare.getSnapshot());
+    SnapshotId snapshot = WireMessages.id(prepare.getSnapshot());
     // This check also limits the length of the id, because the id must fit into the frame of this
     // process's vote.
     if (!isAttemptOf(peer.name, prepare.getAttempt())) {

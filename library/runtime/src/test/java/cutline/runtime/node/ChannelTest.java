@@ -14,9 +14,9 @@ import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.channel.Cursor;
+import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Link;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.KeyedRequest;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class TransferTest {
+class ChannelTest {
 
   private final NodeUnderTest a = NodeUnderTest.named("A");
 
@@ -144,7 +144,7 @@ class TransferTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {2, 3, Cursor.MAX})
+  @ValueSource(longs = {2, 3, SequenceSet.MAX})
   void acknowledgingUnsentEntriesEndsTheConnection(long number) {
     PlayedPeer b = PlayedPeer.connected(a, "B");
     a.pay("B", 5);
@@ -198,7 +198,7 @@ class TransferTest {
   }
 
   private static KeyedRequest.Builder keyedRequest() {
-    return KeyedRequest.newBuilder().setSnapshot(Wire.id(SnapshotId.parse("B.1.1")));
+    return KeyedRequest.newBuilder().setSnapshot(WireMessages.id(SnapshotId.parse("B.1.1")));
   }
 
   private void assertEndsTheConnection(Frame second, String why) {

@@ -7,9 +7,9 @@ import java.util.zip.CRC32C;
  * of a log is the sum of the digests of its entries, so a single number is enough to compare two
  * logs. A digest reveals mistakes, but not attacks.
  */
-public final class Digest {
+public final class LogDigest {
 
-  private Digest() {}
+  private LogDigest() {}
 
   public static long of(byte[] frame) {
     CRC32C crc = new CRC32C();

@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class CursorTest {
+class SequenceSetTest {
 
-  private static void assertSame(Cursor cursor, NavigableSet<Long> numbers, long base) {
+  private static void assertSame(SequenceSet cursor, NavigableSet<Long> numbers, long base) {
     long upTo = base;
     while (numbers.contains(upTo + 1)) {
       upTo++;
@@ -26,7 +26,7 @@ class CursorTest {
     assertThat(cursor.highest())
         .isEqualTo(numbers.isEmpty() ? base : Math.max(base, numbers.last()));
     LongStream samples =
-        LongStream.iterate(Math.max(1, base - 3), n -> n < base + 2L * Cursor.SPAN, n -> n + 7);
+        LongStream.iterate(Math.max(1, base - 3), n -> n < base + 2L * SequenceSet.SPAN, n -> n + 7);
     assertThat(samples.filter(n -> cursor.contains(n) != (n <= base || numbers.contains(n))))
         .isEmpty();
   }
@@ -36,10 +36,10 @@ class CursorTest {
     Random random = new Random(1);
     for (int round = 0; round < 50; round++) {
       long base = random.nextInt(3) * 1_000_000_007L;
-      Cursor cursor = new Cursor(base);
+      SequenceSet cursor = new SequenceSet(base);
       TreeSet<Long> numbers = new TreeSet<>();
       for (int block = 0; block < 5; block++) {
-        int size = 1 + random.nextInt(block == 0 ? Cursor.SPAN : 200);
+        int size = 1 + random.nextInt(block == 0 ? SequenceSet.SPAN : 200);
         long first = cursor.upTo() + 1;
         List<Long> some = new ArrayList<>(LongStream.range(first, first + size).boxed().toList());
         Collections.shuffle(some, random);
@@ -47,7 +47,7 @@ class CursorTest {
         some.forEach(cursor::add);
         numbers.addAll(some);
         assertSame(cursor, numbers, base);
-        assertSame(Cursor.of(cursor.upTo(), cursor.above()), numbers, base);
+        assertSame(SequenceSet.of(cursor.upTo(), cursor.above()), numbers, base);
       }
     }
   }
@@ -56,10 +56,10 @@ class CursorTest {
   void twoCursorsCanBeMerged() {
     Random random = new Random(2);
     for (int round = 0; round < 200; round++) {
-      Cursor one = new Cursor(random.nextInt(100));
-      Cursor other = new Cursor(random.nextInt(4) == 0 ? 40_000 : random.nextInt(100));
+      SequenceSet one = new SequenceSet(random.nextInt(100));
+      SequenceSet other = new SequenceSet(random.nextInt(4) == 0 ? 40_000 : random.nextInt(100));
       TreeSet<Long> numbers = new TreeSet<>();
-      for (Cursor cursor : List.of(one, other)) {
+      for (SequenceSet cursor : List.of(one, other)) {
         LongStream.rangeClosed(1, cursor.upTo()).forEach(numbers::add);
         for (int i = random.nextInt(50); i > 0; i--) {
           long number = cursor.upTo() + 1 + random.nextInt(60);
@@ -76,8 +76,8 @@ class CursorTest {
     }
   }
 
-  private static Cursor of(long upTo, long... above) {
-    Cursor cursor = new Cursor(upTo);
+  private static SequenceSet of(long upTo, long... above) {
+    SequenceSet cursor = new SequenceSet(upTo);
     for (long number : above) {
       cursor.add(number);
     }
@@ -100,30 +100,30 @@ class CursorTest {
   /** The cursor reuses its bits for later numbers, so it must clear them first. */
   @Test
   void reusedPlacesAreClear() {
-    Cursor cursor = of(0, 2, 1);
-    for (long number = 3; number <= Cursor.SPAN + 1; number++) {
+    SequenceSet cursor = of(0, 2, 1);
+    for (long number = 3; number <= SequenceSet.SPAN + 1; number++) {
       cursor.add(number);
     }
-    cursor.add(Cursor.SPAN + 3);
-    assertThat(cursor.contains(Cursor.SPAN + 2)).isFalse();
-    assertThat(cursor.contains(Cursor.SPAN + 3)).isTrue();
-    assertThat(cursor.upTo()).isEqualTo(Cursor.SPAN + 1);
-    assertThat(cursor.count()).isEqualTo(Cursor.SPAN + 2);
+    cursor.add(SequenceSet.SPAN + 3);
+    assertThat(cursor.contains(SequenceSet.SPAN + 2)).isFalse();
+    assertThat(cursor.contains(SequenceSet.SPAN + 3)).isTrue();
+    assertThat(cursor.upTo()).isEqualTo(SequenceSet.SPAN + 1);
+    assertThat(cursor.count()).isEqualTo(SequenceSet.SPAN + 2);
   }
 
   @Test
   void numbersMustBeWithinTheSpan() {
-    Cursor cursor = of(10, 10 + Cursor.SPAN);
-    assertThat(cursor.contains(10 + Cursor.SPAN)).isTrue();
-    assertThat(cursor.above().size()).isEqualTo(Cursor.SPAN / Byte.SIZE);
-    assertThatThrownBy(() -> cursor.add(11 + Cursor.SPAN))
+    SequenceSet cursor = of(10, 10 + SequenceSet.SPAN);
+    assertThat(cursor.contains(10 + SequenceSet.SPAN)).isTrue();
+    assertThat(cursor.above().size()).isEqualTo(SequenceSet.SPAN / Byte.SIZE);
+    assertThatThrownBy(() -> cursor.add(11 + SequenceSet.SPAN))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
   void cursorsThatAreFarApartCanBeMerged() {
-    for (long distance : new long[] {1, 2, Cursor.SPAN - 1, Cursor.SPAN, Cursor.SPAN + 1}) {
-      Cursor one = of(100, 102, 105);
+    for (long distance : new long[] {1, 2, SequenceSet.SPAN - 1, SequenceSet.SPAN, SequenceSet.SPAN + 1}) {
+      SequenceSet one = of(100, 102, 105);
       one.addAll(of(100 + distance, 100 + distance + 2));
       assertThat(one.highest()).isEqualTo(Math.max(105, 100 + distance + 2));
       for (long number = 99; number < 100 + distance + 5; number++) {
@@ -140,7 +140,7 @@ class CursorTest {
 
   @Test
   void missingBytesCountAsNotReceived() throws MalformedException {
-    Cursor cursor = Cursor.of(5, ByteString.copyFrom(new byte[] {0, 1}));
+    SequenceSet cursor = SequenceSet.of(5, ByteString.copyFrom(new byte[] {0, 1}));
     assertThat(cursor.contains(14)).isTrue();
     assertThat(cursor.count()).isEqualTo(6);
     assertThat(cursor.highest()).isEqualTo(14);
@@ -152,11 +152,11 @@ class CursorTest {
 
   @Test
   void invalidCursorsAreRejected() {
-    assertThatThrownBy(() -> Cursor.of(-1, ByteString.EMPTY))
+    assertThatThrownBy(() -> SequenceSet.of(-1, ByteString.EMPTY))
         .isInstanceOf(MalformedException.class);
-    assertThatThrownBy(() -> Cursor.of(Long.MAX_VALUE, ByteString.EMPTY))
+    assertThatThrownBy(() -> SequenceSet.of(Long.MAX_VALUE, ByteString.EMPTY))
         .isInstanceOf(MalformedException.class);
-    assertThatThrownBy(() -> Cursor.of(1, ByteString.copyFrom(new byte[Cursor.SPAN / 8 + 1])))
+    assertThatThrownBy(() -> SequenceSet.of(1, ByteString.copyFrom(new byte[SequenceSet.SPAN / 8 + 1])))
         .isInstanceOf(MalformedException.class);
   }
 }

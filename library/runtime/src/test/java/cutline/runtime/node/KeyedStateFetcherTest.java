@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class KeyedTransfersTest {
+class KeyedStateFetcherTest {
 
   @ParameterizedTest
   @CsvSource({"FIFO, 1", "NON_FIFO, 2", "NON_FIFO, 3", "MIXED, 4"})

@@ -7,17 +7,17 @@ import cutline.runtime.wire.Entry;
  * nanoseconds.
  */
 @SuppressWarnings("ArrayRecordComponent") // Safe because these records are never compared.
-record Outgoing(long number, byte[] frame, long due, Outbox.Kind kind) {
+record OutboxEntry(long number, byte[] frame, long due, Outbox.Kind kind) {
 
-  static Outgoing of(Entry entry, byte[] frame) {
-    return new Outgoing(entry.getNumber(), frame, Long.MIN_VALUE, Outbox.Kind.of(entry));
+  static OutboxEntry of(Entry entry, byte[] frame) {
+    return new OutboxEntry(entry.getNumber(), frame, Long.MIN_VALUE, Outbox.Kind.of(entry));
   }
 
   int messages() {
     return kind == Outbox.Kind.MESSAGE ? 1 : 0;
   }
 
-  Outgoing notBefore(long time) {
-    return time <= due ? this : new Outgoing(number, frame, time, kind);
+  OutboxEntry notBefore(long time) {
+    return time <= due ? this : new OutboxEntry(number, frame, time, kind);
   }
 }

@@ -8,7 +8,7 @@ import java.util.BitSet;
  * The numbers of the received entries in a channel's log: all numbers up to {@link #upTo} and, on a
  * non-FIFO channel, possibly a few higher numbers.
  */
-public final class Cursor {
+public final class SequenceSet {
 
   /** How far a received number may be above {@link #upTo}. */
   public static final int SPAN = 16_384;
@@ -23,12 +23,12 @@ public final class Cursor {
 
   private long base;
 
-  public Cursor(long upTo) {
+  public SequenceSet(long upTo) {
     this.upTo = upTo;
     this.base = upTo;
   }
 
-  public static Cursor of(long upTo, ByteString above) throws MalformedException {
+  public static SequenceSet of(long upTo, ByteString above) throws MalformedException {
     if (upTo < 0 || upTo > MAX) {
       throw new MalformedException(
           "a cursor with the invalid number " + Long.toUnsignedString(upTo));
@@ -36,7 +36,7 @@ public final class Cursor {
     if (above.size() > SPAN / Byte.SIZE) {
       throw new MalformedException("a cursor with a bit set of " + above.size() + " bytes");
     }
-    Cursor cursor = new Cursor(upTo);
+    SequenceSet cursor = new SequenceSet(upTo);
     BitSet.valueOf(above.toByteArray()).stream().forEach(bit -> cursor.add(upTo + 1 + bit));
     return cursor;
   }
@@ -67,7 +67,7 @@ public final class Cursor {
     return number <= upTo || (number <= highest() && above.get((int) (number - base - 1)));
   }
 
-  public boolean containsAll(Cursor other) {
+  public boolean containsAll(SequenceSet other) {
     for (long number = upTo + 1; number <= other.highest(); number++) {
       if (other.contains(number) && !contains(number)) {
         return false;
@@ -96,7 +96,7 @@ public final class Cursor {
     }
   }
 
-  public void addAll(Cursor other) {
+  public void addAll(SequenceSet other) {
     if (other.upTo > upTo) {
       above =
           other.upTo >= highest()

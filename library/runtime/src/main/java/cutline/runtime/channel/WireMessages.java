@@ -12,7 +12,7 @@ import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
-import cutline.runtime.Parts;
+import cutline.runtime.Fragments;
 import cutline.runtime.Untrusted;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.Decision;
@@ -34,11 +34,11 @@ import java.util.TreeSet;
  * channel.proto}). Also checks incoming data, as far as that is possible without knowing the
  * process's state.
  */
-public final class Wire {
+public final class WireMessages {
 
   private static final int MAX_MESSAGE = 60 * 1024;
 
-  private Wire() {}
+  private WireMessages() {}
 
   public static Frame parse(byte[] bytes) throws MalformedException {
     return Untrusted.parse(Frame.parser(), bytes);
@@ -168,10 +168,10 @@ public final class Wire {
   public static List<ReportPart> parts(SnapshotId id, String process, Report report) {
     int size = report.getSerializedSize();
     Report sent =
-        size < 0 || size > Parts.MAX_TOTAL
+        size < 0 || size > Fragments.MAX_TOTAL
             ? failed("%s's part of the snapshot is larger than 256 MiB".formatted(process))
             : report;
-    List<byte[]> cut = Parts.split(sent.toByteArray());
+    List<byte[]> cut = Fragments.split(sent.toByteArray());
     List<ReportPart> parts = new ArrayList<>();
     for (int part = 0; part < cut.size(); part++) {
       parts.add(
@@ -190,7 +190,7 @@ public final class Wire {
    * rejected instead, the member would send it again forever and block the channel.
    */
   public static <S, M> cutline.core.Report<S, M> report(
-      Context<S, M> context, SnapshotId id, String process, byte[] bytes) {
+      NodeContext<S, M> context, SnapshotId id, String process, byte[] bytes) {
     try {
       Report report = Untrusted.parse(Report.parser(), bytes);
       return switch (report.getOutcomeCase()) {
@@ -205,7 +205,7 @@ public final class Wire {
   }
 
   private static <S, M> LocalSnapshot<S, M> local(
-      Context<S, M> context,
+      NodeContext<S, M> context,
       SnapshotId id,
       String process,
       cutline.runtime.wire.LocalSnapshot local)

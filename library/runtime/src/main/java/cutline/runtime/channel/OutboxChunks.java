@@ -13,7 +13,7 @@ import java.util.List;
  * Stores the entries of an {@link Outbox}. Consecutive entries from one commit form a chunk, whose
  * key is the number of its first entry. A chunk is written, read and deleted as a whole.
  */
-final class Chunks {
+final class OutboxChunks {
 
   private static final int MAX_ENTRIES = 4_096;
   private static final int MAX_BYTES = 1024 * 1024;
@@ -21,13 +21,13 @@ final class Chunks {
   private final String prefix;
   private final int maxEntries;
 
-  Chunks(String peer, ChannelLimits limits) {
+  OutboxChunks(String peer, ChannelLimits limits) {
     this.prefix = Outbox.ENTRIES + peer + " ";
     this.maxEntries = Math.min(MAX_ENTRIES, limits.inMemory());
   }
 
-  List<List<Outgoing>> split(List<Outgoing> entries) {
-    List<List<Outgoing>> chunks = new ArrayList<>();
+  List<List<OutboxEntry>> split(List<OutboxEntry> entries) {
+    List<List<OutboxEntry>> chunks = new ArrayList<>();
     int start = 0;
     int bytes = 0;
     for (int end = 1; end <= entries.size(); end++) {
@@ -41,42 +41,42 @@ final class Chunks {
     return chunks;
   }
 
-  void write(Journal journal, List<Outgoing> chunk) {
+  void write(BufferedStore store, List<OutboxEntry> chunk) {
     SavedEntries.Builder saved = SavedEntries.newBuilder();
     chunk.forEach(entry -> saved.addFrames(UnsafeByteOperations.unsafeWrap(entry.frame())));
-    journal.put(key(chunk.getFirst().number()), saved.build());
+    store.put(key(chunk.getFirst().number()), saved.build());
   }
 
-  List<Outgoing> read(Journal journal, long first) throws Store.StoreException {
-    List<Outgoing> chunk = new ArrayList<>();
-    journal.read(key(first), SavedEntries.parser(), (key, saved) -> chunk.addAll(decode(saved)));
+  List<OutboxEntry> read(BufferedStore store, long first) throws Store.StoreException {
+    List<OutboxEntry> chunk = new ArrayList<>();
+    store.read(key(first), SavedEntries.parser(), (key, saved) -> chunk.addAll(decode(saved)));
     if (chunk.isEmpty()) {
       throw new Store.StoreException("the value of '%s' is missing".formatted(key(first)));
     }
     return chunk;
   }
 
-  void readAll(Journal journal, Journal.Reader<List<Outgoing>> reader) throws Store.StoreException {
-    journal.scan(prefix, SavedEntries.parser(), (key, saved) -> reader.read(key, decode(saved)));
+  void readAll(BufferedStore store, BufferedStore.Reader<List<OutboxEntry>> reader) throws Store.StoreException {
+    store.scan(prefix, SavedEntries.parser(), (key, saved) -> reader.read(key, decode(saved)));
   }
 
-  void delete(Journal journal, long first) {
-    journal.delete(key(first));
+  void delete(BufferedStore store, long first) {
+    store.delete(key(first));
   }
 
-  private static List<Outgoing> decode(SavedEntries saved) throws MalformedException {
+  private static List<OutboxEntry> decode(SavedEntries saved) throws MalformedException {
     if (saved.getFramesCount() == 0) {
       throw new MalformedException("it has no entries");
     }
-    List<Outgoing> chunk = new ArrayList<>();
+    List<OutboxEntry> chunk = new ArrayList<>();
     for (ByteString bytes : saved.getFramesList()) {
       byte[] frame = bytes.toByteArray();
-      chunk.add(Outgoing.of(Wire.parse(frame).getEntry(), frame));
+      chunk.add(OutboxEntry.of(WireMessages.parse(frame).getEntry(), frame));
     }
     return chunk;
   }
 
   private String key(long first) {
-    return prefix + Journal.padded(first, 19);
+    return prefix + BufferedStore.padded(first, 19);
   }
 }

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import cutline.runtime.Connection;
 import cutline.runtime.Identity;
 import cutline.runtime.MalformedException;
-import cutline.runtime.channel.Backlog;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.ReadThrottle;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.Frame;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A connected program that isn't a process, such as a controller. This class is thread-safe. */
-public final class Client {
+public final class ControlConnection {
 
   /** Reading from a client pauses while more than this many bytes of its requests are waiting. */
   private static final int MAX_WAITING = 512 * 1024;
@@ -29,7 +29,7 @@ public final class Client {
   private static final int MAX_UNREAD = 1024 * 1024;
 
   private final Connection connection;
-  private final Backlog backlog;
+  private final ReadThrottle throttle;
   private final AtomicInteger totalWaiting;
 
   /**
@@ -42,9 +42,9 @@ public final class Client {
 
   private record Request(Runnable start, int weight) {}
 
-  Client(Connection connection, AtomicInteger totalWaiting) {
+  ControlConnection(Connection connection, AtomicInteger totalWaiting) {
     this.connection = connection;
-    this.backlog = new Backlog(connection, MAX_WAITING);
+    this.throttle = new ReadThrottle(connection, MAX_WAITING);
     this.totalWaiting = totalWaiting;
     connection.limitUnread(MAX_UNREAD);
   }
@@ -65,7 +65,7 @@ public final class Client {
 
   /** Returns the message in a {@link #frame}, and rejects all other kinds of frames. */
   public static byte[] message(byte[] frame) throws MalformedException {
-    Frame parsed = Wire.parse(frame);
+    Frame parsed = WireMessages.parse(frame);
     if (parsed.getKindCase() != Frame.KindCase.CLIENT) {
       throw new MalformedException("a client received a frame meant for a process");
     }
@@ -74,7 +74,7 @@ public final class Client {
 
   /** Queues messages for this client. Each must fit into a frame. */
   public void send(List<byte[]> messages) {
-    connection.send(messages.stream().map(Client::frame).toList());
+    connection.send(messages.stream().map(ControlConnection::frame).toList());
   }
 
   /**
@@ -88,14 +88,14 @@ public final class Client {
   public <A> void ask(Consumer<Consumer<A>> process, int bytes, Consumer<A> action)
       throws MalformedException {
     Request request =
-        new Request(() -> process.accept(access -> handle(action, access)), Backlog.weight(bytes));
-    backlog.add(request.weight());
+        new Request(() -> process.accept(access -> handle(action, access)), ReadThrottle.weight(bytes));
+    throttle.add(request.weight());
     boolean isNext;
     synchronized (waiting) {
       if (gone) {
         return;
       }
-      if (backlog.isFull() && totalWaiting.get() > MAX_TOTAL_WAITING) {
+      if (throttle.isFull() && totalWaiting.get() > MAX_TOTAL_WAITING) {
         throw new MalformedException(
             "it sends requests too fast: %,d are waiting".formatted(waiting.size()));
       }
@@ -130,7 +130,7 @@ public final class Client {
       totalWaiting.addAndGet(-request.weight());
       next = waiting.peek();
     }
-    backlog.remove(request.weight());
+    throttle.remove(request.weight());
     if (next != null) {
       next.start().run();
     }
@@ -167,9 +167,9 @@ public final class Client {
      * Handles a message from a client. If this method throws a {@link MalformedException}, the
      * client is disconnected.
      */
-    void received(Client client, byte[] message) throws MalformedException;
+    void received(ControlConnection client, byte[] message) throws MalformedException;
 
     /** Called once, when a client's connection has ended. */
-    default void closed(Client client) {}
+    default void closed(ControlConnection client) {}
   }
 }

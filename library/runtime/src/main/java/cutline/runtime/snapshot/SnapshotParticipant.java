@@ -10,19 +10,19 @@ import cutline.core.RecordingState;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.core.SnapshotStatus;
-import cutline.runtime.Arrival;
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.MalformedException;
-import cutline.runtime.Parts;
+import cutline.runtime.Fragments;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.Context;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.KeyedPiece;
@@ -42,39 +42,39 @@ import org.jspecify.annotations.Nullable;
  * markers and reports. The methods are in the order of a snapshot: arrivals, effects, the decision,
  * and then queries and storage.
  */
-public final class Snapshots<S, M> implements Effects<Arrival<M>> {
+public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M>> {
 
   /**
    * If the unacknowledged reports to an initiator take up more than this many bytes, this process
    * declines the initiator's new snapshots.
    */
-  private static final long MAX_REPORT_BYTES = Parts.MAX_TOTAL;
+  private static final long MAX_REPORT_BYTES = Fragments.MAX_TOTAL;
 
-  private final Context<S, M> context;
+  private final NodeContext<S, M> context;
   private final SavedMachine saved;
   private final PeerSet peers;
   private final EventReporter<S, M> events;
   private final KeyedState keyed;
-  private final SnapshotMachine<Arrival<M>> machine;
-  private final Calls<S, M> calls;
-  private final Recorder<S, M> recorder;
-  private final Undelivered<M> undelivered;
+  private final SnapshotMachine<ArrivedMessage<M>> machine;
+  private final ApplicationInvoker<S, M> invoker;
+  private final PartRecorder<S, M> recorder;
+  private final UndeliveredMessages<M> undelivered;
   private final List<ReportPart> ownReports = new ArrayList<>();
 
   /** When to give up on each unfinished snapshot that another process initiated, earliest first. */
   private final SequencedMap<SnapshotId, Long> givesUpAt = new LinkedHashMap<>();
 
-  public Snapshots(
-      Context<S, M> context,
+  public SnapshotParticipant(
+      NodeContext<S, M> context,
       LocalProcess local,
       PeerSet peers,
       EventReporter<S, M> events,
       KeyedState keyed,
-      Calls<S, M> calls,
-      Undelivered<M> undelivered)
+      ApplicationInvoker<S, M> invoker,
+      UndeliveredMessages<M> undelivered)
       throws Store.StoreException {
     this.context = context;
-    this.saved = new SavedMachine(context.journal(), context.topology());
+    this.saved = new SavedMachine(context.store(), context.topology());
     this.peers = peers;
     this.events = events;
     this.keyed = keyed;
@@ -85,19 +85,19 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
             context.config().limits(),
             context.listener().effects(this),
             saved.load(local.lastSnapshot()));
-    this.calls = calls;
-    this.recorder = new Recorder<>(context);
+    this.invoker = invoker;
+    this.recorder = new PartRecorder<>(context);
     this.undelivered = undelivered;
   }
 
-  public SnapshotMachine<Arrival<M>> machine() {
+  public SnapshotMachine<ArrivedMessage<M>> machine() {
     return machine;
   }
 
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> ids) {
     List<SnapshotId> carried = withoutPast(ids);
-    Arrival<M> arrival =
-        Arrival.decode(peer.name, entry.getNumber(), carried, entry.getMessage(), context.codec());
+    ArrivedMessage<M> arrival =
+        ArrivedMessage.decode(peer.name, entry.getNumber(), carried, entry.getMessage(), context.codec());
     int waiting = undelivered.count(peer.name);
     carried.forEach(this::declineIfOverloaded);
     events.startReceipt(arrival);
@@ -192,20 +192,20 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
       // The peer has too much to catch up on, so the snapshot will be INCOMPLETE.
       return;
     }
-    peer.outbox.append(Wire.marker(marker));
+    peer.outbox.append(WireMessages.marker(marker));
     String number = events.id(peer.outbox.last());
     events.report(new ProcessEvent.MarkerSent<>(peer.name, number, marker.id()));
   }
 
   @Override
-  public void recordMessage(SnapshotId id, int from, Arrival<M> arrival) {
+  public void recordMessage(SnapshotId id, int from, ArrivedMessage<M> arrival) {
     recorder.record(id, arrival);
     saved.recordingChanged(id);
     arrival.inFlight().add(id);
   }
 
   @Override
-  public void deliver(int from, Arrival<M> arrival) {
+  public void deliver(int from, ArrivedMessage<M> arrival) {
     undelivered.offer(arrival);
   }
 
@@ -232,12 +232,12 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
             id));
     recorder.drop(id);
     saved.recordingEnded(id);
-    report(id, Wire.failed(reason));
+    report(id, WireMessages.failed(reason));
     events.reportAfterReceipt(new ProcessEvent.SnapshotFailed<>(id, reason));
   }
 
   private void report(SnapshotId id, Report report) {
-    List<ReportPart> parts = Wire.parts(id, context.name(), report);
+    List<ReportPart> parts = WireMessages.parts(id, context.name(), report);
     if (id.initiator().equals(context.name())) {
       ownReports.addAll(parts);
     } else {
@@ -251,11 +251,11 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
   }
 
   public void decisionArrived(Peer peer, Decision decision) throws MalformedException {
-    SnapshotId id = Wire.id(decision.getSnapshot());
+    SnapshotId id = WireMessages.id(decision.getSnapshot());
     if (!id.initiator().equals(peer.name)) {
       throw new MalformedException("a decision on " + id + ", which another process initiated");
     }
-    decided(id, Wire.status(decision.getStatus()), decision);
+    decided(id, WireMessages.status(decision.getStatus()), decision);
     if (decision.getDecidedUpTo() > 0) {
       machine.decidedUpTo(peer.index, decision.getDecidedUpTo()).forEach(this::forget);
     }
@@ -275,7 +275,7 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
 
   private void expectDecision(SnapshotId id) {
     if (!id.initiator().equals(context.name())) {
-      givesUpAt.put(id, calls.now() + context.totalTimeout(Context.MAX_TIMEOUT).toNanos());
+      givesUpAt.put(id, invoker.now() + context.totalTimeout(NodeContext.MAX_TIMEOUT).toNanos());
     }
   }
 
@@ -292,7 +292,7 @@ public final class Snapshots<S, M> implements Effects<Arrival<M>> {
         fail(
             id,
             "%s could not finish its part within %s, and no decision has arrived"
-                .formatted(context.name(), context.totalTimeout(Context.MAX_TIMEOUT)));
+                .formatted(context.name(), context.totalTimeout(NodeContext.MAX_TIMEOUT)));
       }
       machine.decided(id).forEach(this::forget);
     }

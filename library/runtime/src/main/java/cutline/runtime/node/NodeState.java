@@ -6,22 +6,22 @@ import cutline.runtime.HaltCause;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
-import cutline.runtime.channel.Wire;
-import cutline.runtime.snapshot.Calls;
+import cutline.runtime.channel.WireMessages;
+import cutline.runtime.snapshot.ApplicationInvoker;
 import cutline.runtime.snapshot.EventReporter;
 import cutline.runtime.snapshot.Initiator;
 import cutline.runtime.snapshot.KeyedState;
-import cutline.runtime.snapshot.KeyedTransfers;
-import cutline.runtime.snapshot.Restores;
-import cutline.runtime.snapshot.Snapshots;
-import cutline.runtime.snapshot.Undelivered;
+import cutline.runtime.snapshot.KeyedStateFetcher;
+import cutline.runtime.snapshot.RestoreProtocol;
+import cutline.runtime.snapshot.SnapshotParticipant;
+import cutline.runtime.snapshot.UndeliveredMessages;
 import cutline.runtime.wire.Entry;
 import java.util.List;
 import java.util.Objects;
@@ -33,26 +33,26 @@ import java.util.function.BooleanSupplier;
  * part that handles it, and commits their changes together. A restore replaces the epoch with a new
  * one, loaded from the store.
  */
-final class Epoch<S, M> {
+final class NodeState<S, M> {
 
-  final Context<S, M> context;
+  final NodeContext<S, M> context;
   public final LocalProcess local;
   public final PeerSet peers;
   public final EventReporter<S, M> events;
-  final Calls<S, M> calls;
-  final Undelivered<M> undelivered;
-  public final Snapshots<S, M> snapshots;
+  final ApplicationInvoker<S, M> invoker;
+  final UndeliveredMessages<M> undelivered;
+  public final SnapshotParticipant<S, M> snapshots;
   public final Initiator<S, M> initiator;
-  public final Restores restores;
-  final KeyedTransfers transfers;
+  public final RestoreProtocol restores;
+  final KeyedStateFetcher fetcher;
   final Handshakes handshakes;
 
   final Inboxes inboxes;
   private boolean begun;
 
   /** If {@code isFirst} is true, the process has just started, and its state may be outdated. */
-  Epoch(
-      Context<S, M> context,
+  NodeState(
+      NodeContext<S, M> context,
       BiConsumer<HaltCause, String> halt,
       long nonce,
       boolean isFirst,
@@ -62,21 +62,21 @@ final class Epoch<S, M> {
     local = LocalProcess.load(context);
     peers = new PeerSet(context);
     events = new EventReporter<>(context, local);
-    KeyedState keyed = new KeyedState(context.journal());
-    calls = new Calls<>(context, peers, this::machine, events, keyed);
-    undelivered = new Undelivered<>(context, calls, events);
-    snapshots = new Snapshots<>(context, local, peers, events, keyed, calls, undelivered);
+    KeyedState keyed = new KeyedState(context.store());
+    invoker = new ApplicationInvoker<>(context, peers, this::machine, events, keyed);
+    undelivered = new UndeliveredMessages<>(context, invoker, events);
+    snapshots = new SnapshotParticipant<>(context, local, peers, events, keyed, invoker, undelivered);
     initiator = new Initiator<>(context, local, peers, snapshots, nonce);
-    restores = new Restores(context, local, peers, snapshots, initiator);
-    transfers = new KeyedTransfers(context, peers, snapshots);
+    restores = new RestoreProtocol(context, local, peers, snapshots, initiator);
+    fetcher = new KeyedStateFetcher(context, peers, snapshots);
     handshakes = new Handshakes(context, local, nonce, peers, restores, halt, !isFirst);
     inboxes = new Inboxes(undelivered, this::handle);
     events.load();
     peers.load(now);
-    calls.at(now);
+    invoker.at(now);
     snapshots.load();
     undelivered.load();
-    calls.load();
+    invoker.load();
     initiator.load(now);
     restores.load();
     local.save(local.lastSnapshot());
@@ -87,8 +87,8 @@ final class Epoch<S, M> {
   }
 
   public void begin(long now, BooleanSupplier isOutOfTime) {
-    inboxes.beginStep(context.journal().waitsForDisk(), isOutOfTime);
-    calls.at(now);
+    inboxes.beginStep(context.store().waitsForDisk(), isOutOfTime);
+    invoker.at(now);
     if (!begun) {
       begun = true;
       undelivered.replay(isOutOfTime);
@@ -101,7 +101,7 @@ final class Epoch<S, M> {
     snapshots.expire(now);
     restores.at(now);
     handshakes.settle(now);
-    transfers.at(now);
+    fetcher.at(now);
   }
 
   public long nextStep(long now) {
@@ -113,7 +113,7 @@ final class Epoch<S, M> {
             Math.min(initiator.nextAction(), events.dueAt()),
             Math.min(snapshots.nextAction(), restores.deadline())),
         Math.min(
-            handshakes.nextAction(now), Math.min(peers.nextAction(), transfers.nextAction(now))));
+            handshakes.nextAction(now), Math.min(peers.nextAction(), fetcher.nextAction(now))));
   }
 
   /**
@@ -121,19 +121,19 @@ final class Epoch<S, M> {
    * returns {@code false}, so that the markers of a snapshot don't each cause a separate commit.
    */
   public boolean commit(long now) throws Store.StoreException {
-    boolean applicationChanged = calls.save();
+    boolean applicationChanged = invoker.save();
     if (!applicationChanged
         && restores.decision() == null
         && peers.mayWait(now)
         && events.mayWait(now)) {
       return false;
     }
-    Journal journal = context.journal();
+    BufferedStore store = context.store();
     events.save();
     snapshots.save();
-    if (!journal.isEmpty() || peers.isChanged()) {
-      peers.save(journal, machine());
-      journal.commit();
+    if (!store.isEmpty() || peers.isChanged()) {
+      peers.save(store, machine());
+      store.commit();
       peers.committed();
     }
     return true;
@@ -187,7 +187,7 @@ final class Epoch<S, M> {
   }
 
   private void handle(Peer peer, Mail.Numbered numbered) {
-    long now = calls.now();
+    long now = invoker.now();
     Entry entry = numbered.entry();
     peer.oweAcknowledgement(entry, now);
     if (peer.received().contains(entry.getNumber())) {
@@ -228,7 +228,7 @@ final class Epoch<S, M> {
     switch (entry.getContentCase()) {
       case MESSAGE -> {
         requireChannel(peer);
-        List<SnapshotId> carried = Wire.carried(context.topology(), entry);
+        List<SnapshotId> carried = WireMessages.carried(context.topology(), entry);
         if (peer.comesInOrder && !carried.isEmpty()) {
           throw new MalformedException(
               "a message that carries snapshot ids, although the channel is FIFO");
@@ -237,15 +237,15 @@ final class Epoch<S, M> {
       }
       case MARKER -> {
         requireChannel(peer);
-        snapshots.markerArrived(peer, entry.getNumber(), Wire.marker(entry.getMarker()));
+        snapshots.markerArrived(peer, entry.getNumber(), WireMessages.marker(entry.getMarker()));
       }
       case REPORT -> initiator.reportArrived(peer.name, entry.getReport(), now);
       case DECISION -> snapshots.decisionArrived(peer, entry.getDecision());
       case RESTORE_PREPARE -> restores.prepareArrived(peer, entry.getRestorePrepare(), now);
       case RESTORE_VOTE -> restores.voteArrived(peer, entry.getRestoreVote());
       case RESTORE_ABORT -> restores.abortArrived(peer, entry.getRestoreAbort());
-      case KEYED_REQUEST -> transfers.requestArrived(peer, entry.getKeyedRequest());
-      case KEYED_PIECE -> transfers.pieceArrived(peer, entry.getKeyedPiece());
+      case KEYED_REQUEST -> fetcher.requestArrived(peer, entry.getKeyedRequest());
+      case KEYED_PIECE -> fetcher.pieceArrived(peer, entry.getKeyedPiece());
       case CONTENT_NOT_SET -> throw new MalformedException("an entry without content");
     }
   }

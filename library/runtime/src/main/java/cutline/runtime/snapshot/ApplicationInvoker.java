@@ -4,18 +4,18 @@ import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.Application;
-import cutline.runtime.Arrival;
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
-import cutline.runtime.channel.Context;
-import cutline.runtime.channel.Journal;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
-import cutline.runtime.channel.Wire;
+import cutline.runtime.channel.WireMessages;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * application throws an exception, everything that it changed, sent or scheduled during the call is
  * undone.
  */
-public final class Calls<S, M> {
+public final class ApplicationInvoker<S, M> {
 
   public static final String STATE = "state";
 
-  private final Context<S, M> context;
-  private final Journal journal;
+  private final NodeContext<S, M> context;
+  private final BufferedStore store;
   private final Application<S, M> application;
   private final PeerSet peers;
   private final Supplier<SnapshotMachine<?>> machine;
@@ -70,14 +70,14 @@ public final class Calls<S, M> {
   private final Deque<Peer> sentTo = new ArrayDeque<>();
 
   /** {@code machine} is created later, because its effects call the application. */
-  public Calls(
-      Context<S, M> context,
+  public ApplicationInvoker(
+      NodeContext<S, M> context,
       PeerSet peers,
       Supplier<SnapshotMachine<?>> machine,
       EventReporter<S, M> events,
       KeyedState keyed) {
     this.context = context;
-    this.journal = context.journal();
+    this.store = context.store();
     this.application = context.application();
     this.peers = peers;
     this.machine = machine;
@@ -101,7 +101,7 @@ public final class Calls<S, M> {
    * Passes a message to the application. If the application throws an exception, this method undoes
    * the call and returns the exception.
    */
-  public @Nullable Exception deliver(Arrival<M> arrival) {
+  public @Nullable Exception deliver(ArrivedMessage<M> arrival) {
     deliveringFrom = arrival.from();
     try {
       return attempt(() -> {
@@ -206,14 +206,14 @@ public final class Calls<S, M> {
     boolean isChanged = !Arrays.equals(current, saved);
     if (isChanged) {
       saved = current;
-      journal.put(STATE, current);
+      store.put(STATE, current);
     }
     return keyed.save() || isChanged;
   }
 
   public void load() throws Store.StoreException {
     List<byte[]> stored = new ArrayList<>();
-    journal.scan(STATE, (key, value) -> stored.add(value));
+    store.scan(STATE, (key, value) -> stored.add(value));
     try {
       for (byte[] value : stored) {
         application.restore(context.codec().decodeState(value));
@@ -236,10 +236,10 @@ public final class Calls<S, M> {
     } else if (peer.pressure.distance(now) > 0 && !deliveringFrom.equals(context.name())) {
       peers.get(deliveringFrom).pressure.leadsTo(peer.pressure);
     }
-    byte[] encoded = Wire.requireFit(context.codec().encodeMessage(message));
+    byte[] encoded = WireMessages.requireFit(context.codec().encodeMessage(message));
     List<SnapshotId> carried = machine.get().messageSent(peer.index);
     peer.outbox.append(
-        Wire.message(context.topology(), peer.outbox.nextNumber(), carried, encoded),
+        WireMessages.message(context.topology(), peer.outbox.nextNumber(), carried, encoded),
         now + context.config().messageDelay().getAsLong());
 
     sentTo.push(peer);
@@ -251,7 +251,7 @@ public final class Calls<S, M> {
   private void requireCanSend(Peer peer) {
     peers.requireUpToDate();
     if (peers.restoring() != null) {
-      throw new RefusedException(Kind.BUSY, Restores.inProgress(peers.restoring()));
+      throw new RefusedException(Kind.BUSY, RestoreProtocol.inProgress(peers.restoring()));
     }
     if (peer.pressure.distance(now) > 0) {
       throw new RefusedException(Kind.CHANNEL_FULL, whyFull(peer));

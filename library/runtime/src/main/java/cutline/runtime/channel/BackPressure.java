@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * down the process that fills it. Instead, that process tells its own senders, which tell theirs,
  * and all of them refuse new work.
  */
-public final class Pressure {
+public final class BackPressure {
 
   /** How often a process repeats that a channel is full, in nanoseconds. */
   static final long REPEAT_INTERVAL = Duration.ofMillis(100).toNanos();
@@ -24,9 +24,9 @@ public final class Pressure {
   private long expiry;
 
   /** The channel under pressure that the peer's messages have last led to; {@code null} if none. */
-  private @Nullable Pressure downstream;
+  private @Nullable BackPressure downstream;
 
-  Pressure(Outbox outbox, int processes) {
+  BackPressure(Outbox outbox, int processes) {
     this.outbox = outbox;
     this.processes = processes;
   }
@@ -55,7 +55,7 @@ public final class Pressure {
   }
 
   /** Notes that a message from the peer has caused a reply on a channel under pressure. */
-  public void leadsTo(Pressure channel) {
+  public void leadsTo(BackPressure channel) {
     downstream = channel;
   }
 

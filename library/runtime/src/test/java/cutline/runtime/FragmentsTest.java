@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PartsTest {
+class FragmentsTest {
 
-  private final Parts parts = new Parts();
+  private final Fragments parts = new Fragments();
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 49_151, 49_152, 49_153, 98_304, 1_000_000})
@@ -23,7 +23,7 @@ class PartsTest {
     Random random = new Random(size);
     byte[] whole = new byte[size];
     random.nextBytes(whole);
-    List<byte[]> cut = Parts.split(whole);
+    List<byte[]> cut = Fragments.split(whole);
     assertThat(cut).allSatisfy(part -> assertThat(part).hasSizeLessThan(Connection.MAX_FRAME));
     List<Integer> order = new ArrayList<>();
     for (int part = 0; part < cut.size(); part++) {
@@ -39,9 +39,9 @@ class PartsTest {
 
   @Test
   void theLargestDataIsAccepted() throws MalformedException {
-    int count = Math.ceilDiv(Parts.MAX_TOTAL, Parts.split(new byte[100_000]).getFirst().length);
+    int count = Math.ceilDiv(Fragments.MAX_TOTAL, Fragments.split(new byte[100_000]).getFirst().length);
     assertThat(parts.add(count - 1, count, new byte[] {1})).isNull();
-    assertThatThrownBy(() -> new Parts().add(count, count + 1, new byte[] {1}))
+    assertThatThrownBy(() -> new Fragments().add(count, count + 1, new byte[] {1}))
         .isInstanceOf(MalformedException.class);
   }
 

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Splits data that doesn't fit into one frame into numbered parts, and joins the parts again. */
-public final class Parts {
+public final class Fragments {
 
   /** Maximum size of a part, in bytes. A frame can hold more, but needs room for other fields. */
   private static final int SIZE = 48 * 1024;
@@ -20,7 +20,7 @@ public final class Parts {
   private long total;
 
   /** Starts to collect the parts of one piece of data. */
-  public Parts() {}
+  public Fragments() {}
 
   /** Returns one or more parts of at most 48 KiB each. */
   public static List<byte[]> split(byte[] whole) {
