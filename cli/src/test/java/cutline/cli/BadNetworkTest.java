@@ -43,7 +43,7 @@ class BadNetworkTest {
       relays.add(relay);
       members.add(new Member(name, "127.0.0.1", relay.address().getPort()));
     }
-    bank = BankDefinition.dealt(3_000, members, SocketBank.TRAFFIC);
+    bank = BankDefinition.ofBranches(3_000, members, SocketBank.TRAFFIC);
   }
 
   @AfterEach

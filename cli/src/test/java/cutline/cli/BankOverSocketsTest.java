@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.bank.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.testing.SocketBank;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -21,7 +21,7 @@ class BankOverSocketsTest {
 
   @ParameterizedTest(name = "{0}, {1} branches, {2} snapshots")
   @CsvSource({"TCP, 2, 10", "TCP, 8, 12", "UDP, 4, 20"})
-  void snapshotsInQuickSuccessionAreExact(Protocol protocol, int branches, int snapshots)
+  void snapshotsInQuickSuccessionAreExact(TransportProtocol protocol, int branches, int snapshots)
       throws Exception {
     try (SocketBank bank = new SocketBank(protocol, branches)) {
       List<BankSnapshot> taken = bank.takeExact(bank.of(1_000L * branches), snapshots);
@@ -56,7 +56,7 @@ class BankOverSocketsTest {
 
   @ParameterizedTest
   @EnumSource
-  void tenControllersTakeSnapshotsAtOnce(Protocol protocol) throws Exception {
+  void tenControllersTakeSnapshotsAtOnce(TransportProtocol protocol) throws Exception {
     try (SocketBank bank = new SocketBank(protocol, 4);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       BankDefinition definition = bank.of(4_000);

@@ -51,9 +51,9 @@ class LongRunsIT {
   @ValueSource(ints = {4, 16})
   void branchesInSeparateProcesses(int branches) throws Exception {
     BankDefinition definition =
-        BankDefinition.dealt(1_000L * branches, LocalBank.members(branches), SocketBank.TRAFFIC);
+        BankDefinition.ofBranches(1_000L * branches, LocalBank.members(branches), SocketBank.TRAFFIC);
     try (LocalBank bank = new LocalBank(definition, Program.command(), List.of(), _ -> {}, false)) {
-      bank.deal();
+      bank.initBranches();
       try (BankConnection connection = bank.connect(SocketBank.TIMEOUT)) {
         run(() -> List.of(connection.snapshot("A", null)));
       }

@@ -7,7 +7,7 @@ import cutline.bank.BankDefinition;
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.Said;
 import cutline.cli.testing.SocketBank;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.supervisor.SupervisorSocket;
 import java.io.IOException;
@@ -76,7 +76,7 @@ class RunningBankCommandsTest {
 
   @Test
   void findsABankThatUsesUdp() throws Exception {
-    try (SocketBank unordered = new SocketBank(Protocol.UDP, 2)) {
+    try (SocketBank unordered = new SocketBank(TransportProtocol.UDP, 2)) {
       BankDefinition other = unordered.of(7);
       unordered.takeExact(other, 1);
       String member = "127.0.0.1:" + other.members().getFirst().port();

@@ -3,7 +3,7 @@ package cutline.bank;
 import cutline.bank.config.Member;
 import cutline.core.ChannelOrder;
 import cutline.trace.LogHeader;
-import cutline.trace.Processes;
+import cutline.trace.ProcessNames;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +28,7 @@ public record BankAddress(String id, long total, List<Member> members, ChannelOr
   }
 
   public LogHeader logHeader() {
-    return new LogHeader(id, new Processes(names()), null, total, order);
+    return new LogHeader(id, new ProcessNames(names()), null, total, order);
   }
 
   /** Returns the unresolved address of each member, by name. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class BankConnection implements AutoCloseable {
 
   private final BankAddress bank;
-  private final BranchLinks links;
+  private final MemberConnections connections;
   private final Duration timeout;
   private final SnapshotTaker snapshots;
   private final Map<String, String> strangers = new HashMap<>();
@@ -46,8 +46,8 @@ public final class BankConnection implements AutoCloseable {
     this.bank = bank;
     this.timeout = timeout;
     this.nonce = nonce;
-    this.links = new BranchLinks(bank.names(), transport, ticker);
-    this.snapshots = new SnapshotTaker(bank, links, timeout, ticker, clock, nonce);
+    this.connections = new MemberConnections(bank.names(), transport, ticker);
+    this.snapshots = new SnapshotTaker(bank, connections, timeout, ticker, clock, nonce);
   }
 
   /**
@@ -62,17 +62,17 @@ public final class BankConnection implements AutoCloseable {
       String member, Transport transport, Duration timeout, Ticker ticker)
       throws ConfigurationException, ControllerException, InterruptedException {
     List<Status> answers = new ArrayList<>();
-    try (BranchLinks links = new BranchLinks(List.of(member), transport, ticker)) {
+    try (MemberConnections connections = new MemberConnections(List.of(member), transport, ticker)) {
       long deadline = ticker.nanos() + timeout.toNanos();
-      links.ask(
+      connections.ask(
           List.of(member),
           _ -> inquiry(Inquiry.newBuilder().setMembers(true)),
           (_, reply) -> reply.hasStatus() && answers.add(reply.getStatus()),
           // Stop waiting as soon as the connection fails, because the address may be mistyped.
-          () -> links.failure(member).isEmpty() ? deadline : Long.MIN_VALUE,
-          BranchLinks.Meanwhile.NOTHING);
+          () -> connections.failure(member).isEmpty() ? deadline : Long.MIN_VALUE,
+          MemberConnections.PeriodicAction.NONE);
       if (answers.isEmpty()) {
-        String failure = links.failure(member);
+        String failure = connections.failure(member);
         throw new ControllerException(
             ControllerException.Kind.UNREACHABLE,
             "no bank found: "
@@ -169,7 +169,7 @@ public final class BankConnection implements AutoCloseable {
             .setTimeoutNanos(timeout.toNanos());
     tag.ifPresent(restore::setTag);
     List<RestoreResult> answers = new ArrayList<>();
-    links.ask(
+    connections.ask(
         List.of(coordinator),
         Request.newBuilder().setRestoreSnapshot(restore).build(),
         (_, reply) -> {
@@ -184,7 +184,7 @@ public final class BankConnection implements AutoCloseable {
         },
         maxWait);
     return answers.isEmpty()
-        ? new RestoreResult(false, links.describe("no answer from ", coordinator))
+        ? new RestoreResult(false, connections.describe("no answer from ", coordinator))
         : answers.getFirst();
   }
 
@@ -194,7 +194,7 @@ public final class BankConnection implements AutoCloseable {
   }
 
   public String failureReason(String member) {
-    String failure = links.failure(member);
+    String failure = connections.failure(member);
     return failure.isEmpty() ? strangers.getOrDefault(member, "") : failure;
   }
 
@@ -205,7 +205,7 @@ public final class BankConnection implements AutoCloseable {
   private SequencedMap<String, Status> ask(List<String> members, Request request, Duration maxWait)
       throws InterruptedException {
     TreeMap<String, Status> statuses = new TreeMap<>();
-    links.ask(
+    connections.ask(
         members,
         request,
         (member, reply) -> {
@@ -228,6 +228,6 @@ public final class BankConnection implements AutoCloseable {
 
   @Override
   public void close() {
-    links.close();
+    connections.close();
   }
 }

@@ -4,8 +4,8 @@ import cutline.bank.config.ClientsConfig;
 import cutline.bank.config.Member;
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
-import cutline.bank.domain.Rhythm;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TransferSchedule;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.wire.InitBranch;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
@@ -36,7 +36,7 @@ public record BankDefinition(
     String id,
     List<Member> members,
     Bank bank,
-    Traffic traffic,
+    TrafficSettings traffic,
     ChannelOrder order,
     String origin) {
 
@@ -51,28 +51,28 @@ public record BankDefinition(
     }
   }
 
-  public static BankDefinition dealt(long total, List<Member> members, Traffic traffic) {
-    return dealt(total, members, 1, traffic);
+  public static BankDefinition ofBranches(long total, List<Member> members, TrafficSettings traffic) {
+    return ofBranches(total, members, 1, traffic);
   }
 
   /** Returns a new bank with a random id. */
-  public static BankDefinition dealt(
-      long total, List<Member> members, int accounts, Traffic traffic) {
+  public static BankDefinition ofBranches(
+      long total, List<Member> members, int accounts, TrafficSettings traffic) {
     require(members);
     SecureRandom random = new SecureRandom();
     List<Long> shares = Bank.shares(total, members.size());
     return new BankDefinition(
         "%016x%016x".formatted(random.nextLong(), random.nextLong()),
         members,
-        bank(Bank.Founding.DEALT, members, shares, accounts),
+        bank(Bank.Mode.CONTROLLER, members, shares, accounts),
         traffic,
         ChannelOrder.FIFO,
         "");
   }
 
-  public static BankDefinition joined(List<Member> members, List<Long> balances, Traffic traffic) {
+  public static BankDefinition ofClients(List<Member> members, List<Long> balances, TrafficSettings traffic) {
     require(members);
-    Bank bank = bank(Bank.Founding.JOINED, members, balances, 1);
+    Bank bank = bank(Bank.Mode.CLIENTS, members, balances, 1);
     return new BankDefinition(idOfClients(bank), members, bank, traffic, ChannelOrder.FIFO, "");
   }
 
@@ -168,19 +168,19 @@ public record BankDefinition(
     return new BankDefinition(
         id,
         members,
-        bank(bank.founding(), members, balances, bank.accounts()),
+        bank(bank.mode(), members, balances, bank.accounts()),
         traffic,
         order,
         snapshot);
   }
 
   private static Bank bank(
-      Bank.Founding founding, List<Member> members, List<Long> balances, int accounts) {
+      Bank.Mode mode, List<Member> members, List<Long> balances, int accounts) {
     LinkedHashMap<String, Long> opening = new LinkedHashMap<>();
     for (int member = 0; member < members.size(); member++) {
       opening.put(members.get(member).name(), balances.get(member));
     }
-    return new Bank(founding, opening, accounts);
+    return new Bank(mode, opening, accounts);
   }
 
   private static void require(List<Member> members) {
@@ -255,7 +255,7 @@ public record BankDefinition(
         members.add(new Member(member.getName(), member.getHost(), member.getPort()));
       }
       BankDefinition bank =
-          dealt(
+          ofBranches(
                   request.getTotal(),
                   members,
                   // Controllers that don't support accounts leave this field at 0, which stands for
@@ -290,11 +290,11 @@ public record BankDefinition(
 
   /** A bank of clients. {@code random} chooses the seed if the configuration has none. */
   public static BankDefinition of(ClientsConfig config, SecureRandom random) {
-    return joined(
+    return ofClients(
         config.clients().stream().map(ClientsConfig.Client::member).toList(),
         config.clients().stream().map(ClientsConfig.Client::balance).toList(),
-        new Traffic(
-            new Rhythm.Regular(config.interval(), config.probability()),
+        new TrafficSettings(
+            new TransferSchedule.Regular(config.interval(), config.probability()),
             config.delay(),
             config.maxAmount(),
             config.seed().orElseGet(random::nextLong)));

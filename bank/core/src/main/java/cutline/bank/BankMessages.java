@@ -6,8 +6,8 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.Ledger;
-import cutline.bank.domain.Rhythm;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TransferSchedule;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.domain.Transfer;
 import cutline.bank.wire.BranchSnapshot;
 import cutline.bank.wire.InFlight;
@@ -84,26 +84,26 @@ final class BankMessages {
     return reply;
   }
 
-  static cutline.bank.wire.Traffic traffic(Traffic traffic) {
+  static cutline.bank.wire.Traffic traffic(TrafficSettings traffic) {
     cutline.bank.wire.Traffic.Builder message =
         cutline.bank.wire.Traffic.newBuilder()
-            .setEveryNanos(traffic.rhythm().every().toNanos())
+            .setEveryNanos(traffic.schedule().every().toNanos())
             .setDelayMinNanos(traffic.delay().min().toNanos())
             .setDelayMaxNanos(traffic.delay().max().toNanos())
             .setMaxAmount(traffic.maxAmount())
             .setSeed(traffic.seed());
-    if (traffic.rhythm() instanceof Rhythm.Regular regular) {
+    if (traffic.schedule() instanceof TransferSchedule.Regular regular) {
       message.setProbability(regular.probability());
     }
     return message.build();
   }
 
-  static Traffic traffic(cutline.bank.wire.Traffic message) {
+  static TrafficSettings traffic(cutline.bank.wire.Traffic message) {
     Duration every = Duration.ofNanos(message.getEveryNanos());
-    return new Traffic(
+    return new TrafficSettings(
         message.hasProbability()
-            ? new Rhythm.Regular(every, message.getProbability())
-            : new Rhythm.Irregular(every),
+            ? new TransferSchedule.Regular(every, message.getProbability())
+            : new TransferSchedule.Irregular(every),
         new DurationRange(
             Duration.ofNanos(message.getDelayMinNanos()),
             Duration.ofNanos(message.getDelayMaxNanos())),
@@ -122,8 +122,8 @@ final class BankMessages {
   }
 
   static Reply status(
-      BankProcess process, NodeAccess<BranchState, Transfer> access, Inquiry inquiry) {
-    ProcessStatus now = process.statusNow(access);
+      MemberNode process, NodeAccess<BranchState, Transfer> access, Inquiry inquiry) {
+    MemberStatus now = process.statusNow(access);
     BankDefinition bank = process.bank();
     Status.Builder status =
         Status.newBuilder()

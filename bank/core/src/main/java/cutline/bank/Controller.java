@@ -41,10 +41,10 @@ public final class Controller implements AutoCloseable {
   private static final Duration RETRIEVAL_TIMEOUT = Duration.ofSeconds(2);
 
   private final BankDefinition bank;
-  private final ControllerOptions options;
-  private final ControllerLog log;
+  private final ControllerSettings options;
+  private final ControllerListener log;
   private final Ticker ticker;
-  private final BranchLinks links;
+  private final MemberConnections connections;
   private final InstantSource clock;
   private final long nonce;
   private final SplittableRandom random;
@@ -52,41 +52,41 @@ public final class Controller implements AutoCloseable {
   /** {@code nonce} is a random number that makes this controller's request ids unique. */
   public Controller(
       BankDefinition bank,
-      ControllerOptions options,
+      ControllerSettings options,
       Transport transport,
       Ticker ticker,
       InstantSource clock,
       long nonce,
-      ControllerLog log) {
+      ControllerListener log) {
     this.bank = bank;
     this.options = options;
     this.log = log;
     this.ticker = ticker;
-    this.links = new BranchLinks(bank.names(), transport, ticker);
+    this.connections = new MemberConnections(bank.names(), transport, ticker);
     this.clock = clock;
     this.nonce = nonce;
     this.random = new SplittableRandom(options.seed());
   }
 
   public void run() throws ControllerException, InterruptedException {
-    takeSnapshots(deal());
+    takeSnapshots(initBranches());
   }
 
   /** Takes snapshots of the running bank, as many and as often as the options say. */
   public void takeSnapshots(BankDefinition running) throws InterruptedException {
     SnapshotTaker taker =
-        new SnapshotTaker(running.address(), links, options.timeout(), ticker, clock, nonce);
+        new SnapshotTaker(running.address(), connections, options.timeout(), ticker, clock, nonce);
     Integer count = options.count();
     Duration pause = untilMoneyMoves();
     for (int number = 1; count == null || number <= count; number++) {
-      links.pause(ticker.nanos() + pause.toNanos(), (_, _) -> false);
+      connections.pause(ticker.nanos() + pause.toNanos(), (_, _) -> false);
       log.snapshot(snapshot(taker));
       pause = options.interval();
     }
   }
 
   private Duration untilMoneyMoves() {
-    Duration firstArrival = bank.traffic().rhythm().every().plus(bank.traffic().delay().max());
+    Duration firstArrival = bank.traffic().schedule().every().plus(bank.traffic().delay().max());
     return firstArrival.compareTo(options.interval()) < 0 ? firstArrival : options.interval();
   }
 
@@ -96,9 +96,9 @@ public final class Controller implements AutoCloseable {
     if (!decided.snapshot().isComplete()) {
       return decided;
     }
-    Retrieval retrieval = new Retrieval(decided);
+    SnapshotRetrieval retrieval = new SnapshotRetrieval(decided);
     BankSnapshot retrieved =
-        retrieval.run(links, Collections.min(List.of(RETRIEVAL_TIMEOUT, options.timeout())));
+        retrieval.run(connections, Collections.min(List.of(RETRIEVAL_TIMEOUT, options.timeout())));
     if (!retrieval.missing().isEmpty()) {
       log.notRetrieved(retrieved, retrieval.missing());
     }
@@ -112,7 +112,7 @@ public final class Controller implements AutoCloseable {
    *
    * @return the bank, with the id that its branches hold
    */
-  public BankDefinition deal() throws ControllerException, InterruptedException {
+  public BankDefinition initBranches() throws ControllerException, InterruptedException {
     Map<String, Status> found = inquire(bank.names());
     BankDefinition agreed = agreeOnId(found);
     List<String> fresh = in(found, Status.Phase.FRESH);
@@ -129,7 +129,7 @@ public final class Controller implements AutoCloseable {
           "%s has lost its state, but the bank is running: start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches with new directories, and then a new bank from a snapshot (./controller --from ID)"
               .formatted(String.join(", ", fresh)));
     }
-    requireOneBank(initBranches(bank.names(), agreed));
+    requireOneBank(sendInitBranch(bank.names(), agreed));
     bank.members().stream().filter(member -> hasMoved(member, found)).forEach(log::moved);
     ask(bank.names(), _ -> START);
     log.running(agreed, started.size() == bank.members().size());
@@ -145,7 +145,7 @@ public final class Controller implements AutoCloseable {
       throws ControllerException, InterruptedException {
     String first = requireOneBank(found).orElse(Collections.min(bank.names()));
     try {
-      return bank.withId(requireNonNull(initBranches(List.of(first), bank).get(first)).getBank());
+      return bank.withId(requireNonNull(sendInitBranch(List.of(first), bank).get(first)).getBank());
     } catch (IllegalArgumentException e) {
       throw new ControllerException(
           ControllerException.Kind.OTHER_BANK, first + ": " + e.getMessage());
@@ -175,7 +175,7 @@ public final class Controller implements AutoCloseable {
     return branchByBank.values().stream().findFirst();
   }
 
-  private Map<String, Status> initBranches(List<String> branches, BankDefinition definition)
+  private Map<String, Status> sendInitBranch(List<String> branches, BankDefinition definition)
       throws ControllerException, InterruptedException {
     return ask(
         branches,
@@ -200,7 +200,7 @@ public final class Controller implements AutoCloseable {
     StringBuilder problem = new StringBuilder();
     long deadline = ticker.nanos() + options.timeout().toNanos();
     List<String> missing =
-        links.ask(
+        connections.ask(
             branches,
             requests,
             (branch, reply) -> {
@@ -212,7 +212,7 @@ public final class Controller implements AutoCloseable {
               return reply.hasStatus() || reply.hasRefused();
             },
             () -> deadline,
-            new BranchLinks.Meanwhile(Duration.ofSeconds(1), log::waiting));
+            new MemberConnections.PeriodicAction(Duration.ofSeconds(1), log::waiting));
     if (!problem.isEmpty()) {
       throw new ControllerException(ControllerException.Kind.OTHER_BANK, problem.toString());
     }
@@ -223,7 +223,7 @@ public final class Controller implements AutoCloseable {
       throw new ControllerException(
           ControllerException.Kind.UNREACHABLE,
           message,
-          missing.stream().filter(links::isAbsent).findFirst().orElse(null));
+          missing.stream().filter(connections::isAbsent).findFirst().orElse(null));
     }
     return statuses;
   }
@@ -252,12 +252,12 @@ public final class Controller implements AutoCloseable {
 
   private String describe(Member member) {
     String where = "%s (%s:%d)".formatted(member.name(), member.host(), member.port());
-    String failure = links.failure(member.name());
+    String failure = connections.failure(member.name());
     return failure.isEmpty() ? where : where + ": " + failure;
   }
 
   @Override
   public void close() {
-    links.close();
+    connections.close();
   }
 }

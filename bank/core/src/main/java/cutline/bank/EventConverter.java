@@ -5,7 +5,7 @@ import cutline.bank.domain.Transfer;
 import cutline.core.SnapshotId;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.Untrusted;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +39,11 @@ public final class EventConverter<S, M> {
    * Converts the event that directly follows the previous one. If events may have been skipped,
    * call {@link #details} instead.
    */
-  Details next(ProcessEvent<S, M> event) {
+  EventDetails next(ProcessEvent<S, M> event) {
     return details(last + 1, event);
   }
 
-  public Details details(long number, ProcessEvent<S, M> event) {
+  public EventDetails details(long number, ProcessEvent<S, M> event) {
     if (number != last + 1) {
       balance = null;
     }
@@ -52,14 +52,14 @@ public final class EventConverter<S, M> {
       case ProcessEvent.Resumed<S, M>(S state, SnapshotId restored) -> {
         balance = balances.applyAsLong(state);
         yield restored == null
-            ? new Details.Restart(balance)
-            : new Details.Restore(restored.toString(), balance);
+            ? new EventDetails.Restart(balance)
+            : new EventDetails.Restore(restored.toString(), balance);
       }
       case ProcessEvent.Sent<S, M>(String to, String id, M message) ->
-          new Details.Send(
+          new EventDetails.Send(
               to, id, amounts.applyAsLong(message), add(-amounts.applyAsLong(message)));
       case ProcessEvent.Received<S, M> received ->
-          new Details.Receive(
+          new EventDetails.Receive(
               received.from(),
               received.id(),
               amounts.applyAsLong(received.message()),
@@ -70,20 +70,20 @@ public final class EventConverter<S, M> {
               S state,
               ProcessEvent.Cause cause) -> {
         balance = balances.applyAsLong(state);
-        yield new Details.RecordState(
+        yield new EventDetails.RecordState(
             snapshot.toString(),
             balance,
-            cause == null ? null : new Details.Cause(cause.from(), cause.id()));
+            cause == null ? null : new EventDetails.Cause(cause.from(), cause.id()));
       }
       case ProcessEvent.MarkerSent<S, M>(String to, String id, SnapshotId snapshot) ->
-          new Details.MarkerSend(to, id, snapshot.toString());
+          new EventDetails.MarkerSend(to, id, snapshot.toString());
       case ProcessEvent.MarkerReceived<S, M>(String from, String id, SnapshotId snapshot) ->
-          new Details.MarkerReceive(from, id, snapshot.toString());
+          new EventDetails.MarkerReceive(from, id, snapshot.toString());
       case ProcessEvent.ChannelClosed<S, M>(String from, SnapshotId snapshot, _) ->
-          new Details.ChannelClosed(from, snapshot.toString());
-      case ProcessEvent.PartComplete<S, M>(var part) -> new Details.Complete(part.id().toString());
+          new EventDetails.ChannelClosed(from, snapshot.toString());
+      case ProcessEvent.PartComplete<S, M>(var part) -> new EventDetails.Complete(part.id().toString());
       case ProcessEvent.SnapshotFailed<S, M>(SnapshotId snapshot, String reason) ->
-          new Details.Abort(snapshot.toString(), text(reason));
+          new EventDetails.Abort(snapshot.toString(), text(reason));
     };
   }
 

@@ -30,13 +30,13 @@ final class Permissions implements ControlConnection.Handler {
   private static final int MAX_LOGGED = 10;
 
   private final String process;
-  private final ProcessLog log;
+  private final MemberListener log;
   private final InstantSource clock;
   private final Requests requests;
   private final Map<Identity, Integer> written = new HashMap<>();
   private Instant second = Instant.MIN;
 
-  Permissions(String process, ProcessLog log, InstantSource clock, Requests requests) {
+  Permissions(String process, MemberListener log, InstantSource clock, Requests requests) {
     this.process = process;
     this.log = log;
     this.clock = clock;

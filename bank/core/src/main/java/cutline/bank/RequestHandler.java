@@ -26,10 +26,10 @@ final class RequestHandler implements Permissions.Requests {
 
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
-  private final BankProcess process;
+  private final MemberNode process;
   private final Consumer<NodeAccess<BranchState, Transfer>> started;
 
-  RequestHandler(BankProcess process, Consumer<NodeAccess<BranchState, Transfer>> started) {
+  RequestHandler(MemberNode process, Consumer<NodeAccess<BranchState, Transfer>> started) {
     this.process = process;
     this.started = started;
   }

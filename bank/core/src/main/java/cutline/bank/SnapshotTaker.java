@@ -34,7 +34,7 @@ final class SnapshotTaker {
       Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build();
 
   /** Extra time for an answer, on top of the branches' own timeouts. */
-  private static final Duration GRACE = Duration.ofSeconds(2);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(2);
 
   private static final Duration INQUIRY_INTERVAL = Duration.ofMillis(100);
 
@@ -42,11 +42,11 @@ final class SnapshotTaker {
    * The longest time that an initiator can make a client wait: a timeout of one day, plus three
    * transfer delays of one day each.
    */
-  private static final Duration MAX_PATIENCE = Duration.ofDays(4);
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(4);
 
   private final BankAddress bank;
   private final List<String> members;
-  private final BranchLinks links;
+  private final MemberConnections connections;
   private final Duration timeout;
   private final Ticker ticker;
   private final InstantSource clock;
@@ -55,21 +55,21 @@ final class SnapshotTaker {
 
   SnapshotTaker(
       BankAddress bank,
-      BranchLinks links,
+      MemberConnections connections,
       Duration timeout,
       Ticker ticker,
       InstantSource clock,
       long nonce) {
     this.bank = bank;
     this.members = bank.names();
-    this.links = links;
+    this.connections = connections;
     this.timeout = timeout;
     this.ticker = ticker;
     this.clock = clock;
     this.nonce = nonce;
   }
 
-  private static final class Initiator {
+  private static final class InitiatorReplies {
     @Nullable SnapshotId id;
     @Nullable Duration maxWait;
 
@@ -86,27 +86,27 @@ final class SnapshotTaker {
   BankSnapshot take(String initiator, @Nullable SnapshotProgress progress)
       throws InterruptedException {
     Instant startedAt = clock.instant();
-    Initiator answers = initiate(initiator, progress);
+    InitiatorReplies answers = initiate(initiator, progress);
     SnapshotResult<BranchState, Transfer> snapshot = answers.snapshot;
     if (snapshot == null) {
       String what = answers.id == null ? "no answer from " : "no decision from ";
-      String reason = answers.reason == null ? links.describe(what, initiator) : answers.reason;
+      String reason = answers.reason == null ? connections.describe(what, initiator) : answers.reason;
       snapshot =
           new SnapshotResult<>(
               answers.id, initiator, answers.status, reason, new TreeMap<>(), new TreeMap<>(), 0);
     } else if (snapshot.status() == SnapshotStatus.INCOMPLETE) {
-      snapshot = blameSilent(snapshot);
+      snapshot = namingSilentMembers(snapshot);
     }
     return new BankSnapshot(snapshot, bank.total(), startedAt, answers.took, answers.tag);
   }
 
-  private Initiator initiate(String initiator, @Nullable SnapshotProgress progress)
+  private InitiatorReplies initiate(String initiator, @Nullable SnapshotProgress progress)
       throws InterruptedException {
     String request = "%016x-%d".formatted(nonce, ++taken);
-    Initiator answers = new Initiator();
+    InitiatorReplies answers = new InitiatorReplies();
     long asked = ticker.nanos();
     Map<String, Integer> closed = new HashMap<>();
-    links.ask(
+    connections.ask(
         List.of(initiator),
         _ -> message(request, false),
         (branch, reply) -> {
@@ -114,22 +114,22 @@ final class SnapshotTaker {
             closed.merge(branch, closed(answers.id, reply.getStatus()), Math::max);
             int arrived = closed.values().stream().mapToInt(Integer::intValue).sum();
             int all = members.size() * (members.size() - 1);
-            progress.markers(answers.id, arrived, all, links.unreachable());
+            progress.markers(answers.id, arrived, all, connections.unreachable());
           }
           return branch.equals(initiator) && take(answers, request, reply);
         },
         () ->
-            progress != null && progress.isCancelled() && !links.failure(initiator).isEmpty()
+            progress != null && progress.isCancelled() && !connections.failure(initiator).isEmpty()
                 ? asked
                 : asked + maxWait(answers).toNanos(),
         progress == null
-            ? BranchLinks.Meanwhile.NOTHING
-            : new BranchLinks.Meanwhile(
+            ? MemberConnections.PeriodicAction.NONE
+            : new MemberConnections.PeriodicAction(
                 INQUIRY_INTERVAL,
                 _ -> {
-                  links.tell(INQUIRY);
+                  connections.tell(INQUIRY);
                   if (progress.isCancelled()) {
-                    links.request(List.of(initiator), _ -> message(request, true));
+                    connections.request(List.of(initiator), _ -> message(request, true));
                   }
                 }));
     return answers;
@@ -153,16 +153,16 @@ final class SnapshotTaker {
         .sum();
   }
 
-  private Duration maxWait(Initiator answers) {
-    return answers.maxWait == null ? timeout : answers.maxWait.plus(GRACE);
+  private Duration maxWait(InitiatorReplies answers) {
+    return answers.maxWait == null ? timeout : answers.maxWait.plus(GRACE_PERIOD);
   }
 
-  private boolean take(Initiator answers, String request, Reply reply) throws MalformedException {
+  private boolean take(InitiatorReplies answers, String request, Reply reply) throws MalformedException {
     if (reply.hasSnapshotStarted() && reply.getSnapshotStarted().getRequest().equals(request)) {
       answers.id = BankMessages.snapshotId(reply.getSnapshotStarted().getSnapshot());
       answers.maxWait =
           Duration.ofNanos(
-              Math.clamp(reply.getSnapshotStarted().getTimeoutNanos(), 0, MAX_PATIENCE.toNanos()));
+              Math.clamp(reply.getSnapshotStarted().getTimeoutNanos(), 0, MAX_TIMEOUT.toNanos()));
       return false;
     }
     if (reply.hasSnapshotDecided() && reply.getSnapshotDecided().getRequest().equals(request)) {
@@ -198,14 +198,14 @@ final class SnapshotTaker {
    * markers from others. The returned snapshot's reason therefore names only branches that are gone
    * or have lost their state.
    */
-  private SnapshotResult<BranchState, Transfer> blameSilent(
+  private SnapshotResult<BranchState, Transfer> namingSilentMembers(
       SnapshotResult<BranchState, Transfer> snapshot) throws InterruptedException {
     List<String> silent =
-        links.ask(
+        connections.ask(
             members,
             INQUIRY,
             (_, reply) -> reply.hasStatus() && reply.getStatus().getPhase() != Status.Phase.FRESH,
-            GRACE);
+            GRACE_PERIOD);
     return silent.isEmpty()
         ? snapshot
         : new SnapshotResult<>(

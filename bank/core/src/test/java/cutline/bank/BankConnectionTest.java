@@ -123,7 +123,7 @@ class BankConnectionTest {
             Ticker.system(),
             InstantSource.system(),
             1)) {
-      Taken.assertExact(connection.snapshot("A", null));
+      RecordingListener.assertExact(connection.snapshot("A", null));
     }
   }
 

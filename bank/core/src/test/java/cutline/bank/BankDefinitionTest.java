@@ -8,8 +8,8 @@ import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Rhythm;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TransferSchedule;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.domain.Transfer;
 import cutline.bank.wire.InitBranch;
 import cutline.core.Channel;
@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class BankDefinitionTest {
 
-  static final Traffic TRAFFIC =
-      Traffic.irregular(
+  static final TrafficSettings TRAFFIC =
+      TrafficSettings.irregular(
           Duration.ofMillis(200),
           new DurationRange(Duration.ofMillis(1), Duration.ofMillis(500)),
           100,
@@ -44,7 +44,7 @@ class BankDefinitionTest {
           new Member("A", "127.0.0.1", 9091),
           new Member("Ü", "café.example", 65_535),
           new Member("C", "::1", 1));
-  static final BankDefinition BANK = BankDefinition.dealt(4_001, MEMBERS, TRAFFIC);
+  static final BankDefinition BANK = BankDefinition.ofBranches(4_001, MEMBERS, TRAFFIC);
 
   /** A snapshot of the branches A and X, with $1 in flight to X. */
   private static BankSnapshot snapshot(long number) {
@@ -81,7 +81,7 @@ class BankDefinitionTest {
         .hasMessageStartingWith("the heir Y is not one of");
     assertThatThrownBy(() -> BANK.from(snapshot(1), Map.of("A", "C")))
         .hasMessageStartingWith("A can't have an heir");
-    assertThatThrownBy(() -> BankDefinition.dealt(5, MEMBERS, TRAFFIC).from(snapshot(1), Map.of()))
+    assertThatThrownBy(() -> BankDefinition.ofBranches(5, MEMBERS, TRAFFIC).from(snapshot(1), Map.of()))
         .hasMessage("snapshot A.1.1 holds $4,001, not $5");
   }
 
@@ -99,7 +99,7 @@ class BankDefinitionTest {
 
   @Test
   void eachNewBankHasItsOwnId() {
-    assertThat(BankDefinition.dealt(4_001, MEMBERS, TRAFFIC).id()).isNotEqualTo(BANK.id());
+    assertThat(BankDefinition.ofBranches(4_001, MEMBERS, TRAFFIC).id()).isNotEqualTo(BANK.id());
   }
 
   @Test
@@ -113,20 +113,20 @@ class BankDefinitionTest {
   /** The id is the first half of SHA-256("clients\nA 5\nC 0\nÜ 7\n"). */
   @Test
   void theIdOfClientsIsADigestOfNamesAndOpeningBalances() {
-    BankDefinition clients = BankDefinition.joined(MEMBERS, List.of(5L, 7L, 0L), TRAFFIC);
+    BankDefinition clients = BankDefinition.ofClients(MEMBERS, List.of(5L, 7L, 0L), TRAFFIC);
     assertThat(clients.id()).isEqualTo("71b5af08c278c0f28ec69e92efa6797a");
     assertThat(clients.total()).isEqualTo(12);
     List<Member> moved =
         List.of(new Member("C", "::2", 7), MEMBERS.get(1), new Member("A", "elsewhere", 8));
-    assertThat(BankDefinition.joined(moved, List.of(0L, 7L, 5L), TRAFFIC).id())
+    assertThat(BankDefinition.ofClients(moved, List.of(0L, 7L, 5L), TRAFFIC).id())
         .isEqualTo(clients.id());
-    assertThat(BankDefinition.joined(MEMBERS, List.of(5L, 6L, 1L), TRAFFIC).id())
+    assertThat(BankDefinition.ofClients(MEMBERS, List.of(5L, 6L, 1L), TRAFFIC).id())
         .isNotEqualTo(clients.id());
   }
 
   @Test
   void accountsAreInTheRequestAndTellBanksApart() throws Exception {
-    BankDefinition bank = BankDefinition.dealt(4_001, MEMBERS, 1_000, TRAFFIC);
+    BankDefinition bank = BankDefinition.ofBranches(4_001, MEMBERS, 1_000, TRAFFIC);
     assertThat(BankDefinition.of(bank.initBranch("C"))).isEqualTo(bank);
     assertThat(bank.difference(BANK)).isPresent();
     InitBranch silent = BANK.initBranch("C").toBuilder().clearAccounts().build();
@@ -135,9 +135,9 @@ class BankDefinitionTest {
 
   @Test
   void aRegularRhythmIsInTheRequest() throws Exception {
-    Traffic regular =
-        new Traffic(new Rhythm.Regular(Duration.ofSeconds(3), 0.25), TRAFFIC.delay(), 100, 1);
-    BankDefinition bank = BankDefinition.dealt(4_001, MEMBERS, regular);
+    TrafficSettings regular =
+        new TrafficSettings(new TransferSchedule.Regular(Duration.ofSeconds(3), 0.25), TRAFFIC.delay(), 100, 1);
+    BankDefinition bank = BankDefinition.ofBranches(4_001, MEMBERS, regular);
     assertThat(BankDefinition.of(bank.initBranch("C"))).isEqualTo(bank);
   }
 
@@ -261,7 +261,7 @@ class BankDefinitionTest {
         .hasMessage("5000 branches, but a bank can have 1 to 256");
     List<Member> most =
         IntStream.range(0, 256).mapToObj(i -> new Member("B" + i, "h", i + 1)).toList();
-    BankDefinition large = BankDefinition.dealt(Long.MAX_VALUE, most, TRAFFIC);
+    BankDefinition large = BankDefinition.ofBranches(Long.MAX_VALUE, most, TRAFFIC);
     assertThat(BankDefinition.of(large.initBranch("B255"))).isEqualTo(large);
   }
 
@@ -271,7 +271,7 @@ class BankDefinitionTest {
         IntStream.rangeClosed(1, 256)
             .mapToObj(i -> new Member("B" + i, "h".repeat(180), i))
             .toList();
-    BankDefinition bank = BankDefinition.dealt(Long.MAX_VALUE, most, TRAFFIC);
+    BankDefinition bank = BankDefinition.ofBranches(Long.MAX_VALUE, most, TRAFFIC);
     assertThat(bank.initBranch("B256").getSerializedSize()).isLessThan(60 * 1024);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.wire.InitBranch;
 import cutline.bank.wire.Inquiry;
 import cutline.bank.wire.Refused;
@@ -24,7 +24,7 @@ class ChannelOrderTest {
   private static final String[] NAMES = {"A", "B", "C"};
 
   private static Reply ask(MemoryBank branches, InitBranch request) throws Exception {
-    try (Asker asker = new Asker(branches.transport("asker"), request.getYou())) {
+    try (RawConnection asker = new RawConnection(branches.transport("asker"), request.getYou())) {
       return asker.ask(Request.newBuilder().setInitBranch(request).build());
     }
   }
@@ -67,7 +67,7 @@ class ChannelOrderTest {
               BankConnection.find(
                   "B", branches.transport("asker"), MemoryBank.TIMEOUT, Ticker.system()))
           .isEqualTo(bank.address());
-      try (Asker asker = new Asker(branches.transport("asker"), "A")) {
+      try (RawConnection asker = new RawConnection(branches.transport("asker"), "A")) {
         Status status =
             asker
                 .ask(Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build())
@@ -106,8 +106,8 @@ class ChannelOrderTest {
 
   @Test
   void aRestartedClientNeedsTheSameOrder() throws Exception {
-    Traffic still = Traffic.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 1);
-    BankDefinition bank = MemoryBank.joined(List.of("1", "2"), List.of(5L, 5L), still);
+    TrafficSettings still = TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 1);
+    BankDefinition bank = MemoryBank.ofClients(List.of("1", "2"), List.of(5L, 5L), still);
     try (MemoryBank clients = new MemoryBank(ChannelOrder.NON_FIFO)) {
       joinAndLeave(clients, bank.withOrder(ChannelOrder.NON_FIFO));
       clients.setOrder(ChannelOrder.FIFO);

@@ -78,7 +78,7 @@ class DurableBranchTest {
 
   @Test
   void transfersDoNotStartBecauseOfARestart() throws Exception {
-    try (Asker asker = new Asker(branches.transport("asker"), "A")) {
+    try (RawConnection asker = new RawConnection(branches.transport("asker"), "A")) {
       asker.ask(Request.newBuilder().setInitBranch(bank.initBranch("A")).build());
     }
     branches.kill("A");
@@ -104,7 +104,7 @@ class DurableBranchTest {
     try (MemoryBank other = new MemoryBank()) {
       other.useStore("A", store);
       other.restart("A");
-      try (Asker asker = new Asker(other.transport("asker"), "A")) {
+      try (RawConnection asker = new RawConnection(other.transport("asker"), "A")) {
         asker.ask(Request.newBuilder().setInitBranch(bank.initBranch("A")).build());
       }
     }
@@ -121,7 +121,7 @@ class DurableBranchTest {
     try (MemoryBank other = new MemoryBank()) {
       for (String reserved : List.of("another", bank.id())) {
         other.restart("A", reserved);
-        try (Asker asker = new Asker(other.transport("asker"), "A")) {
+        try (RawConnection asker = new RawConnection(other.transport("asker"), "A")) {
           assertThat(asker.ask(deal).hasRefused()).isEqualTo(reserved.equals("another"));
         }
         other.kill("A");
@@ -133,7 +133,7 @@ class DurableBranchTest {
 
   @Test
   void allAccountsSurviveRestartsAndRestores() throws Exception {
-    BankDefinition many = BankDefinition.dealt(400_000, bank.members(), 1_000, bank.traffic());
+    BankDefinition many = BankDefinition.ofBranches(400_000, bank.members(), 1_000, bank.traffic());
     branches.take(many, 5).assertExact(5).assertMoneyInFlightIn(0.3);
     branches.kill("C");
     branches.restart("C");

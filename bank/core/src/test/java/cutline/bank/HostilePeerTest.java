@@ -42,8 +42,8 @@ class HostilePeerTest {
   private Peer peer;
 
   @BeforeEach
-  void deal() {
-    try (Asker asker = new Asker(branches.transport("asker"), "A")) {
+  void initBranches() {
+    try (RawConnection asker = new RawConnection(branches.transport("asker"), "A")) {
       asker.ask(Request.newBuilder().setInitBranch(bank.initBranch("A")).build());
     }
     peer = new Peer();

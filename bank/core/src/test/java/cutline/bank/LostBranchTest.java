@@ -31,9 +31,9 @@ class LostBranchTest {
   }
 
   private List<BankSnapshot> take(int count, Consumer<Integer> meanwhile) throws Exception {
-    Taken taken = new Taken();
-    ControllerLog log =
-        new ControllerLog() {
+    RecordingListener taken = new RecordingListener();
+    ControllerListener log =
+        new ControllerListener() {
           @Override
           public void waiting(List<String> names) {}
 
@@ -49,7 +49,7 @@ class LostBranchTest {
           }
         };
     Duration timeout = Duration.ofSeconds(3); // The first snapshot must finish on a busy machine.
-    ControllerOptions options = new ControllerOptions(count, Duration.ZERO, timeout, THEN_A_THEN_C);
+    ControllerSettings options = new ControllerSettings(count, Duration.ZERO, timeout, THEN_A_THEN_C);
     try (Controller controller = branches.controller(bank, options, log)) {
       controller.run();
     }
@@ -66,7 +66,7 @@ class LostBranchTest {
                 branches.kill("C");
               }
             });
-    Taken.assertExact(snapshots.getFirst());
+    RecordingListener.assertExact(snapshots.getFirst());
     assertIncomplete(snapshots.get(1), "A", "no report from C");
     assertThat(snapshots.get(1).snapshot().id()).isNotNull();
     assertIncomplete(snapshots.get(2), "C", "no answer from C (no process is listening as C)");
@@ -107,7 +107,7 @@ class LostBranchTest {
                 branches.start("B");
               }
             });
-    Taken.assertExact(snapshots.getFirst());
+    RecordingListener.assertExact(snapshots.getFirst());
     assertThat(snapshots.subList(1, 3))
         .allSatisfy(lost -> {
           assertThat(lost.snapshot().isComplete()).isFalse();
@@ -121,7 +121,7 @@ class LostBranchTest {
     branches.take(bank, 1);
     branches.kill("C");
     branches.start("C");
-    try (Asker asker = new Asker(branches.transport("asker"), "C")) {
+    try (RawConnection asker = new RawConnection(branches.transport("asker"), "C")) {
       asker.ask(Request.newBuilder().setInitBranch(bank.initBranch("C")).build());
     }
     await()
@@ -148,10 +148,10 @@ class LostBranchTest {
   }
 
   /** Takes three snapshots. Calls {@code waiting} when the controller first waits for a branch. */
-  private Taken takeWhen(Consumer<List<String>> waiting) throws Exception {
-    Taken taken = new Taken();
-    ControllerLog log =
-        new ControllerLog() {
+  private RecordingListener takeWhen(Consumer<List<String>> waiting) throws Exception {
+    RecordingListener taken = new RecordingListener();
+    ControllerListener log =
+        new ControllerListener() {
           @Override
           public void waiting(List<String> names) {
             if (taken.waitings.isEmpty()) {
@@ -179,7 +179,7 @@ class LostBranchTest {
   @Test
   void aBranchMayStartLater() throws Exception {
     branches.kill("C");
-    Taken taken =
+    RecordingListener taken =
         takeWhen(names -> {
           assertThat(names).containsExactly("C");
           branches.start("C");

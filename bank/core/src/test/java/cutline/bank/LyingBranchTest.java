@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.wire.BranchSnapshot;
 import cutline.bank.wire.InFlight;
 import cutline.bank.wire.Incoming;
@@ -39,10 +39,10 @@ import org.junit.jupiter.api.Test;
 class LyingBranchTest {
 
   private static final BankDefinition BANK =
-      BankDefinition.dealt(
+      BankDefinition.ofBranches(
           1_000,
           List.of(new Member("A", "memory", 1)),
-          Traffic.irregular(Duration.ZERO, DurationRange.NONE, 1, 1));
+          TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1));
 
   private Duration timeout = Duration.ofMillis(500);
   private final MemoryNetwork network = new MemoryNetwork();
@@ -55,11 +55,11 @@ class LyingBranchTest {
 
   private BankSnapshot takeFrames(Function<Request, List<byte[]>> answers) throws Exception {
     network.listen("A", connection -> new Liar(connection, answers));
-    Taken taken = new Taken();
+    RecordingListener taken = new RecordingListener();
     try (Controller controller =
         new Controller(
             BANK,
-            new ControllerOptions(1, Duration.ZERO, timeout, 1),
+            new ControllerSettings(1, Duration.ZERO, timeout, 1),
             network.transport("controller"),
             Ticker.system(),
             InstantSource.system(),

@@ -2,7 +2,7 @@ package cutline.bank;
 
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.wire.Inquiry;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.Status;
@@ -33,8 +33,8 @@ final class MemoryBank implements AutoCloseable {
 
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Traffic TRAFFIC =
-      Traffic.irregular(
+  private static final TrafficSettings TRAFFIC =
+      TrafficSettings.irregular(
           Duration.ofMillis(2), new DurationRange(Duration.ZERO, Duration.ofMillis(15)), 100, 1);
 
   final Queue<String> halted = new ConcurrentLinkedQueue<>();
@@ -43,9 +43,9 @@ final class MemoryBank implements AutoCloseable {
 
   private final MemoryNetwork network = new MemoryNetwork();
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
-  private final Map<String, BranchServer> branches = new TreeMap<>();
+  private final Map<String, Branch> branches = new TreeMap<>();
   private final Map<String, Store> stores = new TreeMap<>();
-  private final Map<String, BankProcess> clients = new TreeMap<>();
+  private final Map<String, MemberNode> clients = new TreeMap<>();
   private final AtomicLong nonces = new AtomicLong();
   private ChannelOrder order;
 
@@ -74,7 +74,7 @@ final class MemoryBank implements AutoCloseable {
 
   void restart(String name, @Nullable String onlyBank) {
     try {
-      BranchServer branch = BranchServer.start(name, environment(name), onlyBank);
+      Branch branch = Branch.start(name, environment(name), onlyBank);
       branches.put(name, branch);
       network.listen(name, branch.acceptor());
     } catch (Store.StoreException e) {
@@ -86,19 +86,19 @@ final class MemoryBank implements AutoCloseable {
     stores.put(name, store);
   }
 
-  BankProcess join(String name, BankDefinition bank) throws Store.StoreException {
-    BankProcess client = new BankProcess(name, bank, environment(name));
+  MemberNode join(String name, BankDefinition bank) throws Store.StoreException {
+    MemberNode client = new MemberNode(name, bank, environment(name));
     clients.put(name, client);
     network.listen(name, client.start());
     return client;
   }
 
-  static BankDefinition joined(List<String> names, List<Long> balances, Traffic traffic) {
-    return BankDefinition.joined(members(names), balances, traffic);
+  static BankDefinition ofClients(List<String> names, List<Long> balances, TrafficSettings traffic) {
+    return BankDefinition.ofClients(members(names), balances, traffic);
   }
 
-  private ProcessEnvironment environment(String name) {
-    return new ProcessEnvironment(
+  private MemberEnvironment environment(String name) {
+    return new MemberEnvironment(
         _ -> network.transport(name),
         order,
         stores.computeIfAbsent(name, _ -> new MemoryStore()),
@@ -123,17 +123,17 @@ final class MemoryBank implements AutoCloseable {
 
   void kill(String name) {
     network.leave(name);
-    BankProcess client = clients.remove(name);
+    MemberNode client = clients.remove(name);
     if (client != null) {
       client.close();
     }
-    BranchServer branch = branches.remove(name);
+    Branch branch = branches.remove(name);
     if (branch != null) {
       branch.close();
     }
   }
 
-  BranchServer server(String name) {
+  Branch server(String name) {
     return Objects.requireNonNull(branches.get(name));
   }
 
@@ -142,7 +142,7 @@ final class MemoryBank implements AutoCloseable {
   }
 
   BankDefinition of(long total, List<String> names) {
-    return BankDefinition.dealt(total, members(names), TRAFFIC).withOrder(order);
+    return BankDefinition.ofBranches(total, members(names), TRAFFIC).withOrder(order);
   }
 
   private static List<Member> members(List<String> names) {
@@ -157,16 +157,16 @@ final class MemoryBank implements AutoCloseable {
     return network.transport(from);
   }
 
-  ControllerOptions options(int count, Duration timeout) {
-    return new ControllerOptions(count, Duration.ZERO, timeout, nonces.incrementAndGet());
+  ControllerSettings options(int count, Duration timeout) {
+    return new ControllerSettings(count, Duration.ZERO, timeout, nonces.incrementAndGet());
   }
 
-  Controller controller(BankDefinition bank, ControllerOptions options, ControllerLog log) {
+  Controller controller(BankDefinition bank, ControllerSettings options, ControllerListener log) {
     return controller(bank, options, transport("controller"), log);
   }
 
   Controller controller(
-      BankDefinition bank, ControllerOptions options, Transport transport, ControllerLog log) {
+      BankDefinition bank, ControllerSettings options, Transport transport, ControllerListener log) {
     return new Controller(
         bank,
         options,
@@ -177,21 +177,21 @@ final class MemoryBank implements AutoCloseable {
         log);
   }
 
-  Taken take(BankDefinition bank, int count, Duration timeout)
+  RecordingListener take(BankDefinition bank, int count, Duration timeout)
       throws ControllerException, InterruptedException {
-    Taken taken = new Taken();
+    RecordingListener taken = new RecordingListener();
     try (Controller controller = controller(bank, options(count, timeout), taken)) {
       controller.run();
     }
     return taken;
   }
 
-  Taken take(BankDefinition bank, int count) throws ControllerException, InterruptedException {
+  RecordingListener take(BankDefinition bank, int count) throws ControllerException, InterruptedException {
     return take(bank, count, TIMEOUT);
   }
 
   Status status(String name) {
-    try (Asker asker = new Asker(transport("asker"), name)) {
+    try (RawConnection asker = new RawConnection(transport("asker"), name)) {
       return asker
           .ask(Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build())
           .getStatus();
@@ -205,7 +205,7 @@ final class MemoryBank implements AutoCloseable {
     executor.shutdownNow();
   }
 
-  private final class Log implements ProcessLog {
+  private final class Log implements MemberListener {
 
     private final String name;
 

@@ -51,7 +51,7 @@ class PermissionsTest {
   private final Permissions permissions =
       new Permissions(
           "A",
-          new ProcessLog() {
+          new MemberListener() {
             @Override
             public void commandGiven(String line) {
               written.add(line);

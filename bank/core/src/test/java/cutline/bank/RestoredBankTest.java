@@ -116,7 +116,7 @@ class RestoredBankTest {
           .contains("A restored " + id(snapshot), "D restored " + id(snapshot));
       BankSnapshot later = snapshot();
       assertThat(id(later)).isNotEqualTo(id(snapshot));
-      Taken.assertExact(later);
+      RecordingListener.assertExact(later);
     }
   }
 
@@ -220,7 +220,7 @@ class RestoredBankTest {
   }
 
   private Reply ask(Request request) {
-    try (Asker asker = new Asker(branches.transport("asker"), "A")) {
+    try (RawConnection asker = new RawConnection(branches.transport("asker"), "A")) {
       return asker.ask(request);
     }
   }
@@ -246,10 +246,10 @@ class RestoredBankTest {
   void theAnswerGoesToTheLatestConnection() throws Exception {
     String snapshot = id(snapshot()).toString();
     branches.kill("D");
-    try (Asker leaving = new Asker(branches.transport("asker"), "A")) {
+    try (RawConnection leaving = new RawConnection(branches.transport("asker"), "A")) {
       leaving.send(request("mine", snapshot, 20 * SECOND));
     }
-    try (Asker asker = new Asker(branches.transport("asker"), "A")) {
+    try (RawConnection asker = new RawConnection(branches.transport("asker"), "A")) {
       asker.send(request("mine", snapshot, 20 * SECOND));
       branches.restart("D");
       assertThat(asker.next().getRestoreEnded().getFailure()).isEmpty();
@@ -284,7 +284,7 @@ class RestoredBankTest {
   @Test
   void aFreshBranchHasNothingToRestore() {
     try (MemoryBank fresh = new MemoryBank("A");
-        Asker asker = new Asker(fresh.transport("asker"), "A")) {
+        RawConnection asker = new RawConnection(fresh.transport("asker"), "A")) {
       Refused refused = asker.ask(request("mine", "A.1.1", SECOND)).getRefused();
       assertThat(refused.getCode()).isEqualTo(Refused.Code.NOT_READY);
       assertThat(refused.getSubject()).isEqualTo("mine");

@@ -68,7 +68,7 @@ class SecondControllerTest {
     differences.put("this bank has no branch E", branches.of(4_000));
     differences.put(
         "this bank has a different number of accounts, or started with different balances",
-        BankDefinition.dealt(4_000, bank.members(), 2, BankDefinitionTest.TRAFFIC));
+        BankDefinition.ofBranches(4_000, bank.members(), 2, BankDefinitionTest.TRAFFIC));
     differences.forEach((difference, other) ->
         assertOtherBank(": " + difference + ADVICE, () -> branches.take(other, 1)));
   }
@@ -79,7 +79,7 @@ class SecondControllerTest {
     assertOtherBank(
         " (memory:2): this is branch A",
         () -> {
-          Taken taken = new Taken();
+          RecordingListener taken = new RecordingListener();
           try (Controller controller =
               branches.controller(
                   confused,
@@ -94,7 +94,7 @@ class SecondControllerTest {
   @Test
   void otherTrafficIsNotAnotherBank() throws Exception {
     branches.take(bank, 1);
-    BankDefinition busier = BankDefinition.dealt(4_000, bank.members(), BankDefinitionTest.TRAFFIC);
+    BankDefinition busier = BankDefinition.ofBranches(4_000, bank.members(), BankDefinitionTest.TRAFFIC);
     assertThat(branches.take(busier, 3).assertExact(3).attached).isTrue();
   }
 
@@ -103,12 +103,12 @@ class SecondControllerTest {
     try (MemoryBank contested = new MemoryBank("A", "B", "C");
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       CyclicBarrier together = new CyclicBarrier(2);
-      List<Future<Taken>> runs = new ArrayList<>();
+      List<Future<RecordingListener>> runs = new ArrayList<>();
       for (BankDefinition wanted :
           List.of(
               contested.of(3_000, List.of("A", "B", "C")),
               contested.of(6_000, List.of("C", "B", "A")))) {
-        Callable<Taken> run =
+        Callable<RecordingListener> run =
             () -> {
               together.await();
               return contested.take(wanted, 3);
@@ -116,7 +116,7 @@ class SecondControllerTest {
         runs.add(threads.submit(run));
       }
       int winners = 0;
-      for (Future<Taken> run : runs) {
+      for (Future<RecordingListener> run : runs) {
         try {
           run.get().assertExact(3);
           winners++;
@@ -133,9 +133,9 @@ class SecondControllerTest {
 
   @RepeatedTest(5)
   void concurrentControllersWithTheSameFileAgreeOnAnId() throws Exception {
-    Callable<Taken> run = () -> branches.take(branches.of(4_000), 2);
+    Callable<RecordingListener> run = () -> branches.take(branches.of(4_000), 2);
     try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
-      for (Future<Taken> each : threads.invokeAll(List.of(run, run))) {
+      for (Future<RecordingListener> each : threads.invokeAll(List.of(run, run))) {
         each.get().assertExact(2);
       }
     }
@@ -151,7 +151,7 @@ class SecondControllerTest {
                 branches.options(1, MemoryBank.TIMEOUT),
                 (name, dialer) ->
                     (name.equals("C") ? others : branches).transport("mixed").dial(name, dialer),
-                new Taken())) {
+                new RecordingListener())) {
       others.take(others.of(4_000), 1);
       assertThatThrownBy(mixed::run)
           .hasMessageContaining("different banks: A (memory:1), C (memory:3)");

@@ -38,7 +38,7 @@ class WholeBankTest {
   @Test
   void aBankOfOneBranchIsCompleteAtOnce() throws Exception {
     try (MemoryBank branches = new MemoryBank("A")) {
-      Taken taken = branches.take(branches.of(7), 5).assertExact(5);
+      RecordingListener taken = branches.take(branches.of(7), 5).assertExact(5);
       assertThat(taken.snapshots)
           .allSatisfy(snapshot -> {
             assertThat(snapshot.balanceTotal()).isEqualTo(7);
@@ -61,7 +61,7 @@ class WholeBankTest {
       BankDefinition bank = branches.of(4_001);
       List<Long> dealt = new ArrayList<>();
       for (String name : bank.names()) {
-        try (Asker asker = new Asker(branches.transport("asker"), name)) {
+        try (RawConnection asker = new RawConnection(branches.transport("asker"), name)) {
           Status status =
               asker
                   .ask(Request.newBuilder().setInitBranch(bank.initBranch(name)).build())
@@ -79,13 +79,13 @@ class WholeBankTest {
     try (MemoryBank branches = branches(5);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       BankDefinition bank = branches.of(5_000);
-      List<Future<Taken>> runs = new ArrayList<>();
+      List<Future<RecordingListener>> runs = new ArrayList<>();
       for (int i = 0; i < 10; i++) {
-        Callable<Taken> run = () -> branches.take(bank, 8);
+        Callable<RecordingListener> run = () -> branches.take(bank, 8);
         runs.add(threads.submit(run));
       }
       List<BankSnapshot> all = new ArrayList<>();
-      for (Future<Taken> run : runs) {
+      for (Future<RecordingListener> run : runs) {
         all.addAll(run.get().assertExact(8).snapshots);
       }
       assertThat(all).extracting(snapshot -> snapshot.snapshot().id()).doesNotHaveDuplicates();
@@ -95,7 +95,7 @@ class WholeBankTest {
   @Test
   void snapshotsOfOneInitiatorAreNumberedWithoutGaps() throws Exception {
     try (MemoryBank branches = branches(3)) {
-      Taken taken = branches.take(branches.of(3_000), 30);
+      RecordingListener taken = branches.take(branches.of(3_000), 30);
       for (String initiator : List.of("B0", "B1", "B2")) {
         List<String> ids =
             taken.snapshots.stream()

@@ -112,7 +112,7 @@ public final class RunningBanks {
   public synchronized void add(BankAddress bank) throws IOException {
     prepare();
     List<String> lines = new ArrayList<>();
-    lines.add("%s %d %s".formatted(bank.id(), bank.total(), Protocol.of(bank.order()).word()));
+    lines.add("%s %d %s".formatted(bank.id(), bank.total(), TransportProtocol.of(bank.order()).word()));
     for (Member member : bank.members()) {
       lines.add("%s %s %d".formatted(member.name(), member.host(), member.port()));
     }
@@ -230,7 +230,7 @@ public final class RunningBanks {
               bank[0],
               Long.parseLong(bank[1]),
               members,
-              Protocol.of(bank[2]).orElseThrow().order());
+              TransportProtocol.of(bank[2]).orElseThrow().order());
       Path socket = process.resolve(SOCKET);
       found.accept(new Running(pid(process), address, Files.exists(socket) ? socket : null));
     } catch (IOException

@@ -5,14 +5,14 @@ import cutline.core.Topology;
 import cutline.runtime.ProcessEvent;
 import cutline.simulation.plan.Plan;
 import cutline.trace.Collector;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogReader;
 import cutline.trace.LocalEvent;
 import cutline.trace.LogHeader;
-import cutline.trace.Numbering;
-import cutline.trace.Processes;
+import cutline.trace.GapDetector;
+import cutline.trace.ProcessNames;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,32 +26,32 @@ public final class EventTrace {
   private final LogHeader header;
   private final Topology topology;
   private final List<EventConverter<TracedState, TracedTransfer>> converters = new ArrayList<>();
-  private final List<Numbering> numberings = new ArrayList<>();
+  private final List<GapDetector> numberings = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
   private final Collector collector;
 
   public EventTrace(@Nullable String name, Plan plan) {
     this.topology = plan.topology();
-    Processes processes = new Processes(topology.names());
+    ProcessNames processes = new ProcessNames(topology.names());
     long total = plan.openingBalances().stream().mapToLong(Long::longValue).sum();
     this.header = new LogHeader(name, processes, plan.seed(), total, topology.order());
     this.collector =
         new Collector(processes, header.order(), EventLogReader.MAX_EVENTS, events::add);
     for (long opening : plan.openingBalances()) {
       converters.add(new EventConverter<>(opening, TracedState::balance, TracedTransfer::amount));
-      numberings.add(new Numbering());
+      numberings.add(new GapDetector());
     }
   }
 
   void event(int process, long at, long number, ProcessEvent<TracedState, TracedTransfer> event) {
-    Details.Gap gap = numberings.get(process).take(number);
+    EventDetails.Gap gap = numberings.get(process).take(number);
     if (gap != null) {
       take(process, at, gap);
     }
     take(process, at, converters.get(process).details(number, event));
   }
 
-  void take(int process, long at, Details details) {
+  void take(int process, long at, EventDetails details) {
     collector.take(new LocalEvent(topology.name(process), at / 1_000, details));
   }
 

@@ -10,7 +10,7 @@ import cutline.runtime.HaltCause;
 import cutline.runtime.NodeListener;
 import cutline.runtime.ProcessObserver;
 import cutline.runtime.Warning;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 
 /** Reports a broken law if a node raises a false alarm. */
 final class ProcessListener implements NodeListener<TracedState, TracedTransfer> {
@@ -67,12 +67,12 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
 
   @Override
   public void connected(String peer) {
-    process.log(new Details.Connect(peer));
+    process.log(new EventDetails.Connect(peer));
   }
 
   @Override
   public void disconnected(String peer) {
-    process.log(new Details.Disconnect(peer));
+    process.log(new EventDetails.Disconnect(peer));
   }
 
   @Override

@@ -12,7 +12,7 @@ import cutline.runtime.Store;
 import cutline.runtime.node.Node;
 import cutline.runtime.node.NodeAccess;
 import cutline.simulation.plan.Operation;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +116,7 @@ final class SimulatedProcess implements Mutation.Site {
     world.countEvent();
   }
 
-  void log(Details details) {
+  void log(EventDetails details) {
     if (world.trace != null && !isCopy) {
       world.trace.take(process, world.agenda.now(), details);
     }
@@ -162,7 +162,7 @@ final class SimulatedProcess implements Mutation.Site {
   }
 
   private void die(Operation.CrashPoint where) {
-    log(new Details.Kill());
+    log(new EventDetails.Kill());
     if (where == Operation.CrashPoint.WHILE_SENDING) {
       client.toldOthersFirst(undecided());
     }

@@ -75,7 +75,7 @@ public final class SimulatedWorld {
     this.checksInvariants = mutation.equals(Mutation.NONE);
     this.trace = trace;
     this.oracle = new Oracle(plan.topology(), plan.openingBalances());
-    this.bank = new Bank(Bank.Founding.DEALT, plan.opening(), 1);
+    this.bank = new Bank(Bank.Mode.CONTROLLER, plan.opening(), 1);
     this.codec = new TracedCodec(oracle.total, oracle);
     this.network = new SimulatedNetwork(agenda, plan, mutation);
     for (int process = 0; process < plan.topology().size(); process++) {

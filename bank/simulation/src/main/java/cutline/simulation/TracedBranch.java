@@ -1,10 +1,10 @@
 package cutline.simulation;
 
 import cutline.bank.domain.Bank;
-import cutline.bank.domain.Branch;
+import cutline.bank.domain.BankApplication;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.domain.Transfer;
 import cutline.core.ChannelOrder;
 import cutline.runtime.Application;
@@ -19,17 +19,17 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the bank's {@code Branch}, and reports every message and state to the {@link Oracle}. The
+ * Runs the bank's {@code BankApplication}, and reports every message and state to the {@link Oracle}. The
  * branch makes only the transfers in the plan, so that the {@link Minimiser} can leave out any of
  * them.
  */
 final class TracedBranch implements Application<TracedState, TracedTransfer> {
 
-  private static final Traffic NO_TRAFFIC =
-      Traffic.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 0);
+  private static final TrafficSettings NO_TRAFFIC =
+      TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 0);
 
   private final int process;
-  private final Branch branch;
+  private final BankApplication branch;
   private final Oracle oracle;
   private final Queue<Operation.Pay> intended = new ArrayDeque<>();
 
@@ -49,7 +49,7 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
   TracedBranch(int process, Bank bank, Oracle oracle) {
     this.process = process;
     this.branch =
-        new Branch(
+        new BankApplication(
             oracle.name(process),
             bank,
             NO_TRAFFIC,

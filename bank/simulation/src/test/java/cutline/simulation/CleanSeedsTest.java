@@ -8,7 +8,7 @@ import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Planner;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -89,10 +89,10 @@ class CleanSeedsTest {
     assertThat(operations).containsExactlyInAnyOrder(Operation.class.getPermittedSubclasses());
     assertThat(manners).containsExactlyInAnyOrder(Operation.Manner.values());
     assertThat(crashes).containsExactlyInAnyOrder(Operation.CrashPoint.values());
-    assertThat(happened.get(Details.Kill.class)).isGreaterThan(300);
-    assertThat(happened.get(Details.Restore.class)).isGreaterThan(50);
-    assertThat(happened.get(Details.Disconnect.class)).isGreaterThan(300);
-    assertThat(happened.get(Details.Abort.class)).isGreaterThan(30);
+    assertThat(happened.get(EventDetails.Kill.class)).isGreaterThan(300);
+    assertThat(happened.get(EventDetails.Restore.class)).isGreaterThan(50);
+    assertThat(happened.get(EventDetails.Disconnect.class)).isGreaterThan(300);
+    assertThat(happened.get(EventDetails.Abort.class)).isGreaterThan(30);
   }
 
   @ParameterizedTest
@@ -114,7 +114,7 @@ class CleanSeedsTest {
       died =
           trace.log().events().stream()
               .anyMatch(event ->
-                  event.details() instanceof Details.Kill && event.at() * 1_000 < plan.end());
+                  event.details() instanceof EventDetails.Kill && event.at() * 1_000 < plan.end());
     }
     assertThat(died).isTrue();
   }

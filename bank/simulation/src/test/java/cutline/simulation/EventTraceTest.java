@@ -9,7 +9,7 @@ import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Planner;
 import cutline.trace.EventLog;
 import cutline.trace.Verdict;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +36,7 @@ class EventTraceTest {
     int inFlight = 0;
     int unproven = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Verification verification = Verification.of(log(seed, Channels.FIFO, Mutation.NONE));
+      LogVerifier verification = LogVerifier.of(log(seed, Channels.FIFO, Mutation.NONE));
       assertThat(verification.violations()).as("seed %d", seed).isEmpty();
       for (Verdict verdict : verification.verdicts()) {
         consistent += verdict.status() == Verdict.Status.CONSISTENT ? 1 : 0;
@@ -54,7 +54,7 @@ class EventTraceTest {
     boolean found = false;
     for (long seed = 1; seed <= SEEDS && !found; seed++) {
       EventLog log = log(seed, Channels.FIFO, Bug.STATE_RECORDED_LATE.plant());
-      found = !Verification.of(log).violations().isEmpty();
+      found = !LogVerifier.of(log).violations().isEmpty();
     }
     assertThat(found).isTrue();
   }

@@ -125,7 +125,7 @@ class LawsTest {
     LinkedHashMap<String, Long> opening = new LinkedHashMap<>();
     opening.put("A", balance);
     opening.put("B", 50L);
-    return new TracedBranch(0, new Bank(Bank.Founding.DEALT, opening, 1), oracle);
+    return new TracedBranch(0, new Bank(Bank.Mode.CONTROLLER, opening, 1), oracle);
   }
 
   private static Operation.Pay payment(Operation.Manner manner) {

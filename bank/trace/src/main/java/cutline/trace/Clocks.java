@@ -11,7 +11,7 @@ final class Clocks {
 
   private record Key(Channel channel, String message) {}
 
-  private final Processes processes;
+  private final ProcessNames processes;
   private final boolean withMarkers;
   private final List<VectorClock> latest = new ArrayList<>();
   private final Map<Key, VectorClock> sent = new HashMap<>();
@@ -21,7 +21,7 @@ final class Clocks {
    * Snapshots are judged without markers, because markers are not part of the recorded computation
    * (Chandy and Lamport 1985, section 3.2).
    */
-  Clocks(Processes processes, boolean withMarkers) {
+  Clocks(ProcessNames processes, boolean withMarkers) {
     this.processes = processes;
     this.withMarkers = withMarkers;
     for (int process = 0; process < processes.size(); process++) {
@@ -33,22 +33,22 @@ final class Clocks {
   VectorClock next(Event event) {
     int process = processes.number(event.process());
     VectorClock clock = latest.get(process);
-    Details.Cause cause = event.details().cause();
+    EventDetails.Cause cause = event.details().cause();
     if (cause != null && counts(event.details())) {
       Key key = new Key(new Channel(cause.from(), event.process()), cause.message());
       VectorClock known =
-          event.details() instanceof Details.Incoming ? sent.remove(key) : sent.get(key);
+          event.details() instanceof EventDetails.Incoming ? sent.remove(key) : sent.get(key);
       clock = known == null ? clock : clock.merge(known);
     }
     clock = clock.next(process);
     latest.set(process, clock);
-    if (event.details() instanceof Details.Outgoing outgoing && counts(event.details())) {
+    if (event.details() instanceof EventDetails.Outgoing outgoing && counts(event.details())) {
       sent.put(new Key(new Channel(event.process(), outgoing.to()), outgoing.message()), clock);
     }
     return clock;
   }
 
-  private boolean counts(Details details) {
-    return withMarkers || !(details instanceof Details.OfSnapshot);
+  private boolean counts(EventDetails details) {
+    return withMarkers || !(details instanceof EventDetails.OfSnapshot);
   }
 }

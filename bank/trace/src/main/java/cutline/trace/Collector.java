@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * an event's time is corrected so that it isn't earlier than its cause.
  *
  * <p>The number of events held back is limited. If an event is missing, the log gets a {@link
- * Details.Gap} and continues.
+ * EventDetails.Gap} and continues.
  */
 public final class Collector {
 
   private static final String NOT_SENT = "the log has no send event for ";
 
-  private final Processes processes;
+  private final ProcessNames processes;
   private final ChannelOrder order;
   private final int limit;
   private final Consumer<Event> sink;
@@ -84,7 +84,7 @@ public final class Collector {
    * Holds back at most {@code limit} events, and remembers at most {@code limit} messages that have
    * not been received yet.
    */
-  public Collector(Processes processes, ChannelOrder order, int limit, Consumer<Event> sink) {
+  public Collector(ProcessNames processes, ChannelOrder order, int limit, Consumer<Event> sink) {
     this.processes = processes;
     this.order = order;
     this.limit = limit;
@@ -108,7 +108,7 @@ public final class Collector {
 
   /**
    * Releases the events that were already held back at the previous call. In the log, a {@link
-   * Details.Gap} takes the place of each missing send event. If you call {@code releaseStale} at
+   * EventDetails.Gap} takes the place of each missing send event. If you call {@code releaseStale} at
    * regular intervals, no event is held back for more than two intervals.
    */
   public void releaseStale() {
@@ -138,14 +138,14 @@ public final class Collector {
   private void emitReady() {
     for (Source source = ready.poll(); source != null; source = ready.poll()) {
       for (LocalEvent next = source.waiting.peek(); next != null; next = source.waiting.peek()) {
-        Details.Cause cause = next.details().cause();
+        EventDetails.Cause cause = next.details().cause();
         if (cause != null) {
           Unreceived messages = unreceived(cause.from(), next.process());
           Event sent = messages.sent.get(cause.message());
           if (sent != null) {
             source.clock = source.clock.merge(sent.clock());
             source.at = Math.max(source.at, sent.at());
-            if (next.details() instanceof Details.Incoming) {
+            if (next.details() instanceof EventDetails.Incoming) {
               messages.sent.remove(cause.message());
               messages.received = cause.message();
               unreceived--;
@@ -164,7 +164,7 @@ public final class Collector {
     }
   }
 
-  private boolean isMissing(Details.Cause cause, Unreceived messages) {
+  private boolean isMissing(EventDetails.Cause cause, Unreceived messages) {
     String afterGap = messages.firstAfterGap;
     return afterGap != null
         && (order == ChannelOrder.FIFO || MessageNumber.isBefore(cause.message(), afterGap));
@@ -175,9 +175,9 @@ public final class Collector {
     held--;
     Event emitted = emit(source, event.at(), event.details());
     switch (event.details()) {
-      case Details.Outgoing outgoing -> sent(emitted, outgoing);
+      case EventDetails.Outgoing outgoing -> sent(emitted, outgoing);
       // Messages that the process sent just before this event may be missing from the log.
-      case Details.Gap _, Details.Restart _, Details.Restore _ -> {
+      case EventDetails.Gap _, EventDetails.Restart _, EventDetails.Restore _ -> {
         for (String peer : processes.names()) {
           markIncomplete(unreceived(event.process(), peer));
         }
@@ -186,7 +186,7 @@ public final class Collector {
     }
   }
 
-  private void sent(Event event, Details.Outgoing outgoing) {
+  private void sent(Event event, EventDetails.Outgoing outgoing) {
     Source receiver = source(outgoing.to());
     Unreceived messages = unreceived(event.process(), outgoing.to());
     if (messages.incomplete && messages.firstAfterGap == null) {
@@ -226,7 +226,7 @@ public final class Collector {
 
   private void release(Source source, String reason) {
     LocalEvent event = source.waiting.element();
-    Details.Cause cause = event.details().cause();
+    EventDetails.Cause cause = event.details().cause();
     if (cause != null) {
       gap(source, event, reason + named(event, cause));
     }
@@ -235,15 +235,15 @@ public final class Collector {
     emitReady();
   }
 
-  private static String named(LocalEvent event, Details.Cause cause) {
+  private static String named(LocalEvent event, EventDetails.Cause cause) {
     return "%s on %s".formatted(cause.message(), new Channel(cause.from(), event.process()));
   }
 
   private void gap(Source source, LocalEvent event, String reason) {
-    emit(source, event.at(), new Details.Gap(reason));
+    emit(source, event.at(), new EventDetails.Gap(reason));
   }
 
-  private Event emit(Source source, long at, Details details) {
+  private Event emit(Source source, long at, EventDetails details) {
     source.clock = source.clock.next(source.process);
     source.at = Math.max(source.at, at);
     String process = processes.names().get(source.process);

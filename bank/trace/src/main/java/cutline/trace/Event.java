@@ -10,9 +10,9 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
  *     than the events that this event depends on
  */
 public record Event(
-    long seq, long at, String process, VectorClock clock, @JsonUnwrapped Details details) {
+    long seq, long at, String process, VectorClock clock, @JsonUnwrapped EventDetails details) {
 
   public boolean isOf(String snapshot) {
-    return details instanceof Details.OfSnapshot part && part.snapshot().equals(snapshot);
+    return details instanceof EventDetails.OfSnapshot part && part.snapshot().equals(snapshot);
   }
 }

@@ -44,7 +44,7 @@ public final class EventJson {
   private record Numbered(
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) long number,
       long at,
-      @JsonUnwrapped Details details) {}
+      @JsonUnwrapped EventDetails details) {}
 
   private record OfLog(String schema, @Nullable String snapshot, List<Violation> violations) {}
 
@@ -68,7 +68,7 @@ public final class EventJson {
    * @param number the event's number, starting at 1, or 0 if events are not numbered
    * @param at microseconds since 1970
    */
-  public static String line(long number, long at, Details details) {
+  public static String line(long number, long at, EventDetails details) {
     return text(new Numbered(number, at, details));
   }
 

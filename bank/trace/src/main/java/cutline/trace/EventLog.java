@@ -12,7 +12,7 @@ public record EventLog(LogHeader header, List<Event> events) {
     events = List.copyOf(events);
   }
 
-  public Processes processes() {
+  public ProcessNames processes() {
     return header.processes();
   }
 
@@ -27,7 +27,7 @@ public record EventLog(LogHeader header, List<Event> events) {
   public long around(@Nullable String snapshot, int length) {
     long cut =
         events.stream()
-            .filter(event -> event.details() instanceof Details.RecordState)
+            .filter(event -> event.details() instanceof EventDetails.RecordState)
             .filter(event -> snapshot == null || event.isOf(snapshot))
             .mapToLong(Event::seq)
             .findFirst()

@@ -19,7 +19,7 @@ public final class EventLogReader {
 
   private EventLogReader() {}
 
-  public static long maxEvents(Processes processes) {
+  public static long maxEvents(ProcessNames processes) {
     return Math.min(MAX_EVENTS, MAX_COUNTS / processes.size());
   }
 

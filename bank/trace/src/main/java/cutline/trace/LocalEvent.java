@@ -5,4 +5,4 @@ package cutline.trace;
  *
  * @param at microseconds since 1970 or since the start of the log, by the process's own clock
  */
-public record LocalEvent(String process, long at, Details details) {}
+public record LocalEvent(String process, long at, EventDetails details) {}

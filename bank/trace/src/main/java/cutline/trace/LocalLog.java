@@ -19,7 +19,7 @@ public record LocalLog(LogHeader header, String process, List<LocalEvent> events
 
   /**
    * Merges the logs of several processes into one log in causal order. If a process's log is
-   * missing, a {@link Details.Gap} takes its place.
+   * missing, a {@link EventDetails.Gap} takes its place.
    */
   public static EventLog merge(List<LocalLog> logs) throws EventLogException {
     LogHeader header = logs.getFirst().header();
@@ -45,7 +45,7 @@ public record LocalLog(LogHeader header, String process, List<LocalEvent> events
     List<Event> merged = new ArrayList<>();
     Collector collector = new Collector(header.processes(), header.order(), MAX_HELD, merged::add);
     for (String process : missing) {
-      collector.take(new LocalEvent(process, 0, new Details.Gap("its log is missing")));
+      collector.take(new LocalEvent(process, 0, new EventDetails.Gap("its log is missing")));
     }
     List<LocalEvent> all = byTime(logs);
     long start = all.isEmpty() ? 0 : all.getFirst().at();

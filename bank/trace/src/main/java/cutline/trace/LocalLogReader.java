@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the log of one process line by line, across all its incarnations. If event numbers are
- * missing, the reader inserts a {@link Details.Gap}. If a line was cut off because the process
+ * missing, the reader inserts a {@link EventDetails.Gap}. If a line was cut off because the process
  * died, the reader skips this line.
  */
 public final class LocalLogReader {
 
   private final String process;
   private final LogHeader header;
-  private final Numbering numbering = new Numbering();
+  private final GapDetector numbering = new GapDetector();
   private @Nullable EventLogException unreadable;
 
   public LocalLogReader(String process, LogHeader header) {
@@ -86,7 +86,7 @@ public final class LocalLogReader {
                   .formatted(number, numbering.next())
               + " processes are writing to the same file");
     }
-    Details.Gap gap = numbering.take(number);
+    EventDetails.Gap gap = numbering.take(number);
     return gap == null ? List.of(event) : List.of(new LocalEvent(process, at, gap), event);
   }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LogHeader(
     @Nullable String bank,
-    Processes processes,
+    ProcessNames processes,
     @Nullable Long seed,
     @Nullable Long total,
     ChannelOrder order) {}

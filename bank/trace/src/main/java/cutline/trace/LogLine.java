@@ -76,9 +76,9 @@ final class LogLine {
     if (!schema.equals(wanted)) {
       throw error("the schema is %s, but must be %s".formatted(shown(schema), wanted));
     }
-    Processes processes;
+    ProcessNames processes;
     try {
-      processes = new Processes(texts("processes"));
+      processes = new ProcessNames(texts("processes"));
     } catch (IllegalArgumentException e) {
       throw error("\"processes\": " + e.getMessage());
     }
@@ -96,7 +96,7 @@ final class LogLine {
         EventJson.NON_FIFO.equals(channels) ? ChannelOrder.NON_FIFO : ChannelOrder.FIFO);
   }
 
-  Event event(Processes processes) throws EventLogException {
+  Event event(ProcessNames processes) throws EventLogException {
     return new Event(
         number("seq", 1),
         number("at", 0),
@@ -105,36 +105,36 @@ final class LogLine {
         details(processes));
   }
 
-  Details details(Processes processes) throws EventLogException {
+  EventDetails details(ProcessNames processes) throws EventLogException {
     String type = text("type");
     return switch (type) {
       case "send" ->
-          new Details.Send(
+          new EventDetails.Send(
               process("to", processes), text("message"), number("amount", 1), balance());
       case "receive" ->
-          new Details.Receive(
+          new EventDetails.Receive(
               process("from", processes),
               text("message"),
               number("amount", 1),
               balance(),
               recorded());
-      case "record" -> new Details.RecordState(text("snapshot"), balance(), cause(processes));
+      case "record" -> new EventDetails.RecordState(text("snapshot"), balance(), cause(processes));
       case "marker-send" ->
-          new Details.MarkerSend(process("to", processes), text("message"), text("snapshot"));
+          new EventDetails.MarkerSend(process("to", processes), text("message"), text("snapshot"));
       case "marker-receive" ->
-          new Details.MarkerReceive(process("from", processes), text("message"), text("snapshot"));
+          new EventDetails.MarkerReceive(process("from", processes), text("message"), text("snapshot"));
       case "channel-closed" ->
-          new Details.ChannelClosed(process("from", processes), text("snapshot"));
-      case "complete" -> new Details.Complete(text("snapshot"));
-      case "abort" -> new Details.Abort(text("snapshot"), optionalText("reason"));
-      case "kill" -> new Details.Kill();
-      case "restart" -> new Details.Restart(balance());
-      case "restore" -> new Details.Restore(text("snapshot"), balance());
-      case "connect" -> new Details.Connect(process("peer", processes));
-      case "disconnect" -> new Details.Disconnect(process("peer", processes));
+          new EventDetails.ChannelClosed(process("from", processes), text("snapshot"));
+      case "complete" -> new EventDetails.Complete(text("snapshot"));
+      case "abort" -> new EventDetails.Abort(text("snapshot"), optionalText("reason"));
+      case "kill" -> new EventDetails.Kill();
+      case "restart" -> new EventDetails.Restart(balance());
+      case "restore" -> new EventDetails.Restore(text("snapshot"), balance());
+      case "connect" -> new EventDetails.Connect(process("peer", processes));
+      case "disconnect" -> new EventDetails.Disconnect(process("peer", processes));
       case "gap" -> {
         String reason = optionalText("reason");
-        yield new Details.Gap(reason == null ? "events are missing" : reason, balance());
+        yield new EventDetails.Gap(reason == null ? "events are missing" : reason, balance());
       }
       default -> throw wrong("type", shown(type), TYPES);
     };
@@ -148,7 +148,7 @@ final class LogLine {
     return snapshots;
   }
 
-  private VectorClock clock(Processes processes) throws EventLogException {
+  private VectorClock clock(ProcessNames processes) throws EventLogException {
     if (!(fields.get("clock") instanceof ObjectNode counts)) {
       throw wrong(
           "clock",
@@ -175,7 +175,7 @@ final class LogLine {
     return VectorClock.of(processes, events);
   }
 
-  String process(String name, Processes processes) throws EventLogException {
+  String process(String name, ProcessNames processes) throws EventLogException {
     String process = text(name);
     if (processes.number(process) < 0) {
       throw error(
@@ -185,10 +185,10 @@ final class LogLine {
     return process;
   }
 
-  private Details.@Nullable Cause cause(Processes processes) throws EventLogException {
+  private EventDetails.@Nullable Cause cause(ProcessNames processes) throws EventLogException {
     return optionalText("message") == null
         ? null
-        : new Details.Cause(process("from", processes), text("message"));
+        : new EventDetails.Cause(process("from", processes), text("message"));
   }
 
   private @Nullable Long balance() throws EventLogException {

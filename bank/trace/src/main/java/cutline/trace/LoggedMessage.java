@@ -21,7 +21,7 @@ public record LoggedMessage(
   /** Returns the marker's snapshot, or {@code null} for money. */
   public @Nullable String snapshot() {
     Event known = sent == null ? received : sent;
-    return known != null && known.details() instanceof Details.OfSnapshot marker
+    return known != null && known.details() instanceof EventDetails.OfSnapshot marker
         ? marker.snapshot()
         : null;
   }
@@ -33,16 +33,16 @@ public record LoggedMessage(
         && !Objects.equals(amount(sent.details()), amount(received.details()));
   }
 
-  static @Nullable Long amount(Details details) {
+  static @Nullable Long amount(EventDetails details) {
     return switch (details) {
-      case Details.Send send -> send.amount();
-      case Details.Receive receive -> receive.amount();
+      case EventDetails.Send send -> send.amount();
+      case EventDetails.Receive receive -> receive.amount();
       default -> null;
     };
   }
 
   public List<String> recorded() {
-    return received != null && received.details() instanceof Details.Receive receive
+    return received != null && received.details() instanceof EventDetails.Receive receive
         ? receive.recorded()
         : List.of();
   }

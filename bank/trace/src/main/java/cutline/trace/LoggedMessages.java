@@ -16,11 +16,11 @@ public final class LoggedMessages {
   public LoggedMessages(EventLog log) {
     for (Event event : log.events()) {
       switch (event.details()) {
-        case Details.Outgoing outgoing -> {
+        case EventDetails.Outgoing outgoing -> {
           Key key = new Key(new Channel(event.process(), outgoing.to()), outgoing.message());
           messages.putIfAbsent(key, new LoggedMessage(key.channel(), key.id(), event, null));
         }
-        case Details.Incoming incoming -> {
+        case EventDetails.Incoming incoming -> {
           Key key = new Key(new Channel(incoming.from(), event.process()), incoming.message());
           LoggedMessage sent = messages.get(key);
           if (sent != null && sent.received() != null) {

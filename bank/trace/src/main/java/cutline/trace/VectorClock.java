@@ -11,19 +11,19 @@ import java.util.Map;
  */
 public final class VectorClock {
 
-  private final Processes processes;
+  private final ProcessNames processes;
   private final int[] counts;
 
-  private VectorClock(Processes processes, int[] counts) {
+  private VectorClock(ProcessNames processes, int[] counts) {
     this.processes = processes;
     this.counts = counts;
   }
 
-  public static VectorClock zero(Processes processes) {
+  public static VectorClock zero(ProcessNames processes) {
     return new VectorClock(processes, new int[processes.size()]);
   }
 
-  static VectorClock of(Processes processes, int[] counts) {
+  static VectorClock of(ProcessNames processes, int[] counts) {
     return new VectorClock(processes, counts.clone());
   }
 

@@ -18,25 +18,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CollectorTest {
 
-  private static final Processes ABC = new Processes(List.of("A", "B", "C"));
+  private static final ProcessNames ABC = new ProcessNames(List.of("A", "B", "C"));
 
   private final List<Event> events = new ArrayList<>();
   private final Collector collector = new Collector(ABC, ChannelOrder.FIFO, 100, events::add);
 
-  private void take(String process, Details details) {
+  private void take(String process, EventDetails details) {
     collector.take(new LocalEvent(process, 0, details));
   }
 
   private List<String> lines() {
-    return events.stream().map(event -> Story.line(event) + " " + event.clock()).toList();
+    return events.stream().map(event -> EventText.line(event) + " " + event.clock()).toList();
   }
 
-  private static Details send(String to, String id) {
-    return new Details.Send(to, id, 1, null);
+  private static EventDetails send(String to, String id) {
+    return new EventDetails.Send(to, id, 1, null);
   }
 
-  private static Details receive(String from, String id) {
-    return new Details.Receive(from, id, 1, null, List.of());
+  private static EventDetails receive(String from, String id) {
+    return new EventDetails.Receive(from, id, 1, null, List.of());
   }
 
   @Test
@@ -57,8 +57,8 @@ class CollectorTest {
 
   @Test
   void markersAdvanceClocksAsMessagesDo() {
-    take("B", new Details.MarkerReceive("A", "x", "0"));
-    take("A", new Details.MarkerSend("B", "x", "0"));
+    take("B", new EventDetails.MarkerReceive("A", "x", "0"));
+    take("A", new EventDetails.MarkerSend("B", "x", "0"));
     assertThat(lines().getLast()).endsWith("{A=1, B=1}");
   }
 
@@ -109,7 +109,7 @@ class CollectorTest {
   private static Map<String, VectorClock> clocks(List<LocalEvent> observations) {
     EventLog log = Histories.log(ABC.names(), null, observations);
     assertThat(log.events()).hasSameSizeAs(observations);
-    assertThat(log.events()).noneMatch(event -> event.details() instanceof Details.Gap);
+    assertThat(log.events()).noneMatch(event -> event.details() instanceof EventDetails.Gap);
     Map<String, VectorClock> clocks = new HashMap<>();
     Map<String, Integer> own = new HashMap<>();
     for (Event event : log.events()) {
@@ -128,7 +128,7 @@ class CollectorTest {
 
   @Test
   void gapAtTheSenderDoesNotStopTheReceiver() {
-    take("A", new Details.Gap("12 events"));
+    take("A", new EventDetails.Gap("12 events"));
     take("B", receive("A", "lost"));
     take("B", receive("A", "m2"));
     assertThat(lines()).hasSize(1);
@@ -145,8 +145,8 @@ class CollectorTest {
   @Test
   void killedProcessMayLeaveEventsUnreported() {
     take("A", send("B", "m1"));
-    take("A", new Details.Kill());
-    take("A", new Details.Restart(7L));
+    take("A", new EventDetails.Kill());
+    take("A", new EventDetails.Restart(7L));
     take("B", receive("A", "m1"));
     take("B", receive("A", "unreported"));
     assertThat(lines()).hasSize(4);
@@ -164,7 +164,7 @@ class CollectorTest {
   @Test
   void overtakingMessageIsNotAGap() {
     Collector unordered = new Collector(ABC, ChannelOrder.NON_FIFO, 100, events::add);
-    unordered.take(new LocalEvent("A", 1, new Details.Gap("12 events")));
+    unordered.take(new LocalEvent("A", 1, new EventDetails.Gap("12 events")));
     unordered.take(new LocalEvent("A", 2, send("B", "0.13")));
     unordered.take(new LocalEvent("B", 3, receive("A", "0.14")));
     assertThat(lines()).hasSize(2);
@@ -191,7 +191,7 @@ class CollectorTest {
     }
     assertThat(events).hasSize(14);
     assertThat(events.getFirst().details())
-        .isEqualTo(new Details.Gap("too many events were waiting for the send event of m1 on A→B"));
+        .isEqualTo(new EventDetails.Gap("too many events were waiting for the send event of m1 on A→B"));
     small.finish();
     assertThat(events).hasSize(20);
   }
@@ -211,7 +211,7 @@ class CollectorTest {
 
   @Test
   void unknownProcessIsRejected() {
-    assertThatThrownBy(() -> take("D", new Details.Kill()))
+    assertThatThrownBy(() -> take("D", new EventDetails.Kill()))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -42,24 +42,24 @@ class EventLogTest {
     String id = history.send("A", b, 4);
     history
         .record(b, "0")
-        .then(b, new Details.MarkerSend("A", "x1", "0"))
-        .then("A", new Details.RecordState("0", null))
-        .then("A", new Details.MarkerReceive(b, "x1", "0"))
-        .then("A", new Details.MarkerSend(b, "x2", "0"))
-        .then("A", new Details.ChannelClosed(b, "0"))
+        .then(b, new EventDetails.MarkerSend("A", "x1", "0"))
+        .then("A", new EventDetails.RecordState("0", null))
+        .then("A", new EventDetails.MarkerReceive(b, "x1", "0"))
+        .then("A", new EventDetails.MarkerSend(b, "x2", "0"))
+        .then("A", new EventDetails.ChannelClosed(b, "0"))
         .complete("0", "A")
         .receive("A", b, id, 4, "0", "1")
-        .then(b, new Details.MarkerReceive("A", "x2", "0"))
-        .then(b, new Details.Abort("1", "no longer needed: \"<&>\""))
-        .then(b, new Details.Abort("1", null))
-        .then("A", new Details.Kill())
-        .then(b, new Details.Disconnect("A"))
-        .then("A", new Details.Restart(6L))
-        .then("A", new Details.Restart(null))
-        .then("A", new Details.Restore("0", 6L))
-        .then(b, new Details.Connect("A"))
-        .then("A", new Details.Send(b, "m9", Long.MAX_VALUE, null))
-        .then("A", new Details.Gap("3 events"));
+        .then(b, new EventDetails.MarkerReceive("A", "x2", "0"))
+        .then(b, new EventDetails.Abort("1", "no longer needed: \"<&>\""))
+        .then(b, new EventDetails.Abort("1", null))
+        .then("A", new EventDetails.Kill())
+        .then(b, new EventDetails.Disconnect("A"))
+        .then("A", new EventDetails.Restart(6L))
+        .then("A", new EventDetails.Restart(null))
+        .then("A", new EventDetails.Restore("0", 6L))
+        .then(b, new EventDetails.Connect("A"))
+        .then("A", new EventDetails.Send(b, "m9", Long.MAX_VALUE, null))
+        .then("A", new EventDetails.Gap("3 events"));
     return Histories.log(List.of("A", b), 10L, history.events());
   }
 
@@ -77,7 +77,7 @@ class EventLogTest {
   void orderOfTheChannelsIsKept(ChannelOrder order) throws Exception {
     EventLog log =
         new EventLog(
-            new LogHeader(null, new Processes(List.of("A")), null, null, order), List.of());
+            new LogHeader(null, new ProcessNames(List.of("A")), null, null, order), List.of());
     String line = EventJson.lines(log);
     assertThat(read(line).header().order()).isEqualTo(order);
     assertThat(read(line.replace("non-fifo", "fifo")).header().order())

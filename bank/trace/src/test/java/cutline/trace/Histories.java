@@ -18,7 +18,7 @@ public final class Histories {
 
   public static EventLog log(
       List<String> processes, @Nullable Long total, List<LocalEvent> observations) {
-    Processes all = new Processes(processes);
+    ProcessNames all = new ProcessNames(processes);
     List<Event> events = new ArrayList<>();
     Collector collector = new Collector(all, ChannelOrder.FIFO, 1_000, events::add);
     observations.forEach(collector::take);
@@ -39,7 +39,7 @@ public final class Histories {
     return receipts;
   }
 
-  public Histories then(String process, Details details) {
+  public Histories then(String process, EventDetails details) {
     events.add(new LocalEvent(process, at++, details));
     return this;
   }
@@ -47,23 +47,23 @@ public final class Histories {
   public String send(String from, String to, long amount) {
     String id = "m" + ++messages;
     long balance = balances.merge(from, -amount, Long::sum);
-    then(from, new Details.Send(to, id, amount, balance));
+    then(from, new EventDetails.Send(to, id, amount, balance));
     return id;
   }
 
   /** Adds the receipt of money that the snapshots in {@code recorded} count as in flight. */
   public Histories receive(String from, String to, String id, long amount, String... recorded) {
     long balance = balances.merge(to, amount, Long::sum);
-    return then(to, new Details.Receive(from, id, amount, balance, List.of(recorded)));
+    return then(to, new EventDetails.Receive(from, id, amount, balance, List.of(recorded)));
   }
 
   public Histories record(String process, String snapshot) {
-    return then(process, new Details.RecordState(snapshot, balances.get(process)));
+    return then(process, new EventDetails.RecordState(snapshot, balances.get(process)));
   }
 
   public Histories complete(String snapshot, String... processes) {
     for (String process : processes) {
-      then(process, new Details.Complete(snapshot));
+      then(process, new EventDetails.Complete(snapshot));
     }
     return this;
   }
@@ -80,14 +80,14 @@ public final class Histories {
       if (random.nextInt(3) == 0 && !channel.isEmpty()) {
         String id = channel.removeFirst();
         if (id.startsWith("x")) {
-          history.then(to, new Details.MarkerReceive(from, id, "0"));
+          history.then(to, new EventDetails.MarkerReceive(from, id, "0"));
         } else {
           history.receive(from, to, id, 1);
         }
         history.receipts++;
       } else if (random.nextInt(5) == 0) {
         String id = "x" + step;
-        history.then(from, new Details.MarkerSend(to, id, "0"));
+        history.then(from, new EventDetails.MarkerSend(to, id, "0"));
         channel.add(id);
       } else if (random.nextInt(6) == 0) {
         history.record(from, "" + step);

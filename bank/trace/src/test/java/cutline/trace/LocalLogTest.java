@@ -15,13 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 class LocalLogTest {
 
   private static final LogHeader HEADER =
-      new LogHeader("bank", new Processes(List.of("A", "B")), null, 10L, ChannelOrder.FIFO);
+      new LogHeader("bank", new ProcessNames(List.of("A", "B")), null, 10L, ChannelOrder.FIFO);
   private static final String A = EventJson.line("A", HEADER);
 
   @TempDir private Path directory;
 
   private static String send(long number, String message) {
-    return EventJson.line(number, number, new Details.Send("B", message, 1, null));
+    return EventJson.line(number, number, new EventDetails.Send("B", message, 1, null));
   }
 
   private LocalLog read(String text) throws IOException, EventLogException {
@@ -37,7 +37,7 @@ class LocalLogTest {
     LocalLog log = read(String.join("\n", A, send(1, "m1"), send(4, "m4"), ""));
     assertThat(types(log.events())).containsExactly("send", "gap", "send");
     assertThat(log.events().get(1).details())
-        .isEqualTo(new Details.Gap("its events 2 to 3 are missing"));
+        .isEqualTo(new EventDetails.Gap("its events 2 to 3 are missing"));
   }
 
   @Test
@@ -61,7 +61,7 @@ class LocalLogTest {
     assertThatThrownBy(() -> read(String.join("\n", A, send(2, "m1"), send(1, "m2"), "")))
         .hasMessageContaining("log:3: \"number\" is 1, but must be at least 3");
     LocalEvent twice =
-        new LocalEvent("A", 1, new Details.Receive("B", "m1", 1, null, List.of("0", "0")));
+        new LocalEvent("A", 1, new EventDetails.Receive("B", "m1", 1, null, List.of("0", "0")));
     assertThatThrownBy(() -> read(String.join("\n", A, EventJson.line(1, 1, twice.details()), "")))
         .hasMessageContaining("log:2: \"recorded\" names a snapshot twice");
   }
@@ -74,16 +74,16 @@ class LocalLogTest {
       String id = "m" + message;
       // The receiver's clock is behind the sender's, so sorting by time alone would put the receipt
       // of each message before its sending.
-      sender.add(new LocalEvent("A", 1_000 + message, new Details.Send("B", id, 1, null)));
-      receiver.add(new LocalEvent("B", message, new Details.Receive("A", id, 1, null, List.of())));
+      sender.add(new LocalEvent("A", 1_000 + message, new EventDetails.Send("B", id, 1, null)));
+      receiver.add(new LocalEvent("B", message, new EventDetails.Receive("A", id, 1, null, List.of())));
     }
     EventLog log =
         LocalLog.merge(
             List.of(new LocalLog(HEADER, "B", receiver), new LocalLog(HEADER, "A", sender)));
     assertThat(log.events())
         .hasSize(100)
-        .noneMatch(event -> event.details() instanceof Details.Gap);
-    assertThat(Verification.of(log).ofLog()).isEmpty();
+        .noneMatch(event -> event.details() instanceof EventDetails.Gap);
+    assertThat(LogVerifier.of(log).ofLog()).isEmpty();
     assertThat(log.events().getLast().clock().of(0)).isEqualTo(50);
   }
 

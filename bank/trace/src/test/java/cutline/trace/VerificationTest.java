@@ -16,7 +16,7 @@ class VerificationTest {
   }
 
   private Verdict verdict() {
-    Verification verification = Verification.of(log());
+    LogVerifier verification = LogVerifier.of(log());
     assertThat(verification.ofLog()).isEmpty();
     assertThat(verification.verdicts()).hasSize(1);
     return verification.verdicts().getFirst();
@@ -57,18 +57,18 @@ class VerificationTest {
   @Test
   void inconsistentCutIsFoundWithoutKnowingBalances() {
     List<LocalEvent> observations = new ArrayList<>();
-    observations.add(new LocalEvent("B", 0, new Details.RecordState("0", null)));
-    observations.add(new LocalEvent("B", 1, new Details.Send("C", "m1", 1, null)));
-    observations.add(new LocalEvent("C", 2, new Details.Receive("B", "m1", 1, null, List.of())));
-    observations.add(new LocalEvent("C", 3, new Details.Send("D", "m1", 1, null)));
-    observations.add(new LocalEvent("D", 4, new Details.Receive("C", "m1", 1, null, List.of())));
-    observations.add(new LocalEvent("D", 5, new Details.RecordState("0", null)));
-    observations.add(new LocalEvent("C", 6, new Details.RecordState("0", null)));
+    observations.add(new LocalEvent("B", 0, new EventDetails.RecordState("0", null)));
+    observations.add(new LocalEvent("B", 1, new EventDetails.Send("C", "m1", 1, null)));
+    observations.add(new LocalEvent("C", 2, new EventDetails.Receive("B", "m1", 1, null, List.of())));
+    observations.add(new LocalEvent("C", 3, new EventDetails.Send("D", "m1", 1, null)));
+    observations.add(new LocalEvent("D", 4, new EventDetails.Receive("C", "m1", 1, null, List.of())));
+    observations.add(new LocalEvent("D", 5, new EventDetails.RecordState("0", null)));
+    observations.add(new LocalEvent("C", 6, new EventDetails.RecordState("0", null)));
     for (String process : List.of("B", "C", "D")) {
-      observations.add(new LocalEvent(process, 7, new Details.Complete("0")));
+      observations.add(new LocalEvent(process, 7, new EventDetails.Complete("0")));
     }
     EventLog log = Histories.log(List.of("B", "C", "D"), null, observations);
-    Verdict verdict = Verification.of(log).verdicts().getFirst();
+    Verdict verdict = LogVerifier.of(log).verdicts().getFirst();
     assertThat(verdict.status()).isEqualTo(Verdict.Status.INCONSISTENT);
     assertThat(verdict.total()).isNull();
     assertThat(verdict.violations())
@@ -118,7 +118,7 @@ class VerificationTest {
   void messageReceivedTwiceIsFound() {
     String id = history.send("B", "D", 40);
     history.receive("B", "D", id, 40).receive("B", "D", id, 40);
-    assertThat(Verification.of(log()).ofLog())
+    assertThat(LogVerifier.of(log()).ofLog())
         .extracting(Violation::law)
         .contains(Law.MESSAGES_ARRIVE_ONCE);
   }
@@ -128,7 +128,7 @@ class VerificationTest {
     String id = history.send("B", "D", 40);
     history.record("B", "0").record("D", "0").receive("B", "D", id, 10, "0");
     history.complete("0", "B", "D");
-    assertThat(Verification.of(log()).ofLog())
+    assertThat(LogVerifier.of(log()).ofLog())
         .extracting(Violation::sentence)
         .containsExactly("B sent $40, but D received $10 (m1)");
   }
@@ -144,7 +144,7 @@ class VerificationTest {
 
   @Test
   void aTotalWithoutAllBalancesIsUnproven() {
-    history.then("B", new Details.RecordState("0", null)).record("D", "0");
+    history.then("B", new EventDetails.RecordState("0", null)).record("D", "0");
     history.complete("0", "B", "D");
     assertThat(verdict().status()).isEqualTo(Verdict.Status.UNPROVEN);
   }
@@ -163,7 +163,7 @@ class VerificationTest {
             VectorClock.zero(right.processes()).next(1),
             receipt.details());
     EventLog log = new EventLog(right.header(), List.of(right.events().getFirst(), wrong));
-    assertThat(Verification.of(log).ofLog())
+    assertThat(LogVerifier.of(log).ofLog())
         .extracting(Violation::sentence)
         .containsExactly("event 2 of D has the clock {D=1}, but it should be {B=1, D=1}");
   }
@@ -176,8 +176,8 @@ class VerificationTest {
   void markersAreNotPartOfTheComputation() {
     history
         .record("B", "0")
-        .then("B", new Details.MarkerSend("D", "x", "1"))
-        .then("D", new Details.MarkerReceive("B", "x", "1"))
+        .then("B", new EventDetails.MarkerSend("D", "x", "1"))
+        .then("D", new EventDetails.MarkerReceive("B", "x", "1"))
         .record("D", "0")
         .complete("0", "B", "D");
     assertThat(verdict().status()).isEqualTo(Verdict.Status.CONSISTENT);
@@ -188,14 +188,14 @@ class VerificationTest {
     history.record("B", "0").complete("0", "B");
     assertThat(verdict().status()).isEqualTo(Verdict.Status.INCOMPLETE);
     assertThat(verdict().reason()).isEqualTo("D had not finished when the log ended");
-    history.then("D", new Details.Abort("0", "the deadline has passed"));
+    history.then("D", new EventDetails.Abort("0", "the deadline has passed"));
     assertThat(verdict().status()).isEqualTo(Verdict.Status.ABORTED);
     assertThat(verdict().reason()).isEqualTo("D abandoned the snapshot: the deadline has passed");
   }
 
   @Test
   void snapshotAfterAGapIsUnproven() {
-    history.record("B", "0").then("D", new Details.Gap("3 events"));
+    history.record("B", "0").then("D", new EventDetails.Gap("3 events"));
     history.record("D", "0").complete("0", "B", "D");
     assertThat(verdict().status()).isEqualTo(Verdict.Status.UNPROVEN);
     assertThat(verdict().reason()).isEqualTo("the log has a gap at D: 3 events");
@@ -204,7 +204,7 @@ class VerificationTest {
   @Test
   void gapAfterAProcessHasFinishedDoesNotMatter() {
     history.record("B", "0").record("D", "0").complete("0", "B", "D");
-    history.then("D", new Details.Gap("3 events"));
+    history.then("D", new EventDetails.Gap("3 events"));
     assertThat(verdict().status()).isEqualTo(Verdict.Status.CONSISTENT);
   }
 
@@ -213,7 +213,7 @@ class VerificationTest {
   void messageThatMayBeInAGapIsNotReportedAsMissed() {
     history.send("B", "D", 40);
     history.record("B", "0").record("D", "0");
-    history.then("D", new Details.Gap("3 events")).complete("0", "B", "D");
+    history.then("D", new EventDetails.Gap("3 events")).complete("0", "B", "D");
     assertThat(verdict().status()).isEqualTo(Verdict.Status.UNPROVEN);
   }
 
@@ -222,7 +222,7 @@ class VerificationTest {
   void messageUndoneByARestoreIsNotInFlight() {
     history.send("B", "D", 40);
     for (String process : List.of("B", "D")) {
-      history.then(process, new Details.Restore("7", null));
+      history.then(process, new EventDetails.Restore("7", null));
     }
     history.record("B", "0").record("D", "0").complete("0", "B", "D");
     assertThat(verdict().violations())

@@ -14,10 +14,10 @@ import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.member.BranchHost;
 import cutline.operations.member.HostedBranch;
-import cutline.operations.member.LineLog;
+import cutline.operations.member.AsyncLog;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
 import java.io.IOException;
@@ -105,7 +105,7 @@ public final class BranchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     storeChoice.prepare();
-    Protocol protocol = transportChoice.protocol();
+    TransportProtocol protocol = transportChoice.protocol();
     check();
     String address = address(protocol);
     tls.requireOwner(names());
@@ -117,7 +117,7 @@ public final class BranchCommand implements Callable<Integer> {
     }
     End end = new End();
     List<HostedBranch> branches = new ArrayList<>();
-    try (LineLog lines = LineLog.onStandardError();
+    try (AsyncLog lines = AsyncLog.onStandardError();
         Network network = tls.open(protocol)) {
       LibraryLog.to(lines::line);
       for (String each : names()) {
@@ -169,14 +169,14 @@ public final class BranchCommand implements Callable<Integer> {
         spec, port >= 0 && port <= 65_535, "port " + port + " is not between 1 and 65535");
   }
 
-  private String address(Protocol protocol) {
+  private String address(TransportProtocol protocol) {
     if (bind != null) {
       return Listening.checked(spec, protocol, bind, insecure || tls.isGiven());
     }
     return insecure || Listening.hasTlsOption(spec) ? Listening.ALL : Listening.LOOPBACK;
   }
 
-  private BranchHost start(List<HostedBranch> branches, Network network, LineLog lines, End end)
+  private BranchHost start(List<HostedBranch> branches, Network network, AsyncLog lines, End end)
       throws CommandException {
     BranchHost host =
         new BranchHost(

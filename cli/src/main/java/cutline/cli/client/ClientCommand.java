@@ -1,9 +1,9 @@
 package cutline.cli.client;
 
 import cutline.bank.BankDefinition;
-import cutline.bank.BankProcess;
-import cutline.bank.ProcessEnvironment;
-import cutline.bank.archive.Archivist;
+import cutline.bank.MemberNode;
+import cutline.bank.MemberEnvironment;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.config.ClientsConfig;
 import cutline.bank.config.ClientsFile;
 import cutline.bank.config.Member;
@@ -24,7 +24,7 @@ import cutline.cli.terminal.Prompt;
 import cutline.cli.terminal.Terminals;
 import cutline.cli.web.BankPage;
 import cutline.cli.web.WebChoice;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.log.LocalLogWriter;
 import cutline.operations.member.ClientLog;
@@ -112,8 +112,8 @@ public final class ClientCommand implements Callable<Integer> {
     storeChoice.prepare();
     Usage.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
     ClientsConfig config = ClientsFile.read(file);
-    Protocol protocol =
-        transportChoice.chosen().or(() -> config.order().map(Protocol::of)).orElse(Protocol.TCP);
+    TransportProtocol protocol =
+        transportChoice.chosen().or(() -> config.order().map(TransportProtocol::of)).orElse(TransportProtocol.TCP);
     Member self = config.member(id, file);
     // The configuration file overrides CUTLINE_TLS, because this variable names the certificate of
     // a program that controls a bank, not of a client.
@@ -131,11 +131,11 @@ public final class ClientCommand implements Callable<Integer> {
         Store store = storeChoice.open("client-" + id, "", console::log);
         Network network = tls.open(protocol)) {
       LibraryLog.to(console::log);
-      BankProcess process =
-          new BankProcess(
+      MemberNode process =
+          new MemberNode(
               id,
               bank,
-              new ProcessEnvironment(
+              new MemberEnvironment(
                   of -> network.transport(of.address().sockets()),
                   network.order(),
                   store,
@@ -146,12 +146,12 @@ public final class ClientCommand implements Callable<Integer> {
                   new ClientLog(id, console::log, quiet, end::halted, eventLog),
                   true,
                   false));
-      Archivist archivist = archiveChoice.archivist(console::log);
-      ClientPrompt prompt = new ClientPrompt(process, timeout, archivist, console);
+      SnapshotArchiver archiver = archiveChoice.archiver(console::log);
+      ClientPrompt prompt = new ClientPrompt(process, timeout, archiver, console);
       CompletableFuture<Transport.Acceptor> acceptor = new CompletableFuture<>();
       try (BankPage _ =
               BankPage.open(
-                  webChoice, tls, bank.address(), "clients", timeout, archivist, console::log);
+                  webChoice, tls, bank.address(), "clients", timeout, archiver, console::log);
           Network.Server server =
               Listening.listen(
                   network,
@@ -172,7 +172,7 @@ public final class ClientCommand implements Callable<Integer> {
     }
   }
 
-  private String address(Protocol protocol, ClientsConfig config, Member self) {
+  private String address(TransportProtocol protocol, ClientsConfig config, Member self) {
     if (bind != null) {
       return Listening.checked(spec, protocol, bind, insecure || tls.isGiven());
     }
@@ -188,7 +188,7 @@ public final class ClientCommand implements Callable<Integer> {
   }
 
   private static int work(
-      BankProcess process,
+      MemberNode process,
       ClientPrompt prompt,
       ClientConsole console,
       End end,

@@ -1,9 +1,9 @@
 package cutline.cli.client;
 
-import cutline.bank.BankProcess;
-import cutline.bank.ProcessStatus;
+import cutline.bank.MemberNode;
+import cutline.bank.MemberStatus;
 import cutline.bank.SnapshotJson;
-import cutline.bank.archive.Archivist;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.config.DidYouMean;
 import cutline.bank.config.Durations;
 import cutline.bank.domain.BankSnapshot;
@@ -34,9 +34,9 @@ import picocli.CommandLine.TypeConversionException;
 @Command
 final class ClientPrompt {
 
-  private final BankProcess process;
+  private final MemberNode process;
   private final Duration timeout;
-  private final Archivist archivist;
+  private final SnapshotArchiver archiver;
   private final ClientConsole console;
   private final SnapshotTally tally = new SnapshotTally();
 
@@ -44,10 +44,10 @@ final class ClientPrompt {
 
   private boolean ended;
 
-  ClientPrompt(BankProcess process, Duration timeout, Archivist archivist, ClientConsole console) {
+  ClientPrompt(MemberNode process, Duration timeout, SnapshotArchiver archiver, ClientConsole console) {
     this.process = process;
     this.timeout = timeout;
-    this.archivist = archivist;
+    this.archiver = archiver;
     this.console = console;
   }
 
@@ -137,7 +137,7 @@ final class ClientPrompt {
     }
   }
 
-  private ProcessStatus status() {
+  private MemberStatus status() {
     return process.status().join();
   }
 
@@ -157,7 +157,7 @@ final class ClientPrompt {
   }
 
   private void show(BankSnapshot snapshot, boolean json) {
-    archivist.keep(process.bank().id(), snapshot);
+    archiver.keep(process.bank().id(), snapshot);
     tally.add(snapshot);
     console.result(
         json ? SnapshotJson.line(snapshot) : String.join("\n", SnapshotText.ofClients(snapshot)));

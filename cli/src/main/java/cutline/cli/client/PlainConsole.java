@@ -1,6 +1,6 @@
 package cutline.cli.client;
 
-import cutline.operations.member.LineLog;
+import cutline.operations.member.AsyncLog;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,7 +15,7 @@ final class PlainConsole implements ClientConsole {
 
   private final BufferedReader in =
       new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-  private final LineLog log = LineLog.onStandardError();
+  private final AsyncLog log = AsyncLog.onStandardError();
 
   @Override
   public boolean isInteractive() {

@@ -2,19 +2,19 @@ package cutline.cli.client;
 
 import cutline.cli.terminal.Prompt;
 import cutline.cli.terminal.Terminals;
-import cutline.operations.member.LineLog;
+import cutline.operations.member.AsyncLog;
 import org.jspecify.annotations.Nullable;
 
 final class TerminalConsole implements ClientConsole {
 
   private final Prompt prompt;
-  private final LineLog log;
+  private final AsyncLog log;
 
   TerminalConsole(Prompt prompt) {
     this.prompt = prompt;
     // If standard error is redirected, as in `./client 1 2>log`, the log must not go to the
     // terminal.
-    this.log = Terminals.isError() ? new LineLog(prompt::print) : LineLog.onStandardError();
+    this.log = Terminals.isError() ? new AsyncLog(prompt::print) : AsyncLog.onStandardError();
   }
 
   @Override

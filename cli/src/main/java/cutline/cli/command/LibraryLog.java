@@ -1,6 +1,6 @@
 package cutline.cli.command;
 
-import cutline.operations.member.WarningLines;
+import cutline.operations.member.WarningLog;
 import cutline.runtime.Ticker;
 import java.util.function.Consumer;
 import java.util.logging.Handler;
@@ -23,10 +23,10 @@ public final class LibraryLog extends Handler {
   private static final Logger MAC_ADDRESS =
       Logger.getLogger("io.netty.util.internal.MacAddressUtil");
 
-  private final WarningLines warnings;
+  private final WarningLog warnings;
 
   private LibraryLog(Consumer<String> lines) {
-    this.warnings = new WarningLines(lines, Ticker.system());
+    this.warnings = new WarningLog(lines, Ticker.system());
   }
 
   public static void to(Consumer<String> lines) {

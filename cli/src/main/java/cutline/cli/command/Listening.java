@@ -1,7 +1,7 @@
 package cutline.cli.command;
 
 import cutline.bank.config.Member;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.runtime.Network;
 import cutline.runtime.Transport;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class Listening {
    * {@code mayBeOpen} is set.
    */
   public static String checked(
-      CommandSpec spec, Protocol protocol, String bind, boolean mayBeOpen) {
+      CommandSpec spec, TransportProtocol protocol, String bind, boolean mayBeOpen) {
     String what = "--bind " + bind;
     try {
       InetAddress address = InetAddress.getByName(bind);
@@ -48,7 +48,7 @@ public final class Listening {
             spec.commandLine(),
             what
                 + " can be reached from other machines, and connections are "
-                + (protocol == Protocol.TCP
+                + (protocol == TransportProtocol.TCP
                     ? "neither encrypted nor authenticated"
                     : "encrypted but not authenticated: anyone could be at the other end")
                 + "; add --tls DIR (see ./cutline certificates), or --insecure to accept this"

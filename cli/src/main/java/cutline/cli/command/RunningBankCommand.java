@@ -8,7 +8,7 @@ import cutline.bank.config.Member;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.ProgressBar;
 import cutline.cli.text.Figures;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.RunningBanks.Running;
 import cutline.operations.remote.BankStatus;
@@ -88,7 +88,7 @@ public abstract class RunningBankCommand implements Callable<Integer> {
                   .collect(Collectors.joining(", ")));
     }
     Running only = running.getFirst();
-    Network network = tls.open(Protocol.of(only.bank().order()));
+    Network network = tls.open(TransportProtocol.of(only.bank().order()));
     return new RemoteBank(network, only.bank(), only.supervisor(), timeout);
   }
 
@@ -97,7 +97,7 @@ public abstract class RunningBankCommand implements Callable<Integer> {
     return "--bank %s%s ($%,d, %s)"
         .formatted(
             HostPort.text(first.host(), first.port()),
-            TransportChoice.option(Protocol.of(bank.order())),
+            TransportChoice.option(TransportProtocol.of(bank.order())),
             bank.total(),
             Figures.members(bank));
   }

@@ -1,6 +1,6 @@
 package cutline.cli.command;
 
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.rocksdb.RocksDbStore;
 import cutline.runtime.ChannelOrderException;
 import cutline.runtime.OtherProcessException;
@@ -71,7 +71,7 @@ public final class StoreChoice {
     String where = kind == Kind.memory ? "memory" : directory(name, part).toString();
     String reason = e.getMessage() + "; ";
     if (e instanceof ChannelOrderException other) {
-      Protocol protocol = Protocol.of(other.stored());
+      TransportProtocol protocol = TransportProtocol.of(other.stored());
       reason =
           "it belongs to a bank that uses %s; use --transport %s, or "
               .formatted(protocol, protocol.word());

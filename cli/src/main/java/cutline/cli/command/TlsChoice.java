@@ -2,7 +2,7 @@ package cutline.cli.command;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.netty.Credentials;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.UnavailableException;
 import cutline.runtime.Identity;
 import cutline.runtime.Network;
@@ -34,7 +34,7 @@ public final class TlsChoice {
     return directory != null;
   }
 
-  public Network open(Protocol protocol) throws ConfigurationException, UnavailableException {
+  public Network open(TransportProtocol protocol) throws ConfigurationException, UnavailableException {
     return protocol.open(directory);
   }
 

@@ -1,6 +1,6 @@
 package cutline.cli.command;
 
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,15 +21,15 @@ public final class TransportChoice {
       description = "Protocol between members; must be the same for all of them (default: tcp).")
   private @Nullable String transport;
 
-  public static String option(Protocol protocol) {
-    return protocol == Protocol.TCP ? "" : " %s %s".formatted(NAME, protocol.word());
+  public static String option(TransportProtocol protocol) {
+    return protocol == TransportProtocol.TCP ? "" : " %s %s".formatted(NAME, protocol.word());
   }
 
-  public Optional<Protocol> chosen() {
+  public Optional<TransportProtocol> chosen() {
     if (transport == null) {
       return Optional.empty();
     }
-    Optional<Protocol> protocol = Protocol.of(transport);
+    Optional<TransportProtocol> protocol = TransportProtocol.of(transport);
     if (protocol.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(), "%s %s: expected tcp or udp".formatted(NAME, transport));
@@ -37,7 +37,7 @@ public final class TransportChoice {
     return protocol;
   }
 
-  public Protocol protocol() {
-    return chosen().orElse(Protocol.TCP);
+  public TransportProtocol protocol() {
+    return chosen().orElse(TransportProtocol.TCP);
   }
 }

@@ -3,8 +3,8 @@ package cutline.cli.controller;
 import cutline.bank.BankDefinition;
 import cutline.bank.Controller;
 import cutline.bank.ControllerException;
-import cutline.bank.ControllerLog;
-import cutline.bank.ControllerOptions;
+import cutline.bank.ControllerListener;
+import cutline.bank.ControllerSettings;
 import cutline.bank.SnapshotProgress;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.Member;
@@ -16,7 +16,7 @@ import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.ProgressBar;
 import cutline.cli.terminal.Terminals;
 import cutline.cli.text.SnapshotText;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.UnavailableException;
 import cutline.runtime.Network;
@@ -28,7 +28,7 @@ import java.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-public final class BankRun implements ControllerLog {
+public final class BankRun implements ControllerListener {
 
   /** What a command does with the bank besides printing its snapshots. */
   public interface Listener {
@@ -73,11 +73,11 @@ public final class BankRun implements ControllerLog {
   }
 
   public int run(
-      BankDefinition bank, @Nullable Path tls, ControllerOptions options, Interrupts interrupts)
+      BankDefinition bank, @Nullable Path tls, ControllerSettings options, Interrupts interrupts)
       throws CommandException, ControllerException, ConfigurationException, UnavailableException {
     boolean interrupted = false;
     members = bank.members().size();
-    try (Network network = Protocol.of(bank.order()).open(tls);
+    try (Network network = TransportProtocol.of(bank.order()).open(tls);
         Controller controller =
             new Controller(
                 bank,
@@ -87,7 +87,7 @@ public final class BankRun implements ControllerLog {
                 Clock.systemUTC(),
                 new SecureRandom().nextLong(),
                 this)) {
-      BankDefinition running = controller.deal();
+      BankDefinition running = controller.initBranches();
       listener.started(running);
       controller.takeSnapshots(running);
     } catch (InterruptedException e) {

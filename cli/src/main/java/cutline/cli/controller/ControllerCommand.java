@@ -2,14 +2,14 @@ package cutline.cli.controller;
 
 import cutline.bank.BankDefinition;
 import cutline.bank.ControllerException;
-import cutline.bank.ControllerOptions;
-import cutline.bank.archive.Archivist;
+import cutline.bank.ControllerSettings;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.config.BranchesFile;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.TlsChoice;
@@ -18,7 +18,7 @@ import cutline.cli.command.Usage;
 import cutline.cli.snapshots.ArchiveChoice;
 import cutline.cli.web.BankPage;
 import cutline.cli.web.WebChoice;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.UnavailableException;
 import java.nio.file.Path;
@@ -133,7 +133,7 @@ public final class ControllerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Protocol protocol = transportChoice.protocol();
+    TransportProtocol protocol = transportChoice.protocol();
     Usage.require(spec, total >= 0, "TOTAL must be at least 0");
     Usage.require(spec, count == null || count >= 1, "--count must be at least 1");
     Usage.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
@@ -146,14 +146,14 @@ public final class ControllerCommand implements Callable<Integer> {
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? new SecureRandom().nextLong() : seed;
     BankDefinition dealt =
-        BankDefinition.dealt(
+        BankDefinition.ofBranches(
                 total,
                 BranchesFile.read(file),
                 accounts,
-                Traffic.irregular(every, delay, maxAmount, chosen))
+                TrafficSettings.irregular(every, delay, maxAmount, chosen))
             .withOrder(protocol.order());
     BankDefinition bank = from == null ? dealt : choice.archive().startFrom(from, dealt, heirs());
-    ControllerOptions options = new ControllerOptions(count, interval, timeout, chosen);
+    ControllerSettings options = new ControllerSettings(count, interval, timeout, chosen);
     try (Publisher publisher = new Publisher()) {
       return new BankRun(System.out, System.err, json, new RunningBanks(), publisher)
           .run(bank, tls.directory(), options, interrupts);
@@ -164,7 +164,7 @@ public final class ControllerCommand implements Callable<Integer> {
 
   /** Passes each snapshot to the archive and to the web page. */
   private final class Publisher implements BankRun.Listener, AutoCloseable {
-    private final Archivist archivist = choice.archivist(System.err::println);
+    private final SnapshotArchiver archiver = choice.archiver(System.err::println);
     private String bankId = "";
     private @Nullable BankPage page;
 
@@ -174,12 +174,12 @@ public final class ControllerCommand implements Callable<Integer> {
       bankId = bank.id();
       page =
           BankPage.open(
-              webChoice, tls, bank.address(), "branches", timeout, archivist, System.err::println);
+              webChoice, tls, bank.address(), "branches", timeout, archiver, System.err::println);
     }
 
     @Override
     public void snapshot(BankSnapshot snapshot) {
-      archivist.keep(bankId, snapshot);
+      archiver.keep(bankId, snapshot);
       if (page != null) {
         page.view().log().decided(snapshot);
       }

@@ -5,7 +5,7 @@ import cutline.bank.ControllerException;
 import cutline.bank.config.Member;
 import cutline.cli.command.SafeName;
 import cutline.cli.command.TransportChoice;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ final class StartAdvice {
         && (tls != null || !branch.host().matches("127\\.0\\.0\\.1|localhost"))) {
       command += " --bind " + quoted(branch.host());
     }
-    command += TransportChoice.option(Protocol.of(bank.order()));
+    command += TransportChoice.option(TransportProtocol.of(bank.order()));
     String risk =
         tls == null && !branch.isLoopback()
             ? " (anyone can then connect; see docs/use/machines.md)"

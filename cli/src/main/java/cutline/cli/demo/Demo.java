@@ -1,7 +1,7 @@
 package cutline.cli.demo;
 
 import cutline.bank.ControllerException;
-import cutline.bank.archive.Archivist;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.LibraryLog;
@@ -38,7 +38,7 @@ final class Demo implements BankCommands.Listener {
   private final @Nullable Prompt prompt;
   private final Colors colors;
   private final WatchedLog log;
-  private final Archivist archivist;
+  private final SnapshotArchiver archiver;
   private final SnapshotTally tally = new SnapshotTally();
 
   Demo(
@@ -51,7 +51,7 @@ final class Demo implements BankCommands.Listener {
     this.prompt = prompt;
     this.colors = colors;
     this.log = log;
-    this.archivist = archive.archivist(this::say);
+    this.archiver = archive.archiver(this::say);
   }
 
   Supervisor acceptCommands() {
@@ -71,7 +71,7 @@ final class Demo implements BankCommands.Listener {
       throws ControllerException, InterruptedException {
     LibraryLog.to(this::say);
     print(head.subList(0, 1));
-    bank.deal();
+    bank.initBranches();
     print(head.subList(1, head.size()));
     print(DemoText.opening(bank.definition()));
     print(List.of(DemoText.KEYS));
@@ -178,6 +178,6 @@ final class Demo implements BankCommands.Listener {
 
   void keep(BankSnapshot snapshot) {
     log.decided(snapshot);
-    archivist.keep(bank.definition().id(), snapshot);
+    archiver.keep(bank.definition().id(), snapshot);
   }
 }

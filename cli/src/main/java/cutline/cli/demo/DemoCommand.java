@@ -1,9 +1,9 @@
 package cutline.cli.demo;
 
 import cutline.bank.BankDefinition;
-import cutline.bank.ControllerOptions;
+import cutline.bank.ControllerSettings;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.ThisProgram;
 import cutline.cli.command.TransportChoice;
@@ -18,10 +18,10 @@ import cutline.cli.web.WebAddress;
 import cutline.console.Console;
 import cutline.console.WebPage;
 import cutline.console.log.WatchedLog;
-import cutline.operations.Protocol;
-import cutline.operations.log.EventFile;
+import cutline.operations.TransportProtocol;
+import cutline.operations.log.EventLogWriter;
 import cutline.operations.log.LiveLog;
-import cutline.operations.supervisor.BranchLogs;
+import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.LocalBank;
 import cutline.operations.supervisor.Supervisor;
 import cutline.trace.LogHeader;
@@ -128,15 +128,15 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Protocol protocol = transportChoice.protocol();
+    TransportProtocol protocol = transportChoice.protocol();
     Usage.require(spec, branches >= 1 && branches <= 26, "--branches must be between 1 and 26");
     Usage.require(spec, total >= 0, "--total must be at least 0");
     Usage.require(spec, count == null || count >= 1, "--count must be at least 1");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? ThreadLocalRandom.current().nextLong(1_000_000) : seed;
     BankDefinition bank =
-        BankDefinition.dealt(
-                total, LocalBank.members(branches), Traffic.irregular(every, delay, 100, chosen))
+        BankDefinition.ofBranches(
+                total, LocalBank.members(branches), TrafficSettings.irregular(every, delay, 100, chosen))
             .withOrder(protocol.order());
     if (Terminals.isError()) {
       // End with \r and not with a newline, so that the bank's title overwrites this line.
@@ -149,11 +149,11 @@ public final class DemoCommand implements Callable<Integer> {
     bank.names().forEach(name -> opening.put(name, bank.share(name)));
     Consumer<String> lines = System.err::println;
     WatchedLog shown = LiveLog.watched("branches", header, opening);
-    try (EventFile file = logFile == null ? null : new EventFile(logFile, header, lines);
-        BranchLogs logs =
-            new BranchLogs(header, file == null ? shown::add : file.andThen(shown::add), lines);
+    try (EventLogWriter file = logFile == null ? null : new EventLogWriter(logFile, header, lines);
+        MergedBranchLogs logs =
+            new MergedBranchLogs(header, file == null ? shown::add : file.andThen(shown::add), lines);
         LocalBank processes =
-            new LocalBank(bank, ThisProgram.command(), BranchLogs.OPTIONS, logs::follow, tls);
+            new LocalBank(bank, ThisProgram.command(), MergedBranchLogs.OPTIONS, logs::follow, tls);
         WebPage page = address.serve((at, keys) -> Console.of(at, keys, shown))) {
       if (page != null && open) {
         page.open();
@@ -190,7 +190,7 @@ public final class DemoCommand implements Callable<Integer> {
           .run(
               bank.definition(),
               bank.tls(),
-              new ControllerOptions(count == null ? 5 : count, INTERVAL, TIMEOUT, chosen),
+              new ControllerSettings(count == null ? 5 : count, INTERVAL, TIMEOUT, chosen),
               interrupts);
     }
   }

@@ -2,13 +2,13 @@ package cutline.cli.logs;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
-import cutline.operations.log.TextOutput;
+import cutline.operations.log.OutputFiles;
 import cutline.trace.Event;
 import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogException;
 import cutline.trace.LogFiles;
-import cutline.trace.Story;
+import cutline.trace.EventText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,11 +55,11 @@ public final class CheckCommand implements Callable<Integer> {
     }
     EventLog log = LogFiles.read(files);
     if (output != null) {
-      TextOutput.write(output, EventJson.lines(log));
+      OutputFiles.write(output, EventJson.lines(log));
     }
     if (events && !report.isJson()) {
       for (Event event : log.events()) {
-        System.out.println("%,11.3f ms  %s".formatted(event.at() / 1_000.0, Story.line(event)));
+        System.out.println("%,11.3f ms  %s".formatted(event.at() / 1_000.0, EventText.line(event)));
       }
       System.out.println();
     }

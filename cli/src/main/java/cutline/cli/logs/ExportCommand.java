@@ -4,7 +4,7 @@ import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.ExitCode;
 import cutline.console.web.Site;
 import cutline.operations.log.LogFile;
-import cutline.operations.log.TextOutput;
+import cutline.operations.log.OutputFiles;
 import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogException;
@@ -90,7 +90,7 @@ public final class ExportCommand implements Callable<Integer> {
     if (output == null) {
       System.out.print(text);
     } else {
-      TextOutput.write(output, text);
+      OutputFiles.write(output, text);
     }
     return ExitCode.OK;
   }

@@ -11,7 +11,7 @@ import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.LogHeader;
 import cutline.trace.Verdict;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import cutline.trace.Violation;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -35,7 +35,7 @@ final class VerdictReport {
 
   /** Returns the exit code. */
   int report(Path file, EventLog log) throws ConfigurationException, CommandException {
-    Verification verification = Verification.of(log);
+    LogVerifier verification = LogVerifier.of(log);
     if (json) {
       printJson(verification);
     } else {
@@ -60,7 +60,7 @@ final class VerdictReport {
     }
   }
 
-  private static void printJson(Verification verification) {
+  private static void printJson(LogVerifier verification) {
     for (Verdict verdict : verification.verdicts()) {
       System.out.println(EventJson.text(verdict));
     }
@@ -69,7 +69,7 @@ final class VerdictReport {
     }
   }
 
-  private static void print(LogHeader header, Verification verification) {
+  private static void print(LogHeader header, LogVerifier verification) {
     verification.ofLog().forEach(VerdictReport::print);
     for (Verdict verdict : verification.verdicts()) {
       System.out.println("Snapshot " + verdict.snapshot() + "  " + words(verdict, header));

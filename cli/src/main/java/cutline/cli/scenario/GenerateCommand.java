@@ -3,7 +3,7 @@ package cutline.cli.scenario;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Usage;
-import cutline.operations.log.TextOutput;
+import cutline.operations.log.OutputFiles;
 import cutline.simulation.scenario.CourseScenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,15 +44,15 @@ public final class GenerateCommand implements Callable<Integer> {
     if (Files.exists(directory)) {
       throw new ConfigurationException(directory + " already exists; choose a new directory");
     }
-    TextOutput.directory(directory);
+    OutputFiles.directory(directory);
     Random random = new SecureRandom();
     for (int number = 1; number <= count; number++) {
       CourseScenario scenario = CourseScenario.draw(random);
       Path name = directory.resolve("%02d".formatted(number));
-      TextOutput.write(Path.of(name + ".top"), scenario.topology());
-      TextOutput.write(Path.of(name + ".events"), scenario.events());
+      OutputFiles.write(Path.of(name + ".top"), scenario.topology());
+      OutputFiles.write(Path.of(name + ".events"), scenario.events());
       for (int snapshot = 0; snapshot < scenario.snapshots().size(); snapshot++) {
-        TextOutput.write(
+        OutputFiles.write(
             Path.of("%s.%d.snap".formatted(name, snapshot)), scenario.snapshots().get(snapshot));
       }
     }

@@ -7,7 +7,7 @@ import cutline.cli.command.ExitCode;
 import cutline.cli.web.WebChoice;
 import cutline.console.Console;
 import cutline.console.lesson.Scenario;
-import cutline.operations.log.TextOutput;
+import cutline.operations.log.OutputFiles;
 import cutline.simulation.scenario.Caption;
 import cutline.simulation.scenario.Delays;
 import cutline.simulation.scenario.ScenarioRun;
@@ -114,15 +114,15 @@ public final class RunCommand implements Callable<Integer> {
 
   private void write(ScenarioRun run) throws ConfigurationException {
     if (snapDirectory != null) {
-      TextOutput.directory(snapDirectory);
+      OutputFiles.directory(snapDirectory);
       for (int number = 0; number < run.snapshots().size(); number++) {
-        TextOutput.write(
+        OutputFiles.write(
             snapDirectory.resolve(number + ".snap"),
             SnapshotFile.text(number, run.snapshots().get(number)));
       }
     }
     if (logFile != null) {
-      TextOutput.write(logFile, EventJson.lines(run.log()));
+      OutputFiles.write(logFile, EventJson.lines(run.log()));
     }
   }
 

@@ -3,7 +3,7 @@ package cutline.cli.simulate;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.terminal.ProgressBar;
-import cutline.operations.log.TextOutput;
+import cutline.operations.log.OutputFiles;
 import cutline.simulation.BrokenLaw;
 import cutline.simulation.EventTrace;
 import cutline.simulation.Mutation;
@@ -183,7 +183,7 @@ public final class SimulateCommand implements Callable<Integer> {
               + " single seed.");
     } else if (kept != null) {
       if (save != null) {
-        TextOutput.write(save, kept.text());
+        OutputFiles.write(save, kept.text());
       }
       writeLog(kept);
     }
@@ -193,7 +193,7 @@ public final class SimulateCommand implements Callable<Integer> {
     if (log != null) {
       EventTrace trace = new EventTrace(null, file.plan());
       SimulatedWorld.run(file.plan(), file.plant(), trace);
-      TextOutput.write(log, EventJson.lines(trace.log()));
+      OutputFiles.write(log, EventJson.lines(trace.log()));
     }
   }
 

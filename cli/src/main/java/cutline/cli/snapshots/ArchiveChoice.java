@@ -1,6 +1,6 @@
 package cutline.cli.snapshots;
 
-import cutline.bank.archive.Archivist;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.archive.SnapshotArchive;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
@@ -29,9 +29,9 @@ public final class ArchiveChoice {
     return new SnapshotArchive(directory, SnapshotArchive.MAX_SNAPSHOTS);
   }
 
-  public Archivist archivist(Consumer<String> warnings) {
+  public SnapshotArchiver archiver(Consumer<String> warnings) {
     return directory.equals(NONE)
-        ? Archivist.NONE
-        : new Archivist(new SnapshotArchive(directory, SnapshotArchive.MAX_SNAPSHOTS), warnings);
+        ? SnapshotArchiver.NONE
+        : new SnapshotArchiver(new SnapshotArchive(directory, SnapshotArchive.MAX_SNAPSHOTS), warnings);
   }
 }

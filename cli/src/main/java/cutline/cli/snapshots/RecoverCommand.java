@@ -4,7 +4,7 @@ import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.core.SnapshotId;
-import cutline.operations.member.Recovery;
+import cutline.operations.member.OfflineRestore;
 import cutline.runtime.TaggedId;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,12 +39,12 @@ final class RecoverCommand implements Callable<Integer> {
   public Integer call() throws CommandException, ConfigurationException {
     try {
       TaggedId tagged = TaggedId.hasTag("" + snapshot) ? TaggedId.parse("" + snapshot) : null;
-      Recovery recovery =
+      OfflineRestore recovery =
           tagged == null
-              ? new Recovery(snapshot, OptionalInt.empty(), directories)
-              : new Recovery(tagged.id(), OptionalInt.of(tagged.tag()), directories);
+              ? new OfflineRestore(snapshot, OptionalInt.empty(), directories)
+              : new OfflineRestore(tagged.id(), OptionalInt.of(tagged.tag()), directories);
       recovery.run(System.err::println);
-    } catch (Recovery.MissingMembersException e) {
+    } catch (OfflineRestore.MissingMembersException e) {
       throw new CommandException(ExitCode.USAGE, String.valueOf(e.getMessage()));
     }
     System.out.printf("Restored snapshot %s: start all members as usual.%n", snapshot);

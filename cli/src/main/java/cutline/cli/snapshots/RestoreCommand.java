@@ -84,7 +84,7 @@ final class RestoreCommand extends RunningBankCommand {
       tell(archived, result, "--coordinator %s --request %s".formatted(member, requestId));
       BankSnapshot snapshot = SnapshotCommand.take(connection, member);
       System.out.println(SnapshotText.of(snapshot, json));
-      choice.archivist(System.err::println).keep(bank, snapshot);
+      choice.archiver(System.err::println).keep(bank, snapshot);
       SnapshotTally tally = new SnapshotTally();
       tally.add(snapshot);
       return tally.exitCode();

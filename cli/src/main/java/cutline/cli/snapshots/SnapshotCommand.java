@@ -2,7 +2,7 @@ package cutline.cli.snapshots;
 
 import cutline.bank.BankConnection;
 import cutline.bank.SnapshotProgress;
-import cutline.bank.archive.Archivist;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.RunningBankCommand;
@@ -58,13 +58,13 @@ public final class SnapshotCommand extends RunningBankCommand {
   protected int run(RemoteBank remote, Colors colors)
       throws CommandException, InterruptedException {
     SnapshotTally tally = new SnapshotTally();
-    Archivist archivist = choice.archivist(System.err::println);
+    SnapshotArchiver archiver = choice.archiver(System.err::println);
     try (BankConnection connection = remote.connect(remote.timeout())) {
       String initiator = member("--from", from, connection, remote.timeout());
       for (int number = 1; number <= count && !System.out.checkError(); number++) {
         BankSnapshot snapshot = take(connection, initiator);
         System.out.println(SnapshotText.of(snapshot, json));
-        archivist.keep(remote.bank().id(), snapshot);
+        archiver.keep(remote.bank().id(), snapshot);
         tally.add(snapshot);
       }
     }

@@ -6,7 +6,7 @@ import cutline.cli.command.HostPort;
 import cutline.cli.terminal.Colors;
 import cutline.cli.text.Figures;
 import cutline.cli.text.TextTable;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.remote.BankStatus;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class StatusText {
 
   private static List<String> row(Member member, BankStatus status, Colors colors) {
     String address =
-        Protocol.of(status.bank().order()).at(HostPort.text(member.host(), member.port()));
+        TransportProtocol.of(status.bank().order()).at(HostPort.text(member.host(), member.port()));
     Status said = status.statuses().get(member.name());
     if (said == null) {
       String reason = status.reasons().get(member.name());

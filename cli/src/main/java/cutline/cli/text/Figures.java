@@ -1,7 +1,7 @@
 package cutline.cli.text;
 
 import cutline.bank.BankAddress;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -13,14 +13,14 @@ public final class Figures {
     return String.format(Locale.ROOT, "%,d", number);
   }
 
-  public static String bankTitle(int branches, long total, long seed, Protocol protocol) {
+  public static String bankTitle(int branches, long total, long seed, TransportProtocol protocol) {
     return "Bank of %d branch%s · total $%,d · seed %d%s"
         .formatted(
             branches,
             branches == 1 ? "" : "es",
             total,
             seed,
-            protocol == Protocol.TCP ? "" : " · over " + protocol);
+            protocol == TransportProtocol.TCP ? "" : " · over " + protocol);
   }
 
   public static String took(Duration took) {

@@ -1,13 +1,13 @@
 package cutline.cli.web;
 
 import cutline.bank.BankAddress;
-import cutline.bank.archive.Archivist;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.TlsChoice;
 import cutline.console.Console;
 import cutline.console.WebPage;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.UnavailableException;
 import cutline.operations.remote.BankView;
 import cutline.operations.remote.RemoteBank;
@@ -29,14 +29,14 @@ public record BankPage(BankView view, WebPage page) implements AutoCloseable {
       BankAddress bank,
       String members,
       Duration timeout,
-      Archivist archivist,
+      SnapshotArchiver archiver,
       Consumer<String> told)
       throws CommandException, ConfigurationException, UnavailableException {
     if (!choice.address().isWanted()) {
       return null;
     }
-    RemoteBank remote = new RemoteBank(tls.open(Protocol.of(bank.order())), bank, null, timeout);
-    BankView view = new BankView(remote, members, archivist);
+    RemoteBank remote = new RemoteBank(tls.open(TransportProtocol.of(bank.order())), bank, null, timeout);
+    BankView view = new BankView(remote, members, archiver);
     try {
       view.start();
       WebPage page =

@@ -3,13 +3,13 @@ package cutline.cli.client;
 import static org.awaitility.Awaitility.await;
 
 import cutline.bank.BankDefinition;
-import cutline.bank.BankProcess;
-import cutline.bank.ProcessEnvironment;
-import cutline.bank.archive.Archivist;
+import cutline.bank.MemberNode;
+import cutline.bank.MemberEnvironment;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Rhythm;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TransferSchedule;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.testing.SocketBank;
 import cutline.core.ChannelOrder;
 import cutline.operations.log.LocalLogWriter;
@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemoryClients implements AutoCloseable {
 
-  private static final Traffic STILL =
-      new Traffic(new Rhythm.Regular(Duration.ofSeconds(10), 0.2), DurationRange.NONE, 100, 1);
+  private static final TrafficSettings STILL =
+      new TrafficSettings(new TransferSchedule.Regular(Duration.ofSeconds(10), 0.2), DurationRange.NONE, 100, 1);
 
   final Queue<String> logged = new ConcurrentLinkedQueue<>();
   final ClientPrompt prompt;
@@ -47,17 +47,17 @@ final class MemoryClients implements AutoCloseable {
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
   private final AtomicLong nonces = new AtomicLong();
   private final BankDefinition bank;
-  private final Map<String, BankProcess> processes = new TreeMap<>();
-  private final BankProcess first;
+  private final Map<String, MemberNode> processes = new TreeMap<>();
+  private final MemberNode first;
 
   MemoryClients(Duration timeout, String... others) throws Exception {
     List<Member> members = new ArrayList<>();
     for (String id : List.of("1", "2", "3")) {
       members.add(new Member(id, "memory", 9100 + members.size() + 1));
     }
-    bank = BankDefinition.joined(members, List.of(1_000L, 1_000L, 1_000L), STILL);
+    bank = BankDefinition.ofClients(members, List.of(1_000L, 1_000L, 1_000L), STILL);
     first = start("1", logged);
-    prompt = new ClientPrompt(first, timeout, Archivist.NONE, new Console());
+    prompt = new ClientPrompt(first, timeout, SnapshotArchiver.NONE, new Console());
     for (String other : others) {
       start(other);
     }
@@ -68,12 +68,12 @@ final class MemoryClients implements AutoCloseable {
     awaitPeer(id, true);
   }
 
-  private BankProcess start(String id, Queue<String> log) throws Exception {
-    BankProcess process =
-        new BankProcess(
+  private MemberNode start(String id, Queue<String> log) throws Exception {
+    MemberNode process =
+        new MemberNode(
             id,
             bank,
-            new ProcessEnvironment(
+            new MemberEnvironment(
                 _ -> network.transport(id),
                 ChannelOrder.FIFO,
                 new MemoryStore(),
@@ -91,7 +91,7 @@ final class MemoryClients implements AutoCloseable {
 
   void kill(String id) throws Exception {
     network.leave(id);
-    BankProcess process = processes.remove(id);
+    MemberNode process = processes.remove(id);
     if (process != null) {
       process.close();
     }
@@ -155,7 +155,7 @@ final class MemoryClients implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(BankProcess::close);
+    processes.values().forEach(MemberNode::close);
     executor.shutdownNow();
   }
 }

@@ -7,7 +7,7 @@ import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.netty.CertificateAuthority;
 import cutline.netty.Credentials;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.runtime.Connection;
 import cutline.runtime.DialFailure;
 import cutline.runtime.Network;
@@ -94,7 +94,7 @@ class FalsePeersIT {
 
   @ParameterizedTest
   @EnumSource
-  void falsePeersDoNotDisturbTheBank(Protocol protocol) throws Exception {
+  void falsePeersDoNotDisturbTheBank(TransportProtocol protocol) throws Exception {
     Path certificates = directory.resolve("certificates");
     CertificateAuthority authority = new CertificateAuthority(certificates);
     for (String name : List.of("A", "B", "C")) {
@@ -157,7 +157,7 @@ class FalsePeersIT {
         }
       }
       awaitPlaces(AT_ONCE);
-      if (protocol == Protocol.TCP) {
+      if (protocol == TransportProtocol.TCP) {
         abandonHandshakes(b);
       }
 
@@ -219,7 +219,7 @@ class FalsePeersIT {
         .isTrue();
   }
 
-  private Program start(Protocol protocol, String name, String... arguments) throws Exception {
+  private Program start(TransportProtocol protocol, String name, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--transport", protocol.word(), "--tls", "certificates/" + name));
     return Program.start(
@@ -228,8 +228,8 @@ class FalsePeersIT {
         Program.command(all.toArray(String[]::new)));
   }
 
-  private void cutOff(Protocol protocol, InetSocketAddress server) throws Exception {
-    if (protocol == Protocol.TCP) {
+  private void cutOff(TransportProtocol protocol, InetSocketAddress server) throws Exception {
+    if (protocol == TransportProtocol.TCP) {
       try (Socket socket = new Socket(server.getAddress(), server.getPort())) {
         socket.getOutputStream().write(CUT_OFF);
       }

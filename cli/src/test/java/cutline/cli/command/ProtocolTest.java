@@ -2,7 +2,7 @@ package cutline.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.runtime.Network;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,17 +12,17 @@ class ProtocolTest {
 
   @ParameterizedTest
   @EnumSource
-  void networkHasTheProtocolsOrder(Protocol protocol) throws Exception {
+  void networkHasTheProtocolsOrder(TransportProtocol protocol) throws Exception {
     try (Network network = protocol.open()) {
       assertThat(network.order()).isEqualTo(protocol.order());
-      assertThat(Protocol.of(network.order())).isEqualTo(protocol);
+      assertThat(TransportProtocol.of(network.order())).isEqualTo(protocol);
     }
-    assertThat(Protocol.of(protocol.word())).contains(protocol);
+    assertThat(TransportProtocol.of(protocol.word())).contains(protocol);
   }
 
   @Test
   void onlyUdpIsNamedInAddresses() {
-    assertThat(Protocol.TCP.at("9091")).isEqualTo("9091");
-    assertThat(Protocol.UDP.at("9091")).isEqualTo("9091 (UDP)");
+    assertThat(TransportProtocol.TCP.at("9091")).isEqualTo("9091");
+    assertThat(TransportProtocol.UDP.at("9091")).isEqualTo("9091 (UDP)");
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.bank.BankDefinition;
 import cutline.bank.ControllerException;
-import cutline.bank.ControllerOptions;
+import cutline.bank.ControllerSettings;
 import cutline.bank.config.Member;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
@@ -58,8 +58,8 @@ class BankRunTest {
     return run.run(branches.of(2_000), null, options(2), new Interrupts());
   }
 
-  private static ControllerOptions options(int count) {
-    return new ControllerOptions(count, Duration.ZERO, SocketBank.TIMEOUT, 1);
+  private static ControllerSettings options(int count) {
+    return new ControllerSettings(count, Duration.ZERO, SocketBank.TIMEOUT, 1);
   }
 
   private List<String> out() {
@@ -154,8 +154,8 @@ class BankRunTest {
           }
         };
     BankRun run = new BankRun(stream(closed), stream(err), false, null, _ -> {});
-    ControllerOptions endless =
-        new ControllerOptions(null, Duration.ofHours(1), SocketBank.TIMEOUT, 1);
+    ControllerSettings endless =
+        new ControllerSettings(null, Duration.ofHours(1), SocketBank.TIMEOUT, 1);
     assertThat(run.run(branches.of(2_000), null, endless, new Interrupts())).isEqualTo(ExitCode.OK);
     assertThat(err()).last().asString().startsWith("1 snapshot: 1 exact, ");
   }
@@ -212,7 +212,7 @@ class BankRunTest {
   private static BankDefinition bank(long total, int count) {
     List<Member> members =
         IntStream.rangeClosed(1, count).mapToObj(i -> new Member("B" + i, "h", i)).toList();
-    return BankDefinition.dealt(total, members, SocketBank.TRAFFIC);
+    return BankDefinition.ofBranches(total, members, SocketBank.TRAFFIC);
   }
 
   @Test

@@ -7,7 +7,7 @@ import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.Said;
 import cutline.cli.testing.SocketBank;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ class ProcessesIT {
 
   @ParameterizedTest
   @EnumSource
-  void branchesFormABankAndResumeAfterAKill(Protocol protocol) throws Exception {
+  void branchesFormABankAndResumeAfterAKill(TransportProtocol protocol) throws Exception {
     String[] transport = {"--transport", protocol.word()};
     int portOfB = FreePorts.one();
     Program a = start("branch", "A", "0", transport[0], transport[1]);
@@ -68,7 +68,7 @@ class ProcessesIT {
         .matches(
             "A listening on %s, process %d, waiting for controller"
                 .formatted(
-                    protocol == Protocol.TCP ? "\\d+" : "\\d+ \\(UDP\\)", a.process().pid()));
+                    protocol == TransportProtocol.TCP ? "\\d+" : "\\d+ \\(UDP\\)", a.process().pid()));
     String file = file("A 127.0.0.1 " + a.port(), "B localhost " + portOfB);
     Said controller =
         Said.by(

@@ -1,6 +1,6 @@
 package cutline.cli.controller;
 
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.runtime.Connection;
 import cutline.runtime.DialFailure;
 import cutline.runtime.MalformedException;
@@ -34,7 +34,7 @@ final class Wiretap implements AutoCloseable {
   private final AtomicInteger connections = new AtomicInteger();
 
   Wiretap() throws Exception {
-    network = Protocol.TCP.open();
+    network = TransportProtocol.TCP.open();
   }
 
   /** Returns a port that leads to the branch's own. */

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import cutline.bank.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.console.lesson.Lesson;
@@ -16,7 +16,7 @@ import cutline.console.log.Command;
 import cutline.console.log.Notice;
 import cutline.core.ChannelOrder;
 import cutline.operations.remote.BankCommands;
-import cutline.operations.supervisor.BranchLogs;
+import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.LocalBank;
 import cutline.operations.supervisor.Supervisor;
 import cutline.simulation.EventTrace;
@@ -26,7 +26,7 @@ import cutline.simulation.plan.Channels;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Planner;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogReader;
@@ -100,10 +100,10 @@ class CutCauseIT {
   }
 
   private static boolean isCause(Arrow message, String snapshot, Event record) {
-    Details.Cause payment = record.details().cause();
+    EventDetails.Cause payment = record.details().cause();
     Long received = message.received();
     return payment != null
-        ? payment.equals(new Details.Cause(message.from(), message.message()))
+        ? payment.equals(new EventDetails.Cause(message.from(), message.message()))
         : snapshot.equals(message.snapshot()) && received != null && received < record.seq();
   }
 
@@ -141,11 +141,11 @@ class CutCauseIT {
   @ParameterizedTest
   @EnumSource(ChannelOrder.class)
   void inLiveBanks(ChannelOrder order) throws Exception {
-    Traffic busy =
-        Traffic.irregular(
+    TrafficSettings busy =
+        TrafficSettings.irregular(
             Duration.ofMillis(5), new DurationRange(Duration.ZERO, Duration.ofMillis(20)), 100, 7);
     BankDefinition definition =
-        BankDefinition.dealt(4_000, LocalBank.members(3), busy).withOrder(order);
+        BankDefinition.ofBranches(4_000, LocalBank.members(3), busy).withOrder(order);
     LogHeader header = definition.address().logHeader();
     List<Event> events = new ArrayList<>();
     List<BankSnapshot> taken = Collections.synchronizedList(new ArrayList<>());
@@ -159,10 +159,10 @@ class CutCauseIT {
             taken.add(snapshot);
           }
         };
-    try (BranchLogs logs = new BranchLogs(header, events::add, _ -> {});
+    try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, _ -> {});
         LocalBank bank =
-            new LocalBank(definition, Program.command(), BranchLogs.OPTIONS, logs::follow, false)) {
-      bank.deal();
+            new LocalBank(definition, Program.command(), MergedBranchLogs.OPTIONS, logs::follow, false)) {
+      bank.initBranches();
       try (Supervisor supervisor = new Supervisor(bank, SocketBank.TIMEOUT, listener)) {
         BankCommands commands = supervisor.commands();
         await()

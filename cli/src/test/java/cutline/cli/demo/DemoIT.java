@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.trace.EventLogReader;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ class DemoIT {
               "2 branches connected · $1,500 each, $1 more for the first");
       assertGone(branches);
     }
-    Verification log = Verification.of(EventLogReader.read(directory.resolve("log")));
+    LogVerifier log = LogVerifier.of(EventLogReader.read(directory.resolve("log")));
     assertThat(log.violations()).isEmpty();
     assertThat(log.verdicts()).hasSize(2);
     // Loading the web server would make every start slower, so a demo without a page must not load

@@ -13,8 +13,8 @@ import cutline.cli.text.SnapshotText;
 import cutline.console.log.Command;
 import cutline.console.log.Notice;
 import cutline.core.SnapshotStatus;
-import cutline.operations.Protocol;
-import cutline.operations.remote.NaiveText;
+import cutline.operations.TransportProtocol;
+import cutline.operations.remote.NaiveSumText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,16 +32,16 @@ class DemoTextTest {
         IntStream.range(0, branches)
             .mapToObj(i -> new Member(String.valueOf((char) ('A' + i)), "h", i + 1))
             .toList();
-    return BankDefinition.dealt(total, members, SocketBank.TRAFFIC);
+    return BankDefinition.ofBranches(total, members, SocketBank.TRAFFIC);
   }
 
   @Test
   void titleAndOpeningBalances() {
-    assertThat(Figures.bankTitle(4, 4_000, 7, Protocol.TCP))
+    assertThat(Figures.bankTitle(4, 4_000, 7, TransportProtocol.TCP))
         .isEqualTo("Bank of 4 branches · total $4,000 · seed 7");
-    assertThat(Figures.bankTitle(4, 4_000, 7, Protocol.UDP))
+    assertThat(Figures.bankTitle(4, 4_000, 7, TransportProtocol.UDP))
         .isEqualTo("Bank of 4 branches · total $4,000 · seed 7 · over UDP");
-    assertThat(Figures.bankTitle(1, 0, -3, Protocol.TCP))
+    assertThat(Figures.bankTitle(1, 0, -3, TransportProtocol.TCP))
         .isEqualTo("Bank of 1 branch · total $0 · seed -3");
     assertThat(DemoText.opening(bank(4_000, 4)))
         .containsExactly(" A $1,000   B $1,000   C $1,000   D $1,000   in flight $0");
@@ -65,7 +65,7 @@ class DemoTextTest {
       })
   void naiveSumExplainsTheDifference(long balanceOfB, String line) {
     List<String> lines =
-        NaiveText.lines(
+        NaiveSumText.lines(
             4_000,
             List.of("A", "B"),
             sorted(Map.of("A", 2_000L, "B", balanceOfB)),
@@ -79,7 +79,7 @@ class DemoTextTest {
   @Test
   void naiveSumNamesBranchesThatDidNotAnswer() {
     assertThat(
-            NaiveText.lines(
+            NaiveSumText.lines(
                     4_000,
                     List.of("A", "B", "C"),
                     sorted(Map.of("A", 2_000L)),

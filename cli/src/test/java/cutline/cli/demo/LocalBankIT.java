@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import cutline.bank.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.console.log.Command;
@@ -15,7 +15,7 @@ import cutline.console.log.Notice;
 import cutline.operations.RunningBanks;
 import cutline.operations.remote.BankCommands;
 import cutline.operations.remote.CommandText;
-import cutline.operations.supervisor.BranchLogs;
+import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.LocalBank;
 import cutline.operations.supervisor.Supervisor;
 import cutline.operations.supervisor.SupervisorSocket;
@@ -23,7 +23,7 @@ import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.LogHeader;
 import cutline.trace.Verdict;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -46,8 +46,8 @@ import org.junit.jupiter.api.condition.OS;
 @Tag("long")
 class LocalBankIT implements BankCommands.Listener {
 
-  private static final Traffic BUSY =
-      Traffic.irregular(
+  private static final TrafficSettings BUSY =
+      TrafficSettings.irregular(
           Duration.ofMillis(10), new DurationRange(Duration.ZERO, Duration.ofMillis(200)), 100, 7);
 
   private final List<Event> events = Collections.synchronizedList(new ArrayList<>());
@@ -81,7 +81,7 @@ class LocalBankIT implements BankCommands.Listener {
   @Test
   @EnabledOnOs(OS.LINUX)
   void staysOnLoopbackWithTls() throws Exception {
-    BankDefinition definition = BankDefinition.dealt(1_000, LocalBank.members(1), BUSY);
+    BankDefinition definition = BankDefinition.ofBranches(1_000, LocalBank.members(1), BUSY);
     try (LocalBank _ = new LocalBank(definition, Program.command(), List.of(), _ -> {}, true)) {
       int port = definition.members().getFirst().port();
       new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close();
@@ -92,12 +92,12 @@ class LocalBankIT implements BankCommands.Listener {
 
   @Test
   void carriesOutCommandsAndLogsConsistentSnapshots() throws Exception {
-    BankDefinition definition = BankDefinition.dealt(2_000, LocalBank.members(2), BUSY);
+    BankDefinition definition = BankDefinition.ofBranches(2_000, LocalBank.members(2), BUSY);
     LogHeader header = definition.address().logHeader();
-    try (BranchLogs logs = new BranchLogs(header, events::add, told::add);
+    try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, told::add);
         LocalBank bank =
-            new LocalBank(definition, Program.command(), BranchLogs.OPTIONS, logs::follow, false)) {
-      bank.deal();
+            new LocalBank(definition, Program.command(), MergedBranchLogs.OPTIONS, logs::follow, false)) {
+      bank.initBranches();
       bank.tell(told::add);
       try (Supervisor supervisor = new Supervisor(bank, SocketBank.TIMEOUT, this)) {
         BankCommands commands = supervisor.commands();
@@ -164,7 +164,7 @@ class LocalBankIT implements BankCommands.Listener {
   }
 
   private void assertProven(LogHeader header, int snapshots) {
-    Verification verification = Verification.of(new EventLog(header, List.copyOf(events)));
+    LogVerifier verification = LogVerifier.of(new EventLog(header, List.copyOf(events)));
     assertThat(verification.violations()).isEmpty();
     assertThat(verification.verdicts())
         .hasSize(snapshots)

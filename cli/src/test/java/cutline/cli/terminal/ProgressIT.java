@@ -6,7 +6,7 @@ import cutline.bank.BankAddress;
 import cutline.bank.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.cli.testing.Tmux;
@@ -27,8 +27,8 @@ class ProgressIT {
    * Channels are FIFO, so slow payments also delay the markers behind them, and snapshots take
    * seconds.
    */
-  private static final Traffic SLOW =
-      Traffic.irregular(
+  private static final TrafficSettings SLOW =
+      TrafficSettings.irregular(
           Duration.ofMillis(20),
           new DurationRange(Duration.ofMillis(2_500), Duration.ofMillis(3_000)),
           10,
@@ -48,7 +48,7 @@ class ProgressIT {
   @Test
   void aSnapshotShowsItsProgressOnlyOnATerminalAndErasesIt() throws Exception {
     try (SocketBank branches = new SocketBank(3)) {
-      BankDefinition bank = BankDefinition.dealt(4_000, branches.members(), SLOW);
+      BankDefinition bank = BankDefinition.ofBranches(4_000, branches.members(), SLOW);
       branches.takeExact(bank, 1);
       String member = "127.0.0.1:" + bank.members().getFirst().port();
       try (Tmux terminal = inTerminal("snapshot", "--bank", member);

@@ -3,18 +3,18 @@ package cutline.cli.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.bank.BankDefinition;
-import cutline.bank.BranchServer;
+import cutline.bank.Branch;
 import cutline.bank.Controller;
-import cutline.bank.ControllerLog;
-import cutline.bank.ControllerOptions;
-import cutline.bank.ProcessEnvironment;
-import cutline.bank.ProcessLog;
+import cutline.bank.ControllerListener;
+import cutline.bank.ControllerSettings;
+import cutline.bank.MemberEnvironment;
+import cutline.bank.MemberListener;
 import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.netty.ConnectionLimits;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
@@ -42,29 +42,29 @@ public final class SocketBank implements AutoCloseable {
   public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** Transfers are frequent, so that money is always in flight. */
-  public static final Traffic TRAFFIC =
-      Traffic.irregular(
+  public static final TrafficSettings TRAFFIC =
+      TrafficSettings.irregular(
           Duration.ofMillis(5), new DurationRange(Duration.ZERO, Duration.ofMillis(50)), 100, 7);
 
   public final Queue<String> halted = new ConcurrentLinkedQueue<>();
   public final Queue<String> warnings = new ConcurrentLinkedQueue<>();
 
-  private final Protocol protocol;
+  private final TransportProtocol protocol;
   private final Callable<Network> networks;
   private final Network network;
   private final Map<String, Network.Server> ports = new LinkedHashMap<>();
-  private final Map<String, BranchServer> branches = new LinkedHashMap<>();
+  private final Map<String, Branch> branches = new LinkedHashMap<>();
   private final AtomicLong nonces = new AtomicLong();
 
   public SocketBank(int count) throws Exception {
-    this(Protocol.TCP, count);
+    this(TransportProtocol.TCP, count);
   }
 
-  public SocketBank(Protocol protocol, int count) throws Exception {
+  public SocketBank(TransportProtocol protocol, int count) throws Exception {
     this(protocol, count, protocol::open);
   }
 
-  private SocketBank(Protocol protocol, int count, Callable<Network> networks) throws Exception {
+  private SocketBank(TransportProtocol protocol, int count, Callable<Network> networks) throws Exception {
     this.protocol = protocol;
     this.networks = networks;
     this.network = networks.call();
@@ -79,14 +79,14 @@ public final class SocketBank implements AutoCloseable {
    */
   public static SocketBank forAnybody(int count) throws Exception {
     return new SocketBank(
-        Protocol.TCP, count, () -> new TcpNetwork(1, ConnectionLimits.DEFAULT, null));
+        TransportProtocol.TCP, count, () -> new TcpNetwork(1, ConnectionLimits.DEFAULT, null));
   }
 
   private void start(String name) throws IOException {
-    BranchServer branch =
+    Branch branch =
         server(
             name,
-            new ProcessEnvironment(
+            new MemberEnvironment(
                 bank -> network.transport(bank.address().sockets()),
                 network.order(),
                 new MemoryStore(),
@@ -104,9 +104,9 @@ public final class SocketBank implements AutoCloseable {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), branch.acceptor()));
   }
 
-  private static BranchServer server(String name, ProcessEnvironment environment) {
+  private static Branch server(String name, MemberEnvironment environment) {
     try {
-      return BranchServer.start(name, environment, null);
+      return Branch.start(name, environment, null);
     } catch (Store.StoreException e) {
       throw new AssertionError(e);
     }
@@ -129,7 +129,7 @@ public final class SocketBank implements AutoCloseable {
   }
 
   public BankDefinition of(long total) {
-    return BankDefinition.dealt(total, members(), TRAFFIC).withOrder(protocol.order());
+    return BankDefinition.ofBranches(total, members(), TRAFFIC).withOrder(protocol.order());
   }
 
   public List<BankSnapshot> take(BankDefinition bank, int count) throws Exception {
@@ -144,8 +144,8 @@ public final class SocketBank implements AutoCloseable {
   public List<BankSnapshot> take(BankDefinition bank, int count, InstantSource clock)
       throws Exception {
     List<BankSnapshot> taken = new ArrayList<>();
-    ControllerOptions options =
-        new ControllerOptions(count, Duration.ZERO, TIMEOUT, nonces.incrementAndGet());
+    ControllerSettings options =
+        new ControllerSettings(count, Duration.ZERO, TIMEOUT, nonces.incrementAndGet());
     try (Network own = networks.call();
         Controller controller =
             new Controller(
@@ -175,11 +175,11 @@ public final class SocketBank implements AutoCloseable {
   @Override
   public void close() {
     ports.values().forEach(Network.Server::close);
-    branches.values().forEach(BranchServer::close);
+    branches.values().forEach(Branch::close);
     network.close();
   }
 
-  private record Collector(List<BankSnapshot> taken) implements ControllerLog {
+  private record Collector(List<BankSnapshot> taken) implements ControllerListener {
 
     @Override
     public void waiting(List<String> branches) {}
@@ -193,7 +193,7 @@ public final class SocketBank implements AutoCloseable {
     }
   }
 
-  private final class Log implements ProcessLog {
+  private final class Log implements MemberListener {
 
     @Override
     public void joined(BankDefinition bank) {}

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import cutline.bank.BankDefinition;
-import cutline.bank.archive.Archivist;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.cli.command.TlsChoice;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.Said;
@@ -104,7 +104,7 @@ class WebIT {
               bank.address(),
               "branches",
               SocketBank.TIMEOUT,
-              Archivist.NONE,
+              SnapshotArchiver.NONE,
               told::add)) {
         assertThat(Objects.requireNonNull(view)).isNotNull();
         assertThat(told.peek())

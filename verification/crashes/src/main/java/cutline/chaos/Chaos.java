@@ -5,12 +5,12 @@ import cutline.bank.BankDefinition;
 import cutline.bank.ControllerException;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BankSnapshot;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.wire.Status;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.ThisProgram;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.UnavailableException;
 import cutline.operations.supervisor.LocalBank;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class Chaos implements AutoCloseable {
   /** After this many faults, no more faults start until the bank has completed a snapshot. */
   private static final int BURST = 6;
 
-  private final Protocol protocol;
+  private final TransportProtocol protocol;
   private final LocalBank bank;
   private final Consumer<String> progress;
   private final Queue<ChaosReport.Taken> taken = new ConcurrentLinkedQueue<>();
@@ -58,7 +58,7 @@ final class Chaos implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private volatile boolean ending;
 
-  Chaos(int branches, Protocol protocol, long total, Traffic traffic, Consumer<String> progress)
+  Chaos(int branches, TransportProtocol protocol, long total, TrafficSettings traffic, Consumer<String> progress)
       throws IOException,
           ConfigurationException,
           UnavailableException,
@@ -68,14 +68,14 @@ final class Chaos implements AutoCloseable {
     this.progress = progress;
     bank =
         new LocalBank(
-            BankDefinition.dealt(total, LocalBank.members(branches), traffic)
+            BankDefinition.ofBranches(total, LocalBank.members(branches), traffic)
                 .withOrder(protocol.order()),
             ThisProgram.command(),
             List.of("--ledger"),
             _ -> {},
             false);
     bank.tell(failures::add);
-    bank.deal();
+    bank.initBranches();
   }
 
   ChaosReport run(long seed, int kills) throws CommandException, InterruptedException {

@@ -1,14 +1,14 @@
 package cutline.chaos;
 
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.Main;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.Platform;
 import cutline.cli.command.TransportChoice;
 import cutline.cli.command.Usage;
 import cutline.cli.text.Figures;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -84,7 +84,7 @@ public final class ChaosCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Platform.requireUnix();
-    Protocol protocol = transportChoice.protocol();
+    TransportProtocol protocol = transportChoice.protocol();
     Usage.require(spec, branches >= 2 && branches <= 26, "--branches must be between 2 and 26");
     Usage.require(spec, kills >= 1, "--kills must be at least 1");
     Interrupts interrupts = new Interrupts();
@@ -97,7 +97,7 @@ public final class ChaosCommand implements Callable<Integer> {
             branches,
             protocol,
             total,
-            Traffic.irregular(every, delay, MAX_AMOUNT, chosen),
+            TrafficSettings.irregular(every, delay, MAX_AMOUNT, chosen),
             progress)) {
       ChaosReport report = chaos.run(chosen, kills);
       (json ? List.of(report.json()) : report.lines()).forEach(System.out::println);

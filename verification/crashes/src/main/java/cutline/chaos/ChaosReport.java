@@ -4,7 +4,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.ExitCode;
 import cutline.cli.text.Figures;
 import cutline.core.SnapshotStatus;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 record ChaosReport(
-    Protocol protocol,
+    TransportProtocol protocol,
     int branches,
     long seed,
     ChaosPlan plan,

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.bank.BankConnection;
 import cutline.bank.BankDefinition;
-import cutline.bank.BankProcess;
-import cutline.bank.ProcessEnvironment;
-import cutline.bank.ProcessLog;
+import cutline.bank.MemberNode;
+import cutline.bank.MemberEnvironment;
+import cutline.bank.MemberListener;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Rhythm;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TransferSchedule;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Status;
 import cutline.cli.testing.SocketBank;
@@ -48,22 +48,22 @@ class ChaosAuditTest {
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
   private final AtomicLong nonces = new AtomicLong();
   private final BankDefinition bank =
-      BankDefinition.joined(
+      BankDefinition.ofClients(
           List.of(new Member("A", "memory", 1), new Member("B", "memory", 2)),
           List.of(100L, 100L),
-          new Traffic(new Rhythm.Regular(Duration.ofDays(1), 0), DurationRange.NONE, 1, 1));
+          new TrafficSettings(new TransferSchedule.Regular(Duration.ofDays(1), 0), DurationRange.NONE, 1, 1));
 
   @AfterEach
   void close() {
     executor.shutdownNow();
   }
 
-  private BankProcess start(String name, Bug bug) throws Exception {
-    BankProcess process =
-        new BankProcess(
+  private MemberNode start(String name, Bug bug) throws Exception {
+    MemberNode process =
+        new MemberNode(
             name,
             bank,
-            new ProcessEnvironment(
+            new MemberEnvironment(
                 _ -> bug.in(network.transport(name)),
                 ChannelOrder.FIFO,
                 new MemoryStore(),
@@ -80,8 +80,8 @@ class ChaosAuditTest {
   }
 
   private ChaosAudit audit(Bug bug) throws Exception {
-    try (BankProcess a = start("A", bug);
-        BankProcess _ = start("B", new Bug(0));
+    try (MemberNode a = start("A", bug);
+        MemberNode _ = start("B", new Bug(0));
         BankConnection connection =
             new BankConnection(
                 bank.address(),
@@ -138,7 +138,7 @@ class ChaosAuditTest {
     assertThat(audit.duplicated()).isEqualTo(1);
   }
 
-  private static final class Silence implements ProcessLog {
+  private static final class Silence implements MemberListener {
 
     @Override
     public void warning(Warning warning) {}

@@ -10,7 +10,7 @@ import cutline.bank.wire.Status;
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.Snapshots;
 import cutline.core.SnapshotStatus;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,7 @@ class ChaosReportTest {
 
   private ChaosReport report() {
     return new ChaosReport(
-        Protocol.TCP,
+        TransportProtocol.TCP,
         2,
         3,
         ChaosPlan.of(3, NAMES, 5),

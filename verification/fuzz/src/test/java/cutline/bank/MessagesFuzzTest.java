@@ -6,7 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import cutline.bank.config.Member;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.domain.Transfer;
 import cutline.bank.wire.Events;
 import cutline.bank.wire.InFlight;
@@ -23,7 +23,7 @@ import cutline.fuzz.Texts;
 import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Ticker;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.EventJson;
 import cutline.trace.LocalEvent;
 import java.time.Duration;
@@ -44,10 +44,10 @@ class MessagesFuzzTest {
           .build();
   private static final BankCodec CODEC = new BankCodec(1_000);
   private static final BankDefinition BANK =
-      BankDefinition.dealt(
+      BankDefinition.ofBranches(
           1_000,
           List.of(new Member("A", "localhost", 9_091), new Member("B", "::1", 9_092)),
-          Traffic.irregular(
+          TrafficSettings.irregular(
               Duration.ofMillis(2), new DurationRange(Duration.ZERO, Duration.ofMillis(15)), 9, 1));
 
   static Stream<byte[]> messages() {
@@ -71,8 +71,8 @@ class MessagesFuzzTest {
                             .setBank(BANK.id())
                             .setBalance(5)
                             .setRestored("A.1.7"))
-                    .addLines(EventJson.line(0, 1, new Details.Send("B", "0.1", 3, 2L)))
-                    .addLines(EventJson.line(0, 2, new Details.Connect("B"))))
+                    .addLines(EventJson.line(0, 1, new EventDetails.Send("B", "0.1", 3, 2L)))
+                    .addLines(EventJson.line(0, 2, new EventDetails.Connect("B"))))
             .build()
             .toByteArray(),
         WholeSnapshot.newBuilder()
@@ -99,8 +99,8 @@ class MessagesFuzzTest {
     decodeOrReject(() -> {
       Reply reply = BankMessages.reply(bytes);
       assertThat(reply.getKindCase()).isNotEqualTo(Reply.KindCase.KIND_NOT_SET);
-      try (MemberObserver watch =
-          new MemberObserver(BANK.address(), "A", (_, _) -> {}, Ticker.system(), new Possible())) {
+      try (EventFetcher watch =
+          new EventFetcher(BANK.address(), "A", (_, _) -> {}, Ticker.system(), new Possible())) {
         watch.take(reply);
       }
     });
@@ -127,7 +127,7 @@ class MessagesFuzzTest {
     });
   }
 
-  private static final class Possible implements MemberObserver.Sink {
+  private static final class Possible implements EventFetcher.Sink {
 
     @Override
     public void started(long balance, long epoch, @Nullable SnapshotId restored) {

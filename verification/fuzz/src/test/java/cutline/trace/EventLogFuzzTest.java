@@ -56,9 +56,9 @@ class EventLogFuzzTest {
       return;
     }
     assertThat(read(EventJson.lines(log).getBytes(UTF_8))).isEqualTo(log);
-    Verification verification = Verification.of(log);
+    LogVerifier verification = LogVerifier.of(log);
     verification.violations().forEach(violation -> Texts.requireLine(violation.sentence()));
-    log.events().forEach(event -> Texts.requireLine(Story.line(event)));
+    log.events().forEach(event -> Texts.requireLine(EventText.line(event)));
     for (String text : List.of(ShiVizLog.of(log), SvgDiagram.of(log, null))) {
       assertThat(text).isNotBlank().doesNotContainPattern("[\\p{Cc}&&[^\n]]");
     }

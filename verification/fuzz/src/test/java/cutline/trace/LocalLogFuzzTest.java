@@ -69,6 +69,6 @@ class LocalLogFuzzTest {
     }
     byte[] written = EventJson.lines(merged).getBytes(UTF_8);
     assertThat(EventLogReader.read("merged", new ByteArrayInputStream(written))).isEqualTo(merged);
-    assertThat(Verification.of(merged).ofLog()).isNotNull();
+    assertThat(LogVerifier.of(merged).ofLog()).isNotNull();
   }
 }

@@ -17,7 +17,7 @@ import cutline.simulation.scenario.Script;
 import cutline.simulation.scenario.WorldFile;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -42,8 +42,8 @@ public sealed interface Scenario {
   /** If something went wrong in the run, {@code outcome} describes the problem in a sentence. */
   record Run(LogShape shape, EventLog log, List<LogCaption> captions, @Nullable String outcome) {
 
-    public Verification verification() {
-      return Verification.of(log);
+    public LogVerifier verification() {
+      return LogVerifier.of(log);
     }
   }
 

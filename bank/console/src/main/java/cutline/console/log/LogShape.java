@@ -1,11 +1,11 @@
 package cutline.console.log;
 
 import cutline.core.Channel;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.LogHeader;
-import cutline.trace.Processes;
+import cutline.trace.ProcessNames;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +26,7 @@ public record LogShape(
     return new LogShape(log.header(), null, openingOf(log));
   }
 
-  public Processes processes() {
+  public ProcessNames processes() {
     return header.processes();
   }
 
@@ -54,10 +54,10 @@ public record LogShape(
       if (opening.containsKey(process) || lost.contains(process)) {
         continue;
       }
-      Details details = event.details();
+      EventDetails details = event.details();
       change.merge(process, details.change(), Math::addExact);
       Long balance = details.balance();
-      if (details instanceof Details.Restore || details instanceof Details.Gap) {
+      if (details instanceof EventDetails.Restore || details instanceof EventDetails.Gap) {
         lost.add(process);
       } else if (balance != null) {
         opening.put(process, Math.subtractExact(balance, change.getOrDefault(process, 0L)));

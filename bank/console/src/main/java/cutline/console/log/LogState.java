@@ -3,7 +3,7 @@ package cutline.console.log;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import cutline.core.Channel;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -84,31 +84,31 @@ public final class LogState {
     seq = event.seq();
     at = Math.max(at, event.at());
     String process = event.process();
-    if (!(event.details() instanceof Details.Restore)) {
+    if (!(event.details() instanceof EventDetails.Restore)) {
       change(process, event.details());
     }
     switch (event.details()) {
-      case Details.Send send -> {
+      case EventDetails.Send send -> {
         sent++;
         put(event, send.to(), send.amount(), null, send.message());
       }
-      case Details.Receive receive -> {
+      case EventDetails.Receive receive -> {
         received++;
         take(new Channel(receive.from(), process), receive.message());
       }
-      case Details.MarkerSend marker ->
+      case EventDetails.MarkerSend marker ->
           put(event, marker.to(), 0, marker.snapshot(), marker.message());
-      case Details.MarkerReceive marker ->
+      case EventDetails.MarkerReceive marker ->
           take(new Channel(marker.from(), process), marker.message());
-      case Details.Kill _ -> down.add(process);
-      case Details.Restart _ -> down.remove(process);
-      case Details.Restore(String _, Long balance) -> restore(process, balance);
-      case Details.Gap(String reason, Long _) -> gap(process, reason);
+      case EventDetails.Kill _ -> down.add(process);
+      case EventDetails.Restart _ -> down.remove(process);
+      case EventDetails.Restore(String _, Long balance) -> restore(process, balance);
+      case EventDetails.Gap(String reason, Long _) -> gap(process, reason);
       default -> {}
     }
   }
 
-  private void change(String process, Details details) {
+  private void change(String process, EventDetails details) {
     Long before = balances.get(process);
     Long known = details.balance();
     if (known != null) {

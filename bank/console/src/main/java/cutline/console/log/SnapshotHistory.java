@@ -1,6 +1,6 @@
 package cutline.console.log;
 
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ final class SnapshotHistory {
    */
   @Nullable SnapshotTrack apply(Event event) {
     switch (event.details()) {
-      case Details.Restore _, Details.Gap _ -> tracks.values().forEach(track -> track.apply(event));
-      case Details.Receive receive -> {
+      case EventDetails.Restore _, EventDetails.Gap _ -> tracks.values().forEach(track -> track.apply(event));
+      case EventDetails.Receive receive -> {
         for (String snapshot : receive.recorded()) {
           SnapshotTrack track = tracks.get(snapshot);
           if (track != null) {
@@ -35,8 +35,8 @@ final class SnapshotHistory {
           }
         }
       }
-      case Details.OfSnapshot details -> {
-        if (details instanceof Details.RecordState) {
+      case EventDetails.OfSnapshot details -> {
+        if (details instanceof EventDetails.RecordState) {
           begin(details.snapshot(), event);
         }
         SnapshotTrack track = tracks.get(details.snapshot());

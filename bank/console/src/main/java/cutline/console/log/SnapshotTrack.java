@@ -8,7 +8,7 @@ import cutline.bank.SnapshotJson;
 import cutline.bank.domain.BankSnapshot;
 import cutline.console.log.UndecidedPart.RecordedChannel;
 import cutline.core.Channel;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.InFlightTransfer;
 import cutline.trace.Verdict;
@@ -113,37 +113,37 @@ public final class SnapshotTrack {
     Part part = parts.computeIfAbsent(process, Part::new);
     long seq = event.seq();
     switch (event.details()) {
-      case Details.RecordState(String _, Long balance, Details.Cause _) -> {
+      case EventDetails.RecordState(String _, Long balance, EventDetails.Cause _) -> {
         part.recorded = event.at();
         part.recordedSeq = seq;
         part.balance = balance;
       }
-      case Details.MarkerReceive _ -> {
+      case EventDetails.MarkerReceive _ -> {
         if (part.firstMarker == null && !process.equals(initiator)) {
           part.firstMarker = event.at();
         }
       }
-      case Details.Receive(String from, String message, long amount, Long _, List<String> _) ->
+      case EventDetails.Receive(String from, String message, long amount, Long _, List<String> _) ->
           arrivals.add(new Arrival(seq, new InFlightTransfer(from, process, message, amount)));
-      case Details.ChannelClosed(String from, String _) -> {
+      case EventDetails.ChannelClosed(String from, String _) -> {
         RecordedChannel recorded = recorded(from, process, seq);
         part.closed.add(new ClosedChannel(from, event.at(), recorded.count(), recorded.sum(), seq));
       }
-      case Details.Complete _ -> {
+      case EventDetails.Complete _ -> {
         part.complete = event.at();
         part.completeSeq = seq;
       }
-      case Details.Abort(String _, String reason) -> {
+      case EventDetails.Abort(String _, String reason) -> {
         part.endSeq = Math.min(part.endSeq, seq);
         if (abort == null) {
           abort = reason == null ? process + " abandoned the snapshot" : reason;
         }
       }
-      case Details.Restore _ -> {
+      case EventDetails.Restore _ -> {
         part.endSeq = Math.min(part.endSeq, seq);
         return;
       }
-      case Details.Gap(String reason, Long _) -> {
+      case EventDetails.Gap(String reason, Long _) -> {
         if (part.recorded != null && part.complete == null) {
           gap = "the log has a gap at %s: %s".formatted(process, reason);
         }

@@ -4,7 +4,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.Verdict;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -284,7 +284,7 @@ public final class WatchedLog {
 
   private void verify() {
     if (unverified != null) {
-      for (Verdict verdict : Verification.of(unverified).verdicts()) {
+      for (Verdict verdict : LogVerifier.of(unverified).verdicts()) {
         SnapshotTrack track = snapshots.get(verdict.snapshot());
         if (track != null) {
           track.verdict = verdict;

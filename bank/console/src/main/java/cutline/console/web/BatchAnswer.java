@@ -2,7 +2,7 @@ package cutline.console.web;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import cutline.console.log.WatchedLog;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +32,6 @@ record BatchAnswer(
   }
 
   private static boolean isTransfer(Event event) {
-    return event.details() instanceof Details.Send || event.details() instanceof Details.Receive;
+    return event.details() instanceof EventDetails.Send || event.details() instanceof EventDetails.Receive;
   }
 }

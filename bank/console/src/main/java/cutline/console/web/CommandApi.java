@@ -4,7 +4,7 @@ import cutline.console.log.Command;
 import cutline.console.log.WatchedLog;
 import cutline.console.web.AccessKeys.Access;
 import cutline.core.SnapshotId;
-import cutline.trace.Processes;
+import cutline.trace.ProcessNames;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.ConflictResponse;
@@ -49,7 +49,7 @@ final class CommandApi {
     return request.bodyAsClass(type);
   }
 
-  private static Command command(CommandRequest request, Processes processes) {
+  private static Command command(CommandRequest request, ProcessNames processes) {
     Command.Kind kind = request.command();
     String process = request.process();
     if (kind == null) {
@@ -64,7 +64,7 @@ final class CommandApi {
     return new Command(kind, process, null);
   }
 
-  private static SnapshotId snapshot(@Nullable String text, Processes processes) {
+  private static SnapshotId snapshot(@Nullable String text, ProcessNames processes) {
     try {
       SnapshotId id = SnapshotId.parse(String.valueOf(text));
       if (processes.number(id.initiator()) >= 0) {

@@ -4,7 +4,7 @@ import cutline.console.log.LogState;
 import cutline.console.log.SnapshotTrack;
 import cutline.console.log.WatchedLog;
 import cutline.core.Channel;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Tags;
@@ -72,21 +72,21 @@ final class Metrics implements WatchedLog.Listener {
   @Override
   public void event(Event event) {
     switch (event.details()) {
-      case Details.Send _ -> sent.increment();
-      case Details.Receive _ -> received.increment();
-      case Details.Abort _ -> aborts.increment();
-      case Details.Gap _ -> gaps.increment();
-      case Details.Connect(String peer) -> {
+      case EventDetails.Send _ -> sent.increment();
+      case EventDetails.Receive _ -> received.increment();
+      case EventDetails.Abort _ -> aborts.increment();
+      case EventDetails.Gap _ -> gaps.increment();
+      case EventDetails.Connect(String peer) -> {
         of("cutline.connects", event).increment();
         if (!connectedBefore.add(new Channel(event.process(), peer))) {
           of("cutline.reconnects", event).increment();
         }
       }
-      case Details.Disconnect(String peer) -> {
+      case EventDetails.Disconnect(String peer) -> {
         of("cutline.disconnects", event).increment();
         connectedBefore.add(new Channel(event.process(), peer));
       }
-      case Details.Restart _ -> of("cutline.restarts", event).increment();
+      case EventDetails.Restart _ -> of("cutline.restarts", event).increment();
       default -> {}
     }
   }

@@ -4,7 +4,7 @@ import cutline.console.lesson.Scenario;
 import cutline.console.log.WatchedLog;
 import cutline.simulation.scenario.ScenarioRun;
 import cutline.trace.Verdict;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import cutline.trace.Violation;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ record SimulationAnswer(
   }
 
   private static List<ViolationAnswer> violations(Scenario.Run run) {
-    Verification verification = run.verification();
+    LogVerifier verification = run.verification();
     List<ViolationAnswer> all = new ArrayList<>();
     for (Verdict verdict : verification.verdicts()) {
       verdict.violations().forEach(found -> all.add(ViolationAnswer.of(verdict.snapshot(), found)));

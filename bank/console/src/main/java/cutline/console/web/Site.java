@@ -11,7 +11,7 @@ import cutline.console.log.SnapshotTrack;
 import cutline.console.log.WatchedLog;
 import cutline.simulation.scenario.Changes;
 import cutline.simulation.scenario.Changes.Change;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.EventJson;
 import cutline.trace.EventLog;
@@ -156,8 +156,8 @@ public final class Site {
       Event last = seq == 0 ? null : events.get(Math.toIntExact(seq - 1));
       boolean isOpaque =
           last != null
-              && (last.details() instanceof Details.Restore
-                  || last.details() instanceof Details.Gap);
+              && (last.details() instanceof EventDetails.Restore
+                  || last.details() instanceof EventDetails.Gap);
       var state = seq % STATE_INTERVAL == 0 || isOpaque ? log.at(seq) : null;
       if (state != null) {
         states.add(StateAnswer.of("site", log, state, List.of(), List.of()));

@@ -3,10 +3,10 @@ package cutline.console.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.ChannelOrder;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.LogHeader;
-import cutline.trace.Processes;
+import cutline.trace.ProcessNames;
 import cutline.trace.VectorClock;
 import java.math.BigInteger;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class LogStateTest {
 
-  private static final Processes AB = new Processes(List.of("A", "B"));
+  private static final ProcessNames AB = new ProcessNames(List.of("A", "B"));
 
   private long seq;
 
@@ -26,22 +26,22 @@ class LogStateTest {
             new LogHeader("b1", AB, null, 2_000L, order), null, Map.of("A", 1_000L, "B", 1_000L)));
   }
 
-  private void happens(LogState state, int second, String process, Details details) {
+  private void happens(LogState state, int second, String process, EventDetails details) {
     long at = TimeUnit.SECONDS.toMicros(second);
     state.apply(new Event(++seq, at, process, VectorClock.zero(AB), details));
   }
 
   private void sends(LogState state, int second, String message, long amount) {
-    happens(state, second, "A", new Details.Send("B", message, amount, null));
+    happens(state, second, "A", new EventDetails.Send("B", message, amount, null));
   }
 
   private void receives(LogState state, int second, String message, long amount) {
-    happens(state, second, "B", new Details.Receive("A", message, amount, null, List.of()));
+    happens(state, second, "B", new EventDetails.Receive("A", message, amount, null, List.of()));
   }
 
   private void settleOtherChannel(LogState state, int second) {
-    happens(state, second, "B", new Details.Send("A", "0.1", 1, null));
-    happens(state, second, "A", new Details.Receive("B", "0.1", 1, null, List.of()));
+    happens(state, second, "B", new EventDetails.Send("A", "0.1", 1, null));
+    happens(state, second, "A", new EventDetails.Receive("B", "0.1", 1, null, List.of()));
   }
 
   private static void assertCertain(LogState state, long total) {
@@ -59,7 +59,7 @@ class LogStateTest {
     LogState state = state(ChannelOrder.FIFO);
     sends(state, 1, "0.1", 40);
     assertCertain(state, 2_000);
-    happens(state, 2, "B", new Details.Gap("it was away", 1_040L));
+    happens(state, 2, "B", new EventDetails.Gap("it was away", 1_040L));
     assertUncertain(state, 2_040);
     sends(state, 3, "0.2", 5);
     receives(state, 4, "0.2", 5);
@@ -71,7 +71,7 @@ class LogStateTest {
   void onNonFifoChannelsTheNextMessageSettlesNothing() {
     LogState state = state(ChannelOrder.NON_FIFO);
     sends(state, 1, "0.1", 40);
-    happens(state, 2, "B", new Details.Gap("it was away", 1_000L));
+    happens(state, 2, "B", new EventDetails.Gap("it was away", 1_000L));
     sends(state, 3, "0.2", 5);
     receives(state, 4, "0.2", 5);
     assertUncertain(state, 2_000);
@@ -90,7 +90,7 @@ class LogStateTest {
     sends(state, 1, "0.1", 5);
     receives(state, 4, "0.1", 5);
     sends(state, 5, "0.2", 40);
-    happens(state, 6, "B", new Details.Gap("it was away", 1_045L));
+    happens(state, 6, "B", new EventDetails.Gap("it was away", 1_045L));
     assertUncertain(state, 2_040);
     sends(state, 13, "0.3", 5);
     receives(state, 14, "0.3", 5);
@@ -105,7 +105,7 @@ class LogStateTest {
   void waitingForAProcessToRestartDoesNotCountAsTravelTime() {
     LogState state = state(ChannelOrder.NON_FIFO);
     sends(state, 1, "0.1", 5);
-    happens(state, 100, "B", new Details.Gap("it was away", 1_000L));
+    happens(state, 100, "B", new EventDetails.Gap("it was away", 1_000L));
     receives(state, 100, "0.1", 5);
     sends(state, 101, "0.2", 5);
     receives(state, 102, "0.2", 5);
@@ -126,9 +126,9 @@ class LogStateTest {
             Long.MAX_VALUE,
             "B",
             VectorClock.zero(AB),
-            new Details.Receive("A", "0.1", 5, null, List.of())));
+            new EventDetails.Receive("A", "0.1", 5, null, List.of())));
     sends(state, 2, "0.2", 40);
-    happens(state, 3, "B", new Details.Gap("it was away", 1_005L));
+    happens(state, 3, "B", new EventDetails.Gap("it was away", 1_005L));
     sends(state, 4, "0.3", 5);
     receives(state, 5, "0.3", 5);
     assertUncertain(state, 2_000);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.console.log.WatchedLog;
 import cutline.trace.Collector;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.EventJson;
 import cutline.trace.EventLogReader;
 import java.io.ByteArrayInputStream;
@@ -115,12 +115,12 @@ class LogApiTest {
   void aCutIsDrawnWholeOrNotAtAll(int transfers, int drawn) {
     WatchedLog log = TestLogs.live("A", "B");
     Collector collector = TestLogs.into(log);
-    TestLogs.observe(collector, "A", 1, new Details.RecordState("A.1.1", 1_000L));
+    TestLogs.observe(collector, "A", 1, new EventDetails.RecordState("A.1.1", 1_000L));
     for (int i = 0; i < transfers; i++) {
-      TestLogs.observe(collector, "B", i, new Details.Send("A", "m" + i, 1, null));
-      TestLogs.observe(collector, "A", i, new Details.Receive("B", "m" + i, 1, null, List.of()));
+      TestLogs.observe(collector, "B", i, new EventDetails.Send("A", "m" + i, 1, null));
+      TestLogs.observe(collector, "A", i, new EventDetails.Receive("B", "m" + i, 1, null, List.of()));
     }
-    TestLogs.observe(collector, "B", transfers, new Details.RecordState("A.1.1", 1_000L));
+    TestLogs.observe(collector, "B", transfers, new EventDetails.RecordState("A.1.1", 1_000L));
     try (TestConsole console = TestConsole.launched(log)) {
       var diagram = console.json("/api/diagram?around=A.1.1");
       assertThat(diagram.get("events")).hasSize(drawn);
@@ -147,7 +147,7 @@ class LogApiTest {
     String name = "<img\u00a0src=x\"onerror='alert(1)'>";
     WatchedLog log = TestLogs.live(name, "B");
     Collector collector = TestLogs.into(log);
-    TestLogs.observe(collector, name, 1, new Details.Send("B", "</script>", 7, 993L));
+    TestLogs.observe(collector, name, 1, new EventDetails.Send("B", "</script>", 7, 993L));
     try (TestConsole console = TestConsole.launched(log)) {
       assertThat(console.json("/api/state").get("processes").get(0).stringValue()).isEqualTo(name);
       assertThat(console.get("/api/state").headers().firstValue("Content-Type"))
@@ -165,12 +165,12 @@ class LogApiTest {
           .events()
           .forEach(
               event -> TestLogs.observe(collector, event.process(), event.at(), event.details()));
-      for (Details details :
+      for (EventDetails details :
           List.of(
-              new Details.Connect("B"),
-              new Details.Disconnect("B"),
-              new Details.Connect("B"),
-              new Details.Abort("A.1.2", "no report"))) {
+              new EventDetails.Connect("B"),
+              new EventDetails.Disconnect("B"),
+              new EventDetails.Connect("B"),
+              new EventDetails.Abort("A.1.2", "no report"))) {
         TestLogs.observe(collector, "A", 100, details);
       }
       console.open(console.guestLink());

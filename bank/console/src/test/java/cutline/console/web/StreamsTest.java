@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import cutline.console.log.Notice;
 import cutline.console.log.WatchedLog;
 import cutline.trace.Collector;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,7 +91,7 @@ class StreamsTest {
   private void transfers(int count) {
     for (int transfer = 0; transfer < count; transfer++) {
       sent++;
-      TestLogs.observe(collector, "A", sent, new Details.Send("B", "m" + sent, 1, null));
+      TestLogs.observe(collector, "A", sent, new EventDetails.Send("B", "m" + sent, 1, null));
     }
   }
 
@@ -131,8 +131,8 @@ class StreamsTest {
   @Test
   void aStateReplacesManyTransfersButNotMarkers() {
     transfers(500);
-    TestLogs.observe(collector, "A", 600, new Details.RecordState("A.1.1", 500L));
-    TestLogs.observe(collector, "A", 600, new Details.MarkerSend("B", "k1", "A.1.1"));
+    TestLogs.observe(collector, "A", 600, new EventDetails.RecordState("A.1.1", 500L));
+    TestLogs.observe(collector, "A", 600, new EventDetails.MarkerSend("B", "k1", "A.1.1"));
     try (Listening stream = listen("after=0")) {
       JsonNode batch = stream.next().data();
       JsonNode state = batch.get("state");
@@ -265,7 +265,7 @@ class StreamsTest {
                       collector,
                       "A",
                       1_000_000,
-                      new Details.MarkerSend("B", "k" + marker, "A.1." + (1 + marker)));
+                      new EventDetails.MarkerSend("B", "k" + marker, "A.1." + (1 + marker)));
                 }
               });
       await()

@@ -26,7 +26,7 @@ public record ArchiveName(String tag, String id) {
   }
 
   static String shortened(String id) {
-    return encoded(id).length() > MAX_LENGTH ? "~" + Seal.digest(id) : id;
+    return encoded(id).length() > MAX_LENGTH ? "~" + JsonChecksum.digest(id) : id;
   }
 
   private static String encoded(String id) {

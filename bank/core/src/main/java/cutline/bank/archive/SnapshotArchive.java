@@ -67,7 +67,7 @@ public final class SnapshotArchive {
   public ArchiveName add(ArchivedSnapshot snapshot) throws IOException {
     PrivateFiles.createDirectories(directory);
     ArchiveName name = ArchiveName.of(snapshot);
-    byte[] content = Seal.seal(key.signJson(snapshot.json()));
+    byte[] content = JsonChecksum.seal(key.signJson(snapshot.json()));
     if (isTaken(name, content)) {
       throw new IOException(name.file() + " already holds a different snapshot");
     }
@@ -240,7 +240,7 @@ public final class SnapshotArchive {
 
   private static String open(Path file) throws ConfigurationException {
     try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-      return Seal.open(file.toString(), in.readNBytes(MAX_BYTES));
+      return JsonChecksum.open(file.toString(), in.readNBytes(MAX_BYTES));
     } catch (IOException e) {
       throw new ConfigurationException(text(e), e);
     }

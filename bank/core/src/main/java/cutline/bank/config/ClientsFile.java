@@ -38,7 +38,7 @@ public final class ClientsFile {
 
   static ClientsConfig parse(String file, String text) throws ConfigurationException {
     if (text.isBlank()) {
-      throw new Place(file, 1, 1).error("the file is empty (it should contain " + CONTENT + ")");
+      throw new FilePosition(file, 1, 1).error("the file is empty (it should contain " + CONTENT + ")");
     }
     JsonValue root = JsonValue.read(file, text);
     root.requireOnly(KEYS);

@@ -21,7 +21,7 @@ import tools.jackson.core.json.JsonFactory;
  * @param place the position of the value, or of its key if it has one
  * @param content a string, number or boolean, a list of values, or a map of values by key
  */
-public record JsonValue(Place place, String name, @Nullable Object content) {
+public record JsonValue(FilePosition place, String name, @Nullable Object content) {
 
   private static final JsonFactory JSON =
       JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
@@ -31,7 +31,7 @@ public record JsonValue(Place place, String name, @Nullable Object content) {
     char[] characters = text.replaceFirst("^\uFEFF", "").toCharArray();
     try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), characters)) {
       if (parser.nextToken() == null) {
-        throw new Place(file, 1, 1).error("the file is empty");
+        throw new FilePosition(file, 1, 1).error("the file is empty");
       }
       JsonValue value = read(file, parser, place(file, parser.currentTokenLocation()), "this");
       if (parser.nextToken() != null) {
@@ -41,31 +41,31 @@ public record JsonValue(Place place, String name, @Nullable Object content) {
       return value;
     } catch (JacksonException e) {
       TokenStreamLocation location = e.getLocation();
-      throw (location == null ? new Place(file, 1, 1) : place(file, location))
+      throw (location == null ? new FilePosition(file, 1, 1) : place(file, location))
           .error(
               "this is not JSON: " + e.getOriginalMessage().replaceFirst(" \\((start|not).*", ""));
     } catch (NumberFormatException e) {
-      throw new Place(file, 1, 1).error("a number is out of range");
+      throw new FilePosition(file, 1, 1).error("a number is out of range");
     }
   }
 
-  private static JsonValue read(String file, JsonParser parser, Place place, String name) {
+  private static JsonValue read(String file, JsonParser parser, FilePosition place, String name) {
     Object content =
         switch (parser.currentToken()) {
           case START_OBJECT -> {
             Map<String, JsonValue> members = new LinkedHashMap<>();
             while (parser.nextToken() != JsonToken.END_OBJECT) {
-              Place key = place(file, parser.currentTokenLocation());
+              FilePosition key = place(file, parser.currentTokenLocation());
               String member = parser.currentName();
               parser.nextToken();
-              members.put(member, read(file, parser, key, Place.quoted(member)));
+              members.put(member, read(file, parser, key, FilePosition.quoted(member)));
             }
             yield members;
           }
           case START_ARRAY -> {
             List<JsonValue> items = new ArrayList<>();
             while (parser.nextToken() != JsonToken.END_ARRAY) {
-              Place item = place(file, parser.currentTokenLocation());
+              FilePosition item = place(file, parser.currentTokenLocation());
               items.add(read(file, parser, item, "an entry of " + name));
             }
             yield items;
@@ -78,8 +78,8 @@ public record JsonValue(Place place, String name, @Nullable Object content) {
     return new JsonValue(place, name, content);
   }
 
-  private static Place place(String file, TokenStreamLocation location) {
-    return new Place(file, location.getLineNr(), location.getColumnNr());
+  private static FilePosition place(String file, TokenStreamLocation location) {
+    return new FilePosition(file, location.getLineNr(), location.getColumnNr());
   }
 
   public ConfigurationException error(String message) {
@@ -119,7 +119,7 @@ public record JsonValue(Place place, String name, @Nullable Object content) {
             DidYouMean.closest(key, known)
                 .map("did you mean \"%s\"?"::formatted)
                 .orElse("known keys are " + String.join(", ", known));
-        throw member.getValue().place.error("unknown key " + Place.quoted(key) + "; " + advice);
+        throw member.getValue().place.error("unknown key " + FilePosition.quoted(key) + "; " + advice);
       }
     }
   }

@@ -10,26 +10,26 @@ import java.util.SequencedMap;
  * The members of a bank and their opening balances in dollars. Each opening balance is divided
  * equally among {@code accounts} accounts.
  */
-public record Bank(Founding founding, SequencedMap<String, Long> openingBalances, int accounts) {
+public record Bank(Mode mode, SequencedMap<String, Long> openingBalances, int accounts) {
 
   /** Each member is connected to all others, so the number of connections grows quadratically. */
   public static final int MAX_MEMBERS = 256;
 
   public static final int MAX_ACCOUNTS = 10_000_000;
 
-  public enum Founding {
+  public enum Mode {
 
     /**
      * A controller distributes the total among all members. Money sent to an offline member arrives
      * later.
      */
-    DEALT,
+    CONTROLLER,
 
     /**
      * Members join at any time and read all opening balances from a file. They send money only to
      * members that are online. Snapshots are possible once every member has been online.
      */
-    JOINED
+    CLIENTS
   }
 
   public Bank {

@@ -7,7 +7,7 @@ import cutline.bank.BankDefinition;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.runtime.UserKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -147,7 +147,7 @@ class SnapshotArchiveTest {
         new SnapshotArchive(parent, 9, new UserKey(parent.resolve("another")));
     for (byte[] forged :
         List.of(
-            Seal.seal(Archived.number(7).json()),
+            JsonChecksum.seal(Archived.number(7).json()),
             Files.readAllBytes(parent.resolve(ofAnother.add(Archived.number(7)).file())))) {
       Files.write(directory.resolve(name.file()), forged);
       assertThat(archive().read(name)).isEqualTo(Archived.number(7));
@@ -174,7 +174,7 @@ class SnapshotArchiveTest {
       for (int bit = 0; bit < 8; bit++) {
         byte[] damaged = bytes.clone();
         damaged[at] ^= (byte) (1 << bit);
-        assertThatThrownBy(() -> Seal.open("x.json", damaged))
+        assertThatThrownBy(() -> JsonChecksum.open("x.json", damaged))
             .isInstanceOf(ConfigurationException.class)
             .hasMessageStartingWith("x.json does not ");
       }
@@ -191,7 +191,7 @@ class SnapshotArchiveTest {
     byte[] bytes = Files.readAllBytes(file);
     for (int length = 0; length < bytes.length; length++) {
       byte[] torn = Arrays.copyOf(bytes, length);
-      assertThatThrownBy(() -> Seal.open("x.json", torn))
+      assertThatThrownBy(() -> JsonChecksum.open("x.json", torn))
           .isInstanceOf(ConfigurationException.class);
     }
     Files.write(file, Arrays.copyOf(bytes, 90));
@@ -236,7 +236,7 @@ class SnapshotArchiveTest {
     ArchiveName name = archive().add(Archived.number(7));
     String json = Archived.number(7).json();
     assertThat(json).contains(parts[0]);
-    Files.write(directory.resolve(name.file()), Seal.seal(json.replace(parts[0], parts[1])));
+    Files.write(directory.resolve(name.file()), JsonChecksum.seal(json.replace(parts[0], parts[1])));
     assertRefused(name, "is not a complete and consistent snapshot");
   }
 
@@ -249,7 +249,7 @@ class SnapshotArchiveTest {
     String[] parts = change.split(">", 2);
     ArchiveName name = archive().add(Archived.number(7));
     String json = Archived.number(7).json().replace(parts[0], parts[1]);
-    Files.write(directory.resolve(name.file()), Seal.seal(json));
+    Files.write(directory.resolve(name.file()), JsonChecksum.seal(json));
     assertRefused(name, "was renamed; its original name is " + own);
   }
 
@@ -257,7 +257,7 @@ class SnapshotArchiveTest {
   void fieldsOfLaterVersionsAreIgnored() throws Exception {
     ArchiveName name = archive().add(Archived.number(7));
     String json = Archived.number(7).json().replace("{\"schema\"", "{\"new\":[{}],\"schema\"");
-    Files.write(directory.resolve(name.file()), Seal.seal(json));
+    Files.write(directory.resolve(name.file()), JsonChecksum.seal(json));
     assertThat(archive().read(name)).isEqualTo(Archived.number(7));
   }
 
@@ -345,8 +345,8 @@ class SnapshotArchiveTest {
   @Test
   void aNewBankDoesNotStartFromAnAmbiguousId() throws Exception {
     snapshotsOfTwoBanks();
-    Traffic traffic = Traffic.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
-    BankDefinition bank = BankDefinition.dealt(1_000, List.of(new Member("A", "one", 1)), traffic);
+    TrafficSettings traffic = TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
+    BankDefinition bank = BankDefinition.ofBranches(1_000, List.of(new Member("A", "one", 1)), traffic);
     assertThatThrownBy(() -> archive().startFrom("A.1.1", bank, Map.of()))
         .hasMessageEndingWith("aade64b1-A.1.1, 01234567-A.1.1");
   }
@@ -399,9 +399,9 @@ class SnapshotArchiveTest {
 
   @Test
   void theChecksumCoversTheBytesAndNotJustTheirText() {
-    byte[] line = Seal.seal("{\"\uFFFD\":1}");
+    byte[] line = JsonChecksum.seal("{\"\uFFFD\":1}");
     line[2] = (byte) 0xf0; // An incomplete character, which also decodes to U+FFFD.
-    assertThatThrownBy(() -> Seal.open("x.json", line))
+    assertThatThrownBy(() -> JsonChecksum.open("x.json", line))
         .hasMessageContaining("does not match its checksum");
   }
 

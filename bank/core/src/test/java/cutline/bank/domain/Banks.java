@@ -7,18 +7,18 @@ final class Banks {
   private Banks() {}
 
   static Bank dealt(long... balances) {
-    return bank(Bank.Founding.DEALT, balances);
+    return bank(Bank.Mode.CONTROLLER, balances);
   }
 
   static Bank joined(long... balances) {
-    return bank(Bank.Founding.JOINED, balances);
+    return bank(Bank.Mode.CLIENTS, balances);
   }
 
-  private static Bank bank(Bank.Founding founding, long... balances) {
+  private static Bank bank(Bank.Mode mode, long... balances) {
     LinkedHashMap<String, Long> opening = new LinkedHashMap<>();
     for (int member = 0; member < balances.length; member++) {
       opening.put(String.valueOf((char) ('A' + member)), balances[member]);
     }
-    return new Bank(founding, opening, 1);
+    return new Bank(mode, opening, 1);
   }
 }

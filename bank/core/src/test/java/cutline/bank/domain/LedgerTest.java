@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class LedgerTest {
 
-  private static final Traffic TRAFFIC =
-      Traffic.irregular(Duration.ofMillis(1), DurationRange.NONE, 10, 1);
+  private static final TrafficSettings TRAFFIC =
+      TrafficSettings.irregular(Duration.ofMillis(1), DurationRange.NONE, 10, 1);
 
   private final RecordingSender sender = new RecordingSender();
-  private Branch branch = branch(true, ChannelOrder.FIFO);
+  private BankApplication branch = branch(true, ChannelOrder.FIFO);
 
-  private static Branch branch(boolean keepsLedger, ChannelOrder order) {
-    return new Branch(
+  private static BankApplication branch(boolean keepsLedger, ChannelOrder order) {
+    return new BankApplication(
         "A", Banks.dealt(50, 50, 50), TRAFFIC, new SplittableRandom(1), null, keepsLedger, order);
   }
 
@@ -78,7 +78,7 @@ class LedgerTest {
 
   @Test
   void withoutALedgerThereAreNoNumbersOrEntries() {
-    Branch without = branch(false, ChannelOrder.FIFO);
+    BankApplication without = branch(false, ChannelOrder.FIFO);
     without.transfer("B", 1, sender);
     assertThat(sender.numbers.getLast()).isZero();
     assertThat(sender.keyed).isEmpty();

@@ -23,9 +23,9 @@ class TrafficTest {
 
   private final RecordingSender sender = new RecordingSender();
 
-  private static Branch branch(long share, Duration every, long maxAmount, long seed) {
-    Traffic traffic = Traffic.irregular(every, DurationRange.NONE, maxAmount, seed);
-    return new Branch(
+  private static BankApplication branch(long share, Duration every, long maxAmount, long seed) {
+    TrafficSettings traffic = TrafficSettings.irregular(every, DurationRange.NONE, maxAmount, seed);
+    return new BankApplication(
         "A",
         Banks.dealt(share, share, share, share),
         traffic,
@@ -35,13 +35,13 @@ class TrafficTest {
         ChannelOrder.FIFO);
   }
 
-  private static Branch started(long share) {
-    Branch branch = branch(share, EVERY, 100, 1);
+  private static BankApplication started(long share) {
+    BankApplication branch = branch(share, EVERY, 100, 1);
     branch.start(0);
     return branch;
   }
 
-  private void act(Branch branch, int times) {
+  private void act(BankApplication branch, int times) {
     for (int i = 0; i < times; i++) {
       branch.tick(branch.nextTick(), sender);
     }
@@ -50,7 +50,7 @@ class TrafficTest {
   private static List<String> trace(long seed) {
     List<String> trace = new ArrayList<>();
     RecordingSender sender = new RecordingSender();
-    Branch branch = branch(500, EVERY, 100, seed);
+    BankApplication branch = branch(500, EVERY, 100, seed);
     branch.start(0);
     for (int i = 0; i < 300; i++) {
       long now = branch.nextTick();
@@ -72,7 +72,7 @@ class TrafficTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 7, 100, Long.MAX_VALUE})
   void amountsRangeFromOneDollarToTheBalance(long maxAmount) {
-    Branch branch = branch(1_000, EVERY, maxAmount, 5);
+    BankApplication branch = branch(1_000, EVERY, maxAmount, 5);
     branch.start(0);
     long before = branch.balance();
     for (int i = 0; i < 5_000; i++) {
@@ -93,7 +93,7 @@ class TrafficTest {
 
   @Test
   void amountsReceiversAndTimesAreRandom() {
-    Branch branch = started(1_000_000);
+    BankApplication branch = started(1_000_000);
     Set<Long> intervals = new HashSet<>();
     for (int i = 0; i < 200; i++) {
       long now = branch.nextTick();
@@ -108,7 +108,7 @@ class TrafficTest {
 
   @Test
   void intervalsAreBetweenZeroAndTwiceTheMean() {
-    Branch branch = started(1_000_000);
+    BankApplication branch = started(1_000_000);
     List<Long> intervals = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       long before = branch.nextTick();
@@ -122,7 +122,7 @@ class TrafficTest {
 
   @Test
   void aBranchWithoutMoneySkipsItsTurn() {
-    Branch branch = started(0);
+    BankApplication branch = started(0);
     act(branch, 1_000);
     assertThat(sender.sent).isEmpty();
     branch.deliver("B", new Transfer(50), sender);
@@ -135,7 +135,7 @@ class TrafficTest {
   @ValueSource(longs = {0, 1_000})
   void aBranchWithoutMoneyOrConnectionsDoesNotSpin(long share) {
     sender.away.addAll(List.of("B", "C", "D"));
-    Branch branch = branch(share, Duration.ZERO, 100, 1);
+    BankApplication branch = branch(share, Duration.ZERO, 100, 1);
     branch.start(0);
     for (int i = 0; i < 100; i++) {
       long now = branch.nextTick();
@@ -146,7 +146,7 @@ class TrafficTest {
 
   @Test
   void aFullChannelIsTriedAgainLater() {
-    Branch branch = branch(1_000, Duration.ZERO, 10, 1);
+    BankApplication branch = branch(1_000, Duration.ZERO, 10, 1);
     branch.start(0);
     sender.full.addAll(List.of("B", "C", "D"));
     long now = branch.nextTick();
@@ -161,7 +161,7 @@ class TrafficTest {
 
   @Test
   void aBusyChannelGetsNoMoreTransfers() {
-    Branch branch = branch(1_000_000, Duration.ZERO, 1, 1);
+    BankApplication branch = branch(1_000_000, Duration.ZERO, 1, 1);
     branch.start(0);
     sender.unacknowledged.put("B", 1_024 / 3);
     branch.tick(0, sender);
@@ -182,7 +182,7 @@ class TrafficTest {
 
   @Test
   void transfersPerTickAreLimited() {
-    Branch branch = branch(1_000_000, Duration.ZERO, 1, 1);
+    BankApplication branch = branch(1_000_000, Duration.ZERO, 1, 1);
     branch.start(0);
     branch.tick(0, sender);
     assertThat(sender.sent).hasSize(512);
@@ -191,7 +191,7 @@ class TrafficTest {
 
   @Test
   void missedTurnsAreNotMadeUpFor() {
-    Branch branch = started(1_000_000);
+    BankApplication branch = started(1_000_000);
     long anHour = Duration.ofHours(1).toNanos();
     branch.tick(anHour, sender);
     assertThat(sender.sent).hasSizeBetween(1, 8);
@@ -204,7 +204,7 @@ class TrafficTest {
 
   @Test
   void nothingHappensBeforeTheStart() {
-    Branch branch = branch(1_000, EVERY, 100, 1);
+    BankApplication branch = branch(1_000, EVERY, 100, 1);
     assertThat(branch.isStarted()).isFalse();
     assertThat(branch.nextTick()).isEqualTo(Long.MAX_VALUE);
     branch.tick(MILLI * 1_000, sender);
@@ -215,7 +215,7 @@ class TrafficTest {
 
   @Test
   void aSecondStartChangesNothing() {
-    Branch branch = started(1_000);
+    BankApplication branch = started(1_000);
     long next = branch.nextTick();
     branch.start(5 * MILLI);
     assertThat(branch.nextTick()).isEqualTo(next);
@@ -223,9 +223,9 @@ class TrafficTest {
 
   @Test
   void aLoneBranchHasNowhereToSend() {
-    Traffic traffic = Traffic.irregular(EVERY, DurationRange.NONE, 100, 1);
-    Branch branch =
-        new Branch(
+    TrafficSettings traffic = TrafficSettings.irregular(EVERY, DurationRange.NONE, 100, 1);
+    BankApplication branch =
+        new BankApplication(
             "A", Banks.dealt(10), traffic, new SplittableRandom(1), null, false, ChannelOrder.FIFO);
     branch.start(0);
     branch.tick(MILLI * 1_000, sender);
@@ -237,22 +237,22 @@ class TrafficTest {
   void delaysAreInTheirRange() {
     SplittableRandom random = new SplittableRandom(1);
     Duration min = Duration.ofNanos(3);
-    Traffic traffic = Traffic.irregular(EVERY, new DurationRange(min, Duration.ofNanos(5)), 1, 1);
+    TrafficSettings traffic = TrafficSettings.irregular(EVERY, new DurationRange(min, Duration.ofNanos(5)), 1, 1);
     List<Long> delays = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       delays.add(traffic.drawDelay(random));
     }
     assertThat(delays).containsOnly(3L, 4L, 5L);
-    Traffic immediate = Traffic.irregular(EVERY, DurationRange.NONE, 1, 1);
+    TrafficSettings immediate = TrafficSettings.irregular(EVERY, DurationRange.NONE, 1, 1);
     assertThat(immediate.drawDelay(random)).isZero();
   }
 
   @Test
   void theLongestIntervalsAndDelaysCanBeDrawn() {
     Duration day = Duration.ofDays(1);
-    Traffic traffic = Traffic.irregular(day, new DurationRange(day, day), Long.MAX_VALUE, 1);
+    TrafficSettings traffic = TrafficSettings.irregular(day, new DurationRange(day, day), Long.MAX_VALUE, 1);
     SplittableRandom random = new SplittableRandom(1);
-    assertThat(traffic.rhythm().drawInterval(random)).isBetween(0L, 2 * day.toNanos());
+    assertThat(traffic.schedule().drawInterval(random)).isBetween(0L, 2 * day.toNanos());
     assertThat(traffic.drawDelay(random)).isEqualTo(day.toNanos());
   }
 
@@ -260,10 +260,10 @@ class TrafficTest {
   void valuesOutOfRangeAreRejected() {
     Duration day = Duration.ofDays(1);
     for (Duration every : List.of(Duration.ofNanos(-1), day.plusNanos(1))) {
-      assertThatThrownBy(() -> Traffic.irregular(every, DurationRange.NONE, 1, 1))
+      assertThatThrownBy(() -> TrafficSettings.irregular(every, DurationRange.NONE, 1, 1))
           .isInstanceOf(IllegalArgumentException.class);
     }
-    assertThatThrownBy(() -> Traffic.irregular(EVERY, DurationRange.NONE, 0, 1))
+    assertThatThrownBy(() -> TrafficSettings.irregular(EVERY, DurationRange.NONE, 0, 1))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new DurationRange(Duration.ofNanos(-1), day))
         .isInstanceOf(IllegalArgumentException.class);
@@ -273,11 +273,11 @@ class TrafficTest {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  private static Branch client(double probability, long balance) {
-    Traffic traffic =
-        new Traffic(new Rhythm.Regular(EVERY, probability), DurationRange.NONE, 100, 1);
-    Branch branch =
-        new Branch(
+  private static BankApplication client(double probability, long balance) {
+    TrafficSettings traffic =
+        new TrafficSettings(new TransferSchedule.Regular(EVERY, probability), DurationRange.NONE, 100, 1);
+    BankApplication branch =
+        new BankApplication(
             "A",
             Banks.joined(balance, 0, 0),
             traffic,
@@ -291,7 +291,7 @@ class TrafficTest {
 
   @Test
   void turnsHaveEqualIntervals() {
-    Branch branch = client(1, 1_000_000);
+    BankApplication branch = client(1, 1_000_000);
     for (int turn = 1; turn <= 100; turn++) {
       assertThat(branch.nextTick()).isEqualTo(turn * 10L * MILLI);
       act(branch, 1);
@@ -309,7 +309,7 @@ class TrafficTest {
 
   @Test
   void moneyGoesOnlyToOnlineMembers() {
-    Branch branch = client(1, 1_000_000);
+    BankApplication branch = client(1, 1_000_000);
     sender.away.add("B");
     act(branch, 100);
     assertThat(sender.sent).hasSize(100).extracting(Sent::to).containsOnly("C");
@@ -325,7 +325,7 @@ class TrafficTest {
 
   @Test
   void aPausedBranchOnlyReceives() {
-    Branch branch = started(1_000);
+    BankApplication branch = started(1_000);
     branch.pause(true);
     assertThat(branch.nextTick()).isEqualTo(Long.MAX_VALUE);
     branch.tick(Duration.ofDays(1).toNanos(), sender);
@@ -337,7 +337,7 @@ class TrafficTest {
 
   @Test
   void turnsMissedInAPauseAreNotMadeUpFor() {
-    Branch branch = client(1, 1_000_000);
+    BankApplication branch = client(1, 1_000_000);
     branch.pause(true);
     long later = Duration.ofHours(1).toNanos();
     branch.pause(false);
@@ -349,38 +349,38 @@ class TrafficTest {
 
   @Test
   void newSettingsApplyAtOnce() {
-    Branch branch = client(1, 1_000_000);
+    BankApplication branch = client(1, 1_000_000);
     act(branch, 3);
-    Rhythm slower = new Rhythm.Regular(Duration.ofSeconds(1), 1);
-    branch.setTraffic(new Traffic(slower, DurationRange.NONE, 100, 1));
+    TransferSchedule slower = new TransferSchedule.Regular(Duration.ofSeconds(1), 1);
+    branch.setTraffic(new TrafficSettings(slower, DurationRange.NONE, 100, 1));
     branch.tick(40 * MILLI, sender);
     assertThat(branch.nextTick()).isEqualTo(1_040 * MILLI);
     assertThat(branch.traffic().maxAmount()).isEqualTo(100);
     DurationRange delay = new DurationRange(EVERY, EVERY);
     branch.setTraffic(branch.traffic().with(delay));
-    assertThat(branch.traffic().rhythm()).isEqualTo(slower);
+    assertThat(branch.traffic().schedule()).isEqualTo(slower);
     assertThat(branch.traffic().drawDelay(new SplittableRandom(1))).isEqualTo(10 * MILLI);
   }
 
   @Test
   void rhythmsOutOfRangeAreRejected() {
     for (double probability : new double[] {-0.01, 1.01, Double.NaN}) {
-      assertThatThrownBy(() -> new Rhythm.Regular(EVERY, probability))
+      assertThatThrownBy(() -> new TransferSchedule.Regular(EVERY, probability))
           .hasMessage("a probability of " + probability + " is not between 0 and 1");
     }
     for (Duration every : List.of(Duration.ZERO, Duration.ofDays(1).plusNanos(1))) {
-      assertThatThrownBy(() -> new Rhythm.Regular(every, 1))
+      assertThatThrownBy(() -> new TransferSchedule.Regular(every, 1))
           .hasMessageContaining("transfers can't be made every");
     }
   }
 
   @Test
   void allAccountsTransferMoney() {
-    Branch branch =
-        new Branch(
+    BankApplication branch =
+        new BankApplication(
             "A",
-            new Bank(Bank.Founding.DEALT, Banks.dealt(10_000, 0, 0).openingBalances(), 10),
-            Traffic.irregular(EVERY, DurationRange.NONE, 100, 1),
+            new Bank(Bank.Mode.CONTROLLER, Banks.dealt(10_000, 0, 0).openingBalances(), 10),
+            TrafficSettings.irregular(EVERY, DurationRange.NONE, 100, 1),
             new SplittableRandom(1),
             null,
             false,

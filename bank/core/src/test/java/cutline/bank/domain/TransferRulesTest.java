@@ -14,23 +14,23 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 
 class TransferRulesTest {
 
-  private static final Traffic TRAFFIC =
-      Traffic.irregular(Duration.ofMillis(1), DurationRange.NONE, 100, 1);
+  private static final TrafficSettings TRAFFIC =
+      TrafficSettings.irregular(Duration.ofMillis(1), DurationRange.NONE, 100, 1);
 
   private final List<String> events = new ArrayList<>();
   private final RecordingSender sender = new RecordingSender();
 
-  private Branch branch(long share) {
+  private BankApplication branch(long share) {
     return branch(Banks.dealt(share, Long.MAX_VALUE - share, 0));
   }
 
-  private Branch branch(Bank bank) {
-    return new Branch(
+  private BankApplication branch(Bank bank) {
+    return new BankApplication(
         "A",
         bank,
         TRAFFIC,
         new SplittableRandom(1),
-        new TransferLog() {
+        new TransferListener() {
           @Override
           public void sent(String to, long amount, long balance) {
             events.add("sent %d to %s, %d left".formatted(amount, to, balance));
@@ -47,8 +47,8 @@ class TransferRulesTest {
 
   @Test
   void impossibleTransfersAreObjectedTo() {
-    Branch branch =
-        new Branch(
+    BankApplication branch =
+        new BankApplication(
             "A",
             Banks.dealt(40, 60),
             TRAFFIC,
@@ -71,7 +71,7 @@ class TransferRulesTest {
       numLinesToSkip = 4)
   void transfer(
       long balance, String channel, String to, long amount, String answer, long balanceAfter) {
-    Branch branch = branch(balance);
+    BankApplication branch = branch(balance);
     switch (channel) {
       case "full" -> sender.full.add("B");
       case "away" -> {
@@ -100,7 +100,7 @@ class TransferRulesTest {
 
   @Test
   void receivedMoneyIsAvailableAtOnce() {
-    Branch branch = branch(0);
+    BankApplication branch = branch(0);
     branch.deliver("B", new Transfer(30), sender);
     assertThat(branch.balance()).isEqualTo(30);
     assertThat(branch.received()).isEqualTo(1);
@@ -109,7 +109,7 @@ class TransferRulesTest {
 
   @Test
   void transfersAreLoggedOnceDurable() {
-    Branch branch = branch(100);
+    BankApplication branch = branch(100);
     branch.transfer("B", 10, sender);
     branch.deliver("C", new Transfer(5), sender);
     branch.transfer("B", 20, sender);
@@ -122,7 +122,7 @@ class TransferRulesTest {
 
   @Test
   void aBalanceNeverOverflows() {
-    Branch branch = branch(Long.MAX_VALUE);
+    BankApplication branch = branch(Long.MAX_VALUE);
     assertThatThrownBy(() -> branch.deliver("B", new Transfer(1), sender))
         .isInstanceOf(ArithmeticException.class);
     assertThat(branch.balance()).isEqualTo(Long.MAX_VALUE);
@@ -130,7 +130,7 @@ class TransferRulesTest {
 
   @Test
   void capturedStatesNeverChange() {
-    Branch branch = branch(100);
+    BankApplication branch = branch(100);
     BranchState captured = branch.capture();
     branch.transfer("B", 60, sender);
     branch.deliver("C", new Transfer(5), sender);

@@ -5,7 +5,7 @@ import cutline.bank.EventConverter;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.runtime.ProcessObserver;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.EventJson;
 import cutline.trace.LogHeader;
 import java.time.Duration;
@@ -75,18 +75,18 @@ public final class LocalLogWriter implements AutoCloseable {
   }
 
   public void connected(String peer) {
-    unnumbered(new Details.Connect(peer));
+    unnumbered(new EventDetails.Connect(peer));
   }
 
   public void disconnected(String peer) {
-    unnumbered(new Details.Disconnect(peer));
+    unnumbered(new EventDetails.Disconnect(peer));
   }
 
   /**
    * Logs that a peer has connected or disconnected. These events have no sequence number, because
    * the process's observer doesn't receive them.
    */
-  private void unnumbered(Details details) {
+  private void unnumbered(EventDetails details) {
     if (started) {
       long at = now();
       put(() -> EventJson.line(0, at, details));

@@ -1,6 +1,6 @@
 package cutline.operations.member;
 
-import cutline.bank.ProcessEnvironment;
+import cutline.bank.MemberEnvironment;
 import cutline.operations.RunningBanks;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
@@ -35,7 +35,7 @@ public final class BranchHost {
   private final Options options;
   private final Consumer<String> lines;
   private final BiConsumer<HaltCause, String> halted;
-  private final StoryLimit stories;
+  private final NarrationLimit stories;
   private final MemoryNetwork inside = new MemoryNetwork();
   private final RunningBanks banks = new RunningBanks();
   private final List<ScheduledExecutorService> threads = new ArrayList<>();
@@ -51,7 +51,7 @@ public final class BranchHost {
     this.newThread = newThread;
     this.options = options;
     this.lines = lines;
-    this.stories = new StoryLimit(lines, Ticker.system());
+    this.stories = new NarrationLimit(lines, Ticker.system());
     this.halted = halted;
   }
 
@@ -60,8 +60,8 @@ public final class BranchHost {
     if (threads.size() < Runtime.getRuntime().availableProcessors()) {
       threads.add(newThread.get());
     }
-    ProcessEnvironment environment =
-        new ProcessEnvironment(
+    MemberEnvironment environment =
+        new MemberEnvironment(
             joined -> branch.transport(joined, inside, network),
             network.order(),
             branch.store,

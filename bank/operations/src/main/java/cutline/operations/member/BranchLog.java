@@ -18,7 +18,7 @@ final class BranchLog extends MemberLog {
       String name,
       Consumer<String> lines,
       boolean quiet,
-      StoryLimit stories,
+      NarrationLimit stories,
       RunningBanks banks,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {

@@ -26,7 +26,7 @@ public final class ClientLog extends MemberLog {
       boolean quiet,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {
-    super(lines, quiet, new StoryLimit(lines, Ticker.system()), halted, eventLog);
+    super(lines, quiet, new NarrationLimit(lines, Ticker.system()), halted, eventLog);
     this.id = id;
   }
 

@@ -1,8 +1,8 @@
 package cutline.operations.member;
 
 import cutline.bank.BankDefinition;
-import cutline.bank.BranchServer;
-import cutline.bank.ProcessEnvironment;
+import cutline.bank.Branch;
+import cutline.bank.MemberEnvironment;
 import cutline.bank.config.Member;
 import cutline.operations.log.LocalLogWriter;
 import cutline.runtime.Network;
@@ -19,7 +19,7 @@ public final class HostedBranch implements AutoCloseable {
   public final String name;
   final Store store;
   final LocalLogWriter eventLog;
-  private @Nullable BranchServer server;
+  private @Nullable Branch server;
 
   public HostedBranch(String name, Store store, LocalLogWriter eventLog) {
     this.name = name;
@@ -39,9 +39,9 @@ public final class HostedBranch implements AutoCloseable {
     return (peer, dialer) -> (neighbours.contains(peer) ? inside : outside).dial(peer, dialer);
   }
 
-  Transport.Acceptor start(ProcessEnvironment environment, @Nullable String onlyBank)
+  Transport.Acceptor start(MemberEnvironment environment, @Nullable String onlyBank)
       throws Store.StoreException {
-    BranchServer started = BranchServer.start(name, environment, onlyBank);
+    Branch started = Branch.start(name, environment, onlyBank);
     server = started;
     return started.acceptor();
   }

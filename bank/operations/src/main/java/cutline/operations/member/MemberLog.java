@@ -1,7 +1,7 @@
 package cutline.operations.member;
 
 import cutline.bank.BankDefinition;
-import cutline.bank.ProcessLog;
+import cutline.bank.MemberListener;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.SnapshotId;
@@ -15,26 +15,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What branches and clients log in the same way. */
-abstract class MemberLog implements ProcessLog {
+abstract class MemberLog implements MemberListener {
 
   final Consumer<String> lines;
-  final WarningLines warnings;
+  final WarningLog warnings;
   final boolean quiet;
   private final BiConsumer<HaltCause, String> halted;
   private final LocalLogWriter eventLog;
-  private final StoryLimit stories;
-  private @Nullable Narrator narrator;
+  private final NarrationLimit stories;
+  private @Nullable SnapshotNarrator narrator;
 
   MemberLog(
       Consumer<String> lines,
       boolean quiet,
-      StoryLimit stories,
+      NarrationLimit stories,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {
     this.lines = lines;
     this.quiet = quiet;
     this.stories = stories;
-    this.warnings = new WarningLines(lines, Ticker.system());
+    this.warnings = new WarningLog(lines, Ticker.system());
     this.halted = halted;
     this.eventLog = eventLog;
   }
@@ -46,8 +46,8 @@ abstract class MemberLog implements ProcessLog {
     if (quiet) {
       return file;
     }
-    Narrator terminal =
-        new Narrator(member, bank.members().size() - 1, this::title, lines, stories);
+    SnapshotNarrator terminal =
+        new SnapshotNarrator(member, bank.members().size() - 1, this::title, lines, stories);
     narrator = terminal;
     return (number, event) -> {
       terminal.tell(event);

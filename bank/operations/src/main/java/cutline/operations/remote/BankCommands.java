@@ -228,7 +228,7 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
     try (BankConnection connection = connector.connectPresent(ANSWER_TIMEOUT)) {
       SequencedMap<String, Long> balances = connection.naiveBalances();
       List<String> lines =
-          NaiveText.lines(bank.total(), bank.names(), balances, connector.absent());
+          NaiveSumText.lines(bank.total(), bank.names(), balances, connector.absent());
       return new Notice(String.join("\n", lines), command, true, balances);
     }
   }

@@ -1,7 +1,7 @@
 package cutline.operations.remote;
 
-import cutline.bank.MemberObserver;
-import cutline.bank.archive.Archivist;
+import cutline.bank.EventFetcher;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.domain.BankSnapshot;
 import cutline.console.log.Notice;
 import cutline.console.log.WatchedLog;
@@ -42,7 +42,7 @@ public final class BankView implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
 
   /** {@code members} is what the bank's members are called, such as "branches". */
-  public BankView(RemoteBank bank, String members, Archivist archivist) {
+  public BankView(RemoteBank bank, String members, SnapshotArchiver archiver) {
     this.bank = bank;
     LogHeader header = bank.bank().logHeader();
     this.shown = LiveLog.watched(members, header, Map.of());
@@ -61,7 +61,7 @@ public final class BankView implements AutoCloseable {
 
               @Override
               public void ended(BankSnapshot snapshot, Set<String> waitedFor) {
-                archivist.keep(bank.bank().id(), snapshot);
+                archiver.keep(bank.bank().id(), snapshot);
                 shown.decided(snapshot);
               }
             });
@@ -83,8 +83,8 @@ public final class BankView implements AutoCloseable {
   private void follow(String member) {
     MemberView view =
         new MemberView(member, this::firstEpoch, log::take, text -> shown.notice(Notice.of(text)));
-    try (MemberObserver watch =
-        new MemberObserver(
+    try (EventFetcher watch =
+        new EventFetcher(
             bank.bank(),
             member,
             bank.network().transport(bank.bank().sockets()),

@@ -1,16 +1,16 @@
 package cutline.operations.remote;
 
-import cutline.bank.MemberObserver;
+import cutline.bank.EventFetcher;
 import cutline.core.SnapshotId;
 import cutline.operations.log.LocalLogWriter;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.LocalEvent;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-final class MemberView implements MemberObserver.Sink {
+final class MemberView implements EventFetcher.Sink {
 
   /**
    * The maximum difference between a member's clock and this machine's clock, in microseconds. If
@@ -62,7 +62,7 @@ final class MemberView implements MemberObserver.Sink {
       restored(now, String.valueOf(restored), opening);
     }
     epoch = newEpoch;
-    add(now, new Details.Gap(reason, opening));
+    add(now, new EventDetails.Gap(reason, opening));
     wasObserved = true;
     lastRefusal = "";
   }
@@ -71,7 +71,7 @@ final class MemberView implements MemberObserver.Sink {
   public void resumed() {
     if (isUnreachable) {
       isUnreachable = false;
-      add(LocalLogWriter.now(), new Details.Restart(balance));
+      add(LocalLogWriter.now(), new EventDetails.Restart(balance));
       notices.accept(member + " is online.");
     }
   }
@@ -79,29 +79,29 @@ final class MemberView implements MemberObserver.Sink {
   @Override
   public void event(LocalEvent event) {
     switch (event.details()) {
-      case Details.Restore(String snapshot, Long after) -> restored(event.at(), snapshot, after);
-      case Details details -> add(event.at(), details);
+      case EventDetails.Restore(String snapshot, Long after) -> restored(event.at(), snapshot, after);
+      case EventDetails details -> add(event.at(), details);
     }
   }
 
   /**
    * Adds a restore to the log. If the restore happened before the start of the log, adds a {@link
-   * Details.Gap} instead.
+   * EventDetails.Gap} instead.
    */
   private void restored(long at, String snapshot, @Nullable Long after) {
     epoch++;
     add(
         at,
         epoch <= viewStart
-            ? new Details.Gap("it restored snapshot " + snapshot, after)
-            : new Details.Restore(snapshot, after));
+            ? new EventDetails.Gap("it restored snapshot " + snapshot, after)
+            : new EventDetails.Restore(snapshot, after));
   }
 
   @Override
   public void unreachable(String reason) {
     if (!isUnreachable) {
       isUnreachable = true;
-      add(LocalLogWriter.now(), new Details.Kill());
+      add(LocalLogWriter.now(), new EventDetails.Kill());
       notices.accept("%s can't be observed: %s.".formatted(member, reason));
     }
   }
@@ -114,7 +114,7 @@ final class MemberView implements MemberObserver.Sink {
     }
   }
 
-  private void add(long at, Details details) {
+  private void add(long at, EventDetails details) {
     long now = LocalLogWriter.now();
     balance = details.balance() == null ? balance : details.balance();
     boolean isCredible = at > now - MAX_CLOCK_ERROR && at < now + MAX_CLOCK_ERROR;

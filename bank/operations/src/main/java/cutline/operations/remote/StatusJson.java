@@ -4,7 +4,7 @@ import cutline.bank.RecordJson;
 import cutline.bank.config.Member;
 import cutline.bank.wire.OpenSnapshot;
 import cutline.bank.wire.Status;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ public record StatusJson(
             "cutline.status/1",
             status.bank().id(),
             status.bank().total(),
-            Protocol.of(status.bank().order()).word(),
+            TransportProtocol.of(status.bank().order()).word(),
             status.bank().members().stream()
                 .map(member -> MemberStatus.of(member, status))
                 .toList()));

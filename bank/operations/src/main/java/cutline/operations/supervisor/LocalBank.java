@@ -5,13 +5,13 @@ import cutline.bank.BankConnection;
 import cutline.bank.BankDefinition;
 import cutline.bank.Controller;
 import cutline.bank.ControllerException;
-import cutline.bank.ControllerLog;
-import cutline.bank.ControllerOptions;
+import cutline.bank.ControllerListener;
+import cutline.bank.ControllerSettings;
 import cutline.bank.Role;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.Member;
 import cutline.netty.CertificateAuthority;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.UnavailableException;
 import cutline.operations.remote.BankConnector;
@@ -53,20 +53,20 @@ public final class LocalBank implements BankConnector, AutoCloseable {
 
   private final BankDefinition bank;
   private final List<String> options;
-  private final Consumer<BranchProcess> follower;
+  private final Consumer<BranchSubprocess> follower;
   private final List<String> program;
   private final @Nullable Path tls;
   private final Network network;
   private final RunningBanks banks = new RunningBanks();
   private final Path data;
-  private final Map<String, BranchProcess> processes = new ConcurrentHashMap<>();
+  private final Map<String, BranchSubprocess> processes = new ConcurrentHashMap<>();
   private final Map<String, Absence> absences = new ConcurrentHashMap<>();
   private final Map<String, Duration> lastAbsences = new ConcurrentHashMap<>();
   private volatile Consumer<String> notices = _ -> {};
   private volatile boolean closing;
 
   /**
-   * Starts the processes. Call {@link #deal()} next, to distribute the money.
+   * Starts the processes. Call {@link #initBranches()} next, to distribute the money.
    *
    * @param program the command line that runs {@code cutline}
    * @param options more options for {@code cutline branch}
@@ -77,7 +77,7 @@ public final class LocalBank implements BankConnector, AutoCloseable {
       BankDefinition bank,
       List<String> program,
       List<String> options,
-      Consumer<BranchProcess> follower,
+      Consumer<BranchSubprocess> follower,
       boolean isSecure)
       throws IOException, ConfigurationException, UnavailableException, InterruptedException {
     this.bank = bank;
@@ -86,7 +86,7 @@ public final class LocalBank implements BankConnector, AutoCloseable {
     this.follower = follower;
     this.data = banks.newData();
     this.tls = isSecure ? certify() : null;
-    this.network = Protocol.of(bank.order()).open(tls);
+    this.network = TransportProtocol.of(bank.order()).open(tls);
     try {
       for (String branch : bank.names()) {
         start(branch);
@@ -139,7 +139,7 @@ public final class LocalBank implements BankConnector, AutoCloseable {
     return members;
   }
 
-  public void deal() throws ControllerException, InterruptedException {
+  public void initBranches() throws ControllerException, InterruptedException {
     deal(bank, network);
   }
 
@@ -149,13 +149,13 @@ public final class LocalBank implements BankConnector, AutoCloseable {
     try (Controller controller =
         new Controller(
             bank,
-            new ControllerOptions(0, Duration.ZERO, START_TIMEOUT, 0),
+            new ControllerSettings(0, Duration.ZERO, START_TIMEOUT, 0),
             network.transport(bank.address().sockets()),
             Ticker.system(),
             Clock.systemUTC(),
             new SecureRandom().nextLong(),
-            new ControllerLog() {})) {
-      controller.deal();
+            new ControllerListener() {})) {
+      controller.initBranches();
     }
   }
 
@@ -178,14 +178,14 @@ public final class LocalBank implements BankConnector, AutoCloseable {
     if (tls != null) {
       all.addAll(List.of("--tls", data.resolve("certificates").resolve(branch).toString()));
     }
-    BranchProcess process =
-        BranchProcess.start(program, branch, port, Protocol.of(bank.order()), List.copyOf(all));
+    BranchSubprocess process =
+        BranchSubprocess.start(program, branch, port, TransportProtocol.of(bank.order()), List.copyOf(all));
     processes.put(branch, process);
     follower.accept(process);
     process.whenEnded(how -> ended(process, how));
   }
 
-  private void ended(BranchProcess process, String how) {
+  private void ended(BranchSubprocess process, String how) {
     Absence absence = new Absence("dead", System.nanoTime());
     if (!closing
         && processes.get(process.name()) == process
@@ -219,7 +219,7 @@ public final class LocalBank implements BankConnector, AutoCloseable {
     process(branch).freeze(time);
   }
 
-  private BranchProcess process(String branch) {
+  private BranchSubprocess process(String branch) {
     return Objects.requireNonNull(processes.get(branch), branch);
   }
 
@@ -254,8 +254,8 @@ public final class LocalBank implements BankConnector, AutoCloseable {
   @Override
   public void close() {
     closing = true;
-    processes.values().forEach(BranchProcess::requestEnd);
-    processes.values().forEach(BranchProcess::close);
+    processes.values().forEach(BranchSubprocess::requestEnd);
+    processes.values().forEach(BranchSubprocess::close);
     network.close();
     RunningBanks.delete(data);
     banks.remove();

@@ -7,7 +7,7 @@ import cutline.bank.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.domain.Transfer;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.ProcessObserver;
@@ -33,10 +33,10 @@ class LocalLogWriterTest {
   private static final Pattern NUMBER = Pattern.compile("\"number\":(\\d+)");
 
   private final BankDefinition bank =
-      BankDefinition.dealt(
+      BankDefinition.ofBranches(
           2_000,
           List.of(new Member("A", "127.0.0.1", 1), new Member("B", "127.0.0.1", 2)),
-          Traffic.irregular(Duration.ofSeconds(1), DurationRange.NONE, 1, 1));
+          TrafficSettings.irregular(Duration.ofSeconds(1), DurationRange.NONE, 1, 1));
 
   private final Queue<String> told = new ConcurrentLinkedQueue<>();
 

@@ -10,13 +10,13 @@ import cutline.bank.domain.Transfer;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotResult;
 import cutline.trace.Collector;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.LogHeader;
-import cutline.trace.Processes;
+import cutline.trace.ProcessNames;
 import cutline.trace.Verdict;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record ScenarioRun(
     List<SnapshotResult<BranchState, Transfer>> snapshots,
     EventLog log,
-    Verification verification,
+    LogVerifier verification,
     List<LogCaption> captions,
     @Nullable String outcome) {
 
@@ -81,7 +81,7 @@ public record ScenarioRun(
       Delays delays,
       @Nullable Long seed,
       Changes changes) {
-    Processes processes = new Processes(topology.topology().names());
+    ProcessNames processes = new ProcessNames(topology.topology().names());
     List<Event> events = new ArrayList<>();
     ChannelOrder order = topology.topology().order();
     Collector collector = new Collector(processes, order, MAX_HELD, events::add);
@@ -114,7 +114,7 @@ public record ScenarioRun(
     return new ScenarioRun(
         world.snapshots(),
         log,
-        Verification.of(log),
+        LogVerifier.of(log),
         captions,
         world.hasGivenUp() ? GIVEN_UP : outcome);
   }
@@ -133,7 +133,7 @@ public record ScenarioRun(
     List<Long> times =
         log().events().stream()
             .filter(event ->
-                event.details() instanceof Details.OfSnapshot details
+                event.details() instanceof EventDetails.OfSnapshot details
                     && details.snapshot().equals("" + number))
             .map(Event::at)
             .toList();

@@ -1,7 +1,7 @@
 package cutline.simulation.scenario;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.bank.config.Place;
+import cutline.bank.config.FilePosition;
 import cutline.bank.config.TextFile;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
@@ -94,7 +94,7 @@ public record ScenarioTopology(Topology topology, SortedMap<String, Long> tokens
         }
       }
       Channel channel = new Channel(line.get(0).text(), line.get(1).text());
-      Place place = line.get(0).place();
+      FilePosition place = line.get(0).place();
       if (channel.from().equals(channel.to())) {
         throw place.error("channel %s connects a process to itself".formatted(channel));
       }

@@ -1,7 +1,7 @@
 package cutline.simulation.scenario;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.bank.config.Place;
+import cutline.bank.config.FilePosition;
 import cutline.bank.config.TextFile;
 import cutline.core.Channel;
 import cutline.simulation.bug.Bug;
@@ -20,7 +20,7 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
 
   public sealed interface Step {
 
-    record Send(Place place, String from, String to, long amount) implements Step {}
+    record Send(FilePosition place, String from, String to, long amount) implements Step {}
 
     record Initiate(String process) implements Step {}
 

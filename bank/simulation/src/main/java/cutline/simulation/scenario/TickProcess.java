@@ -16,7 +16,7 @@ import cutline.core.Topology;
 import cutline.simulation.bug.Bug;
 import cutline.simulation.bug.EffectsBugs;
 import cutline.simulation.scenario.TickChannel.Tokens;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -44,10 +44,10 @@ final class TickProcess implements Effects<Tokens> {
   private final int self;
   private final String name;
   private final List<String> recorded = new ArrayList<>();
-  private final List<Details> following = new ArrayList<>();
+  private final List<EventDetails> following = new ArrayList<>();
 
   /** The payment that is arriving, or {@code null} if there is none. */
-  private Details.@Nullable Cause cause;
+  private EventDetails.@Nullable Cause cause;
 
   private List<SnapshotId> marks = List.of();
   private long tokens;
@@ -78,7 +78,7 @@ final class TickProcess implements Effects<Tokens> {
     List<SnapshotId> marks = machine.messageSent(to);
     tokens -= amount;
     Tokens message = new Tokens(world.nextMessage(), amount, marks);
-    observe(new Details.Send(topology.name(to), message.id(), amount, tokens));
+    observe(new EventDetails.Send(topology.name(to), message.id(), amount, tokens));
     world.transmit(self, to, message);
   }
 
@@ -90,7 +90,7 @@ final class TickProcess implements Effects<Tokens> {
 
   void receive(int from, Tokens message) {
     marks = message.marks();
-    cause = new Details.Cause(topology.name(from), message.id());
+    cause = new EventDetails.Cause(topology.name(from), message.id());
     machine.messageArrived(from, marks, message);
     cause = null;
     following.forEach(this::observe);
@@ -98,7 +98,7 @@ final class TickProcess implements Effects<Tokens> {
   }
 
   /** Logs an event, but not before the receipt of the payment that caused it. */
-  private void observeAfterReceipt(Details details) {
+  private void observeAfterReceipt(EventDetails details) {
     if (cause == null) {
       observe(details);
     } else {
@@ -109,7 +109,7 @@ final class TickProcess implements Effects<Tokens> {
   void receive(int from, TickChannel.MarkerMessage message) {
     Marker marker = message.marker();
     observe(
-        new Details.MarkerReceive(topology.name(from), message.id(), world.number(marker.id())));
+        new EventDetails.MarkerReceive(topology.name(from), message.id(), world.number(marker.id())));
     machine.markerArrived(from, countsMessages ? marker : withMatchingCount(from, marker.id()));
   }
 
@@ -132,14 +132,14 @@ final class TickProcess implements Effects<Tokens> {
     }
     part.tokens = tokens;
     observe(
-        new Details.RecordState(
+        new EventDetails.RecordState(
             world.number(id), tokens, cause != null && marks.contains(id) ? cause : null));
   }
 
   @Override
   public void sendMarker(int to, Marker marker) {
     String message = world.nextMessage();
-    observe(new Details.MarkerSend(topology.name(to), message, world.number(marker.id())));
+    observe(new EventDetails.MarkerSend(topology.name(to), message, world.number(marker.id())));
     world.transmit(self, to, new TickChannel.MarkerMessage(message, marker));
   }
 
@@ -153,18 +153,18 @@ final class TickProcess implements Effects<Tokens> {
   public void deliver(int from, Tokens message) {
     tokens += message.amount();
     observe(
-        new Details.Receive(topology.name(from), message.id(), message.amount(), tokens, recorded));
+        new EventDetails.Receive(topology.name(from), message.id(), message.amount(), tokens, recorded));
     recorded.clear();
   }
 
   @Override
   public void closeChannel(SnapshotId id, int from) {
-    observeAfterReceipt(new Details.ChannelClosed(topology.name(from), world.number(id)));
+    observeAfterReceipt(new EventDetails.ChannelClosed(topology.name(from), world.number(id)));
   }
 
   @Override
   public void complete(SnapshotId id) {
-    observeAfterReceipt(new Details.Complete(world.number(id)));
+    observeAfterReceipt(new EventDetails.Complete(world.number(id)));
     Part part = part(id);
     world.report(new LocalSnapshot<>(id, name, new BranchState(part.tokens), part.channels));
   }
@@ -176,7 +176,7 @@ final class TickProcess implements Effects<Tokens> {
 
   void giveUp(SnapshotId id, String reason) {
     if (parts.containsKey(id)) {
-      observe(new Details.Abort(world.number(id), reason));
+      observe(new EventDetails.Abort(world.number(id), reason));
     }
   }
 
@@ -184,7 +184,7 @@ final class TickProcess implements Effects<Tokens> {
     return requireNonNull(parts.get(id));
   }
 
-  private void observe(Details details) {
+  private void observe(EventDetails details) {
     world.observe(name, details);
   }
 }

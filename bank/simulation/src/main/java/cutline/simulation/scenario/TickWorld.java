@@ -9,7 +9,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.simulation.bug.Bug;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.LocalEvent;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -242,7 +242,7 @@ final class TickWorld {
     decided.clear();
   }
 
-  void observe(String process, Details details) {
+  void observe(String process, EventDetails details) {
     observer.accept(new LocalEvent(process, now * MICROS, details));
   }
 

@@ -2,7 +2,7 @@ package cutline.simulation.scenario;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.DidYouMean;
-import cutline.bank.config.Place;
+import cutline.bank.config.FilePosition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** The words in one line of a text file, with their positions for error messages. */
 public final class Words {
 
-  public record Word(String text, Place place) {
+  public record Word(String text, FilePosition place) {
 
     public ConfigurationException error(String message) {
       return place.error(message);
@@ -52,10 +52,10 @@ public final class Words {
   private static final Pattern WHOLE = Pattern.compile("[+-]?[0-9]+");
   private static final Pattern WORD = Pattern.compile("\\S+");
 
-  private final Place start;
+  private final FilePosition start;
   private final List<Word> words;
 
-  private Words(Place start, List<Word> words) {
+  private Words(FilePosition start, List<Word> words) {
     this.start = start;
     this.words = words;
   }
@@ -84,9 +84,9 @@ public final class Words {
     List<Word> words = new ArrayList<>();
     Matcher word = WORD.matcher(piece);
     while (word.find()) {
-      words.add(new Word(word.group(), new Place(file, line, column + word.start())));
+      words.add(new Word(word.group(), new FilePosition(file, line, column + word.start())));
     }
-    return new Words(new Place(file, line, column), words);
+    return new Words(new FilePosition(file, line, column), words);
   }
 
   public int count() {

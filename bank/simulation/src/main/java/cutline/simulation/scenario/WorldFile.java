@@ -1,7 +1,7 @@
 package cutline.simulation.scenario;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.bank.config.Place;
+import cutline.bank.config.FilePosition;
 import cutline.bank.config.TextFile;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
@@ -16,7 +16,7 @@ import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Weather;
 import cutline.trace.Event;
-import cutline.trace.Story;
+import cutline.trace.EventText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -108,7 +108,7 @@ public record WorldFile(
     List<String> lines = new ArrayList<>();
     operations.forEach(operation -> lines.add("  " + JSON.writeValueAsString(operation)));
     for (Event event : trace.log().events()) {
-      lines.add("%10.3f ms  %s".formatted(event.at() / 1_000.0, Story.line(event)));
+      lines.add("%10.3f ms  %s".formatted(event.at() / 1_000.0, EventText.line(event)));
     }
     return lines;
   }
@@ -123,7 +123,7 @@ public record WorldFile(
     try {
       world.plan();
     } catch (IllegalArgumentException e) {
-      throw new Place(file, 1, 1).error(String.valueOf(e.getMessage()));
+      throw new FilePosition(file, 1, 1).error(String.valueOf(e.getMessage()));
     }
     return world;
   }
@@ -135,7 +135,7 @@ public record WorldFile(
     } catch (JacksonException e) {
       TokenStreamLocation place = e.getLocation();
       boolean isKnown = place != null && place.getLineNr() > 0;
-      throw new Place(
+      throw new FilePosition(
               file,
               isKnown ? line + place.getLineNr() - 1 : line,
               isKnown ? place.getColumnNr() : 1)

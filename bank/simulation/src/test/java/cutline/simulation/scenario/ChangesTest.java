@@ -3,7 +3,7 @@ package cutline.simulation.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Verdict;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class ChangesTest {
         .containsExactly(Verdict.Status.ABORTED);
     assertThat(run.snapshots()).isEmpty();
     assertThat(run.log().events())
-        .filteredOn(event -> event.details() instanceof Details.Abort)
+        .filteredOn(event -> event.details() instanceof EventDetails.Abort)
         .extracting("process")
         .containsExactlyInAnyOrder("A", "B");
   }

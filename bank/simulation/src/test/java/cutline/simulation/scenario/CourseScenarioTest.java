@@ -2,7 +2,7 @@ package cutline.simulation.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -53,10 +53,10 @@ class CourseScenarioTest {
   void allTokensHaveArrivedAtTheEnd(CourseScenario scenario) throws Exception {
     ScenarioRun run = run(scenario, "");
     assertThat(run.log().events())
-        .filteredOn(event -> event.details() instanceof Details.Receive)
+        .filteredOn(event -> event.details() instanceof EventDetails.Receive)
         .hasSameSizeAs(
             run.log().events().stream()
-                .filter(event -> event.details() instanceof Details.Send)
+                .filter(event -> event.details() instanceof EventDetails.Send)
                 .toList());
   }
 

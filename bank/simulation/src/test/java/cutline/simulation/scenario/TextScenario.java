@@ -1,7 +1,7 @@
 package cutline.simulation.scenario;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import java.util.List;
 
@@ -26,9 +26,9 @@ final class TextScenario {
   /** Lists the tick, channel and message of each arrival, as in {@code 2 A→B m1}. */
   static List<String> arrivals(ScenarioRun run) {
     return run.log().events().stream()
-        .filter(event -> event.details() instanceof Details.Incoming)
+        .filter(event -> event.details() instanceof EventDetails.Incoming)
         .map(event -> {
-          Details.Incoming incoming = (Details.Incoming) event.details();
+          EventDetails.Incoming incoming = (EventDetails.Incoming) event.details();
           return "%d %s→%s %s"
               .formatted(tick(event), incoming.from(), event.process(), incoming.message());
         })
@@ -38,9 +38,9 @@ final class TextScenario {
   /** Lists the tick, channel and message of each departure, as in {@code 2 A→B m1}. */
   static List<String> departures(ScenarioRun run) {
     return run.log().events().stream()
-        .filter(event -> event.details() instanceof Details.Outgoing)
+        .filter(event -> event.details() instanceof EventDetails.Outgoing)
         .map(event -> {
-          Details.Outgoing outgoing = (Details.Outgoing) event.details();
+          EventDetails.Outgoing outgoing = (EventDetails.Outgoing) event.details();
           return "%d %s→%s %s"
               .formatted(tick(event), event.process(), outgoing.to(), outgoing.message());
         })

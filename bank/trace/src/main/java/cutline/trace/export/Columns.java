@@ -1,7 +1,7 @@
 package cutline.trace.export;
 
 import cutline.trace.Cut;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -77,8 +77,8 @@ final class Columns {
     for (Event event : events) {
       Event previous = before.put(event.process(), event);
       if (previous != null
-          && previous.details() instanceof Details.MarkerReceive marker
-          && event.details() instanceof Details.RecordState record
+          && previous.details() instanceof EventDetails.MarkerReceive marker
+          && event.details() instanceof EventDetails.RecordState record
           && marker.snapshot().equals(record.snapshot())) {
         triggers.add(previous.seq());
       }
@@ -93,7 +93,7 @@ final class Columns {
     for (Event event : events) {
       boolean isLate = !cut.isBefore(event);
       boolean knows = lateProcesses.contains(event.process());
-      if (event.details() instanceof Details.Receive money) {
+      if (event.details() instanceof EventDetails.Receive money) {
         knows |= lateMessages.contains(key(money.from(), event.process(), money.message()));
       }
       if (!isLate && knows && blocker == null) {
@@ -102,7 +102,7 @@ final class Columns {
       if (isLate || knows) {
         after.add(event.seq());
         lateProcesses.add(event.process());
-        if (event.details() instanceof Details.Send money) {
+        if (event.details() instanceof EventDetails.Send money) {
           lateMessages.add(key(event.process(), money.to(), money.message()));
         }
       }
@@ -115,12 +115,12 @@ final class Columns {
       return;
     }
     int column = Math.max(minColumn, last.getOrDefault(event.process(), -1) + 1);
-    Details.Cause cause = event.details().cause();
-    if (cause != null && (withMarkers || event.details() instanceof Details.Receive)) {
+    EventDetails.Cause cause = event.details().cause();
+    if (cause != null && (withMarkers || event.details() instanceof EventDetails.Receive)) {
       String key = key(cause.from(), event.process(), cause.message());
       column = Math.max(column, sent.getOrDefault(key, -1) + 1);
     }
-    if (event.details() instanceof Details.Outgoing outgoing) {
+    if (event.details() instanceof EventDetails.Outgoing outgoing) {
       sent.put(key(event.process(), outgoing.to(), outgoing.message()), column);
     }
     last.put(event.process(), triggers.contains(event.seq()) ? column - 1 : column);
@@ -132,11 +132,11 @@ final class Columns {
     return String.join("\0", from, to, message);
   }
 
-  private boolean isDrawn(Details details) {
+  private boolean isDrawn(EventDetails details) {
     return switch (details) {
-      case Details.ChannelClosed _, Details.Complete _, Details.Connect _, Details.Disconnect _ ->
+      case EventDetails.ChannelClosed _, EventDetails.Complete _, EventDetails.Connect _, EventDetails.Disconnect _ ->
           false;
-      case Details.MarkerSend _, Details.MarkerReceive _ -> withMarkers;
+      case EventDetails.MarkerSend _, EventDetails.MarkerReceive _ -> withMarkers;
       default -> true;
     };
   }

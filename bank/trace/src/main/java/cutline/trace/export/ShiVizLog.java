@@ -3,7 +3,7 @@ package cutline.trace.export;
 import cutline.trace.Event;
 import cutline.trace.EventJson;
 import cutline.trace.EventLog;
-import cutline.trace.Story;
+import cutline.trace.EventText;
 
 /**
  * Writes a log for ShiViz, a tool that draws the events of distributed systems. ShiViz parses the
@@ -18,7 +18,7 @@ public final class ShiVizLog {
   public static String of(EventLog log) {
     StringBuilder text = new StringBuilder(PARSER).append("\n\n");
     for (Event event : log.events()) {
-      text.append(Story.line(event).replaceAll("[\\p{Cntrl}\u2028\u2029]", " "))
+      text.append(EventText.line(event).replaceAll("[\\p{Cntrl}\u2028\u2029]", " "))
           .append('\n')
           .append(event.process())
           .append(' ')

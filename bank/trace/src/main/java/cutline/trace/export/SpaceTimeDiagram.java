@@ -5,14 +5,14 @@ import static java.util.stream.Collectors.toMap;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import cutline.trace.Cut;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.LoggedMessage;
 import cutline.trace.LoggedMessages;
-import cutline.trace.Story;
+import cutline.trace.EventText;
 import cutline.trace.Verdict;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -93,7 +93,7 @@ public record SpaceTimeDiagram(
     List<Cut> cuts = new ArrayList<>();
     List<DrawnCut> drawn = new ArrayList<>();
     Cut chosen = null;
-    List<Verdict> verdicts = Verification.of(log).verdicts();
+    List<Verdict> verdicts = LogVerifier.of(log).verdicts();
     for (Verdict verdict : verdicts) {
       chosen = verdict.snapshot().equals(straight) ? verdict.cut() : chosen;
     }
@@ -108,7 +108,7 @@ public record SpaceTimeDiagram(
     }
     Map<String, Long> caused = new HashMap<>();
     for (Event event : part) {
-      if (event.details() instanceof Details.RecordState(String _, Long _, Details.Cause cause)
+      if (event.details() instanceof EventDetails.RecordState(String _, Long _, EventDetails.Cause cause)
           && cause != null) {
         // A payment can cause several cuts. Its arrow ends at the first of them.
         caused.putIfAbsent(
@@ -141,7 +141,7 @@ public record SpaceTimeDiagram(
         blocker == null
             ? null
             : "%s This event was before the process's cut, but it depends on an event after another process's cut."
-                .formatted(Story.line(blocker)));
+                .formatted(EventText.line(blocker)));
   }
 
   private static boolean isDrawn(LoggedMessage message, Columns columns) {

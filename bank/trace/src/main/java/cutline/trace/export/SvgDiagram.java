@@ -2,10 +2,10 @@ package cutline.trace.export;
 
 import static java.util.stream.Collectors.joining;
 
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
-import cutline.trace.Story;
+import cutline.trace.EventText;
 import cutline.trace.Verdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,10 +94,10 @@ public final class SvgDiagram {
     for (Event event : log.events()) {
       Integer column = columns.get(event.seq());
       if (column != null) {
-        int r = event.details() instanceof Details.RecordState ? 6 : 4;
+        int r = event.details() instanceof EventDetails.RecordState ? 6 : 4;
         add(
             "<circle cx=\"%d\" cy=\"%d\" r=\"%d\"><title>%s</title></circle>",
-            x(column), y(event.process()), r, Story.line(event));
+            x(column), y(event.process()), r, EventText.line(event));
       }
     }
     return svg.append("</svg>\n").toString();
@@ -167,7 +167,7 @@ public final class SvgDiagram {
     boolean isWrong = !message.backward().isEmpty();
     String style =
         amount == null ? "marker" : isWrong ? "backward" : crossed == null ? "money" : "forward";
-    String words = amount == null ? "marker" : Story.dollars(amount);
+    String words = amount == null ? "marker" : EventText.dollars(amount);
     String line =
         "<path class=\"%s\" stroke=\"%s\" d=\"M%d %d L%d %d\" marker-end=\"url(#arrow)\">"
             + "<title>%s→%s %s (%s)</title></path>";

@@ -3,11 +3,11 @@ package cutline.trace.export;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.Histories;
-import cutline.trace.Story;
+import cutline.trace.EventText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -42,28 +42,28 @@ class ExportTest {
     String first = history.send("A", "B", 40);
     history
         .record("A", "0")
-        .then("A", new Details.MarkerSend("B", "x1", "0"))
-        .then("A", new Details.MarkerSend(HOSTILE, "x2", "0"));
+        .then("A", new EventDetails.MarkerSend("B", "x1", "0"))
+        .then("A", new EventDetails.MarkerSend(HOSTILE, "x2", "0"));
     String second = history.send("B", "A", 7);
     String overtaking = history.send("A", "B", 5);
     history
-        .then("B", new Details.RecordState("0", 93L, new Details.Cause("A", overtaking)))
-        .then("B", new Details.MarkerSend("A", "x3", "0"))
-        .then("B", new Details.MarkerSend(HOSTILE, "x4", "0"))
+        .then("B", new EventDetails.RecordState("0", 93L, new EventDetails.Cause("A", overtaking)))
+        .then("B", new EventDetails.MarkerSend("A", "x3", "0"))
+        .then("B", new EventDetails.MarkerSend(HOSTILE, "x4", "0"))
         .receive("A", "B", overtaking, 5)
         .receive("A", "B", first, 40, "0")
-        .then("B", new Details.MarkerReceive("A", "x1", "0"))
+        .then("B", new EventDetails.MarkerReceive("A", "x1", "0"))
         .receive("B", "A", second, 7, "0");
     String backward = history.send("A", HOSTILE, 20);
     history
         .receive("A", HOSTILE, backward, 20)
-        .then(HOSTILE, new Details.MarkerReceive("A", "x2", "0"))
+        .then(HOSTILE, new EventDetails.MarkerReceive("A", "x2", "0"))
         .record(HOSTILE, "0")
         .complete("0", "A", "B", HOSTILE)
-        .then(HOSTILE, new Details.Kill())
-        .then(HOSTILE, new Details.Restart(120L))
-        .then("B", new Details.Abort("1", "<script>alert(1)</script>\u0007"))
-        .then("A", new Details.Gap("2 events"));
+        .then(HOSTILE, new EventDetails.Kill())
+        .then(HOSTILE, new EventDetails.Restart(120L))
+        .then("B", new EventDetails.Abort("1", "<script>alert(1)</script>\u0007"))
+        .then("A", new EventDetails.Gap("2 events"));
     return Histories.log(List.of("A", "B", HOSTILE), 300L, history.events());
   }
 
@@ -88,7 +88,7 @@ class ExportTest {
           case "log.ndjson" -> EventJson.lines(log);
           default ->
               log.events().stream()
-                  .map(event -> Story.line(event) + "\n")
+                  .map(event -> EventText.line(event) + "\n")
                   .collect(Collectors.joining());
         });
   }
@@ -123,10 +123,10 @@ class ExportTest {
   void aPaymentCanCauseTwoCuts() {
     Histories history = new Histories().with("A", 100).with("B", 100);
     history.record("A", "0").record("A", "1");
-    Details.Cause payment = new Details.Cause("A", history.send("A", "B", 5));
+    EventDetails.Cause payment = new EventDetails.Cause("A", history.send("A", "B", 5));
     history
-        .then("B", new Details.RecordState("0", 100L, payment))
-        .then("B", new Details.RecordState("1", 100L, payment))
+        .then("B", new EventDetails.RecordState("0", 100L, payment))
+        .then("B", new EventDetails.RecordState("1", 100L, payment))
         .receive("A", "B", payment.message(), 5);
     EventLog log = Histories.log(List.of("A", "B"), 200L, history.events());
     assertThat(SpaceTimeDiagram.of(log, 1, 6, null, false).messages())

@@ -1,6 +1,6 @@
 package cutline.grader.judge;
 
-import static cutline.trace.Story.dollars;
+import static cutline.trace.EventText.dollars;
 
 import cutline.grader.judge.Part.Transfer;
 import cutline.grader.traffic.BankMessage.Kind;

@@ -5,13 +5,13 @@ import cutline.grader.judge.Part.Transfer;
 import cutline.grader.traffic.BankMessage.Kind;
 import cutline.grader.traffic.Event;
 import cutline.grader.traffic.Message;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogException;
 import cutline.trace.LocalEvent;
 import cutline.trace.LocalLog;
 import cutline.trace.LogHeader;
-import cutline.trace.Processes;
+import cutline.trace.ProcessNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -54,7 +54,7 @@ final class BankLog {
       long recorded = explanation.inChannels().stream().mapToLong(Transfer::amount).sum();
       add(
           history.get(part.cut).at(),
-          new Details.RecordState(
+          new EventDetails.RecordState(
               "" + part.snapshot,
               part.end < history.size() ? part.balance + part.channels - recorded : null));
     }
@@ -67,7 +67,7 @@ final class BankLog {
     LogHeader header =
         new LogHeader(
             null,
-            new Processes(snapshots.traffic.branches()),
+            new ProcessNames(snapshots.traffic.branches()),
             null,
             snapshots.opening().orElse(null),
             ChannelOrder.FIFO);
@@ -102,22 +102,22 @@ final class BankLog {
     if (message.isMoney() && event.isArrival()) {
       balance += amount;
       List<String> recorded = inChannels.contains(index) ? List.of(snapshot) : List.of();
-      add(event.at(), new Details.Receive(message.from(), id, amount, balance, recorded));
+      add(event.at(), new EventDetails.Receive(message.from(), id, amount, balance, recorded));
     } else if (message.isMoney()) {
       balance -= amount;
-      add(event.at(), new Details.Send(message.to(), id, amount, balance));
+      add(event.at(), new EventDetails.Send(message.to(), id, amount, balance));
     } else if (message.isOf(Kind.MARKER, part.snapshot)) {
       add(
           event.at(),
           event.isArrival()
-              ? new Details.MarkerReceive(message.from(), id, snapshot)
-              : new Details.MarkerSend(message.to(), id, snapshot));
+              ? new EventDetails.MarkerReceive(message.from(), id, snapshot)
+              : new EventDetails.MarkerSend(message.to(), id, snapshot));
     } else if (index == part.end) {
-      add(event.at(), new Details.Complete(snapshot));
+      add(event.at(), new EventDetails.Complete(snapshot));
     }
   }
 
-  private void add(long millis, Details details) {
+  private void add(long millis, EventDetails details) {
     events.add(new LocalEvent(part.branch, millis * 1_000, details));
   }
 }

@@ -1,7 +1,7 @@
 package cutline.grader.judge;
 
 import static cutline.grader.traffic.Route.CONTROLLER;
-import static cutline.trace.Story.dollars;
+import static cutline.trace.EventText.dollars;
 
 import java.util.ArrayList;
 import java.util.HashMap;

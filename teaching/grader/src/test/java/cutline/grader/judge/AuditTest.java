@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.grader.traffic.Message;
 import cutline.trace.Verdict;
-import cutline.trace.Verification;
+import cutline.trace.LogVerifier;
 import cutline.trace.Violation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class AuditTest {
   }
 
   private static List<Violation> violations(Audit audit) {
-    return Verification.of(BankLog.of(audit, 1)).violations();
+    return LogVerifier.of(BankLog.of(audit, 1)).violations();
   }
 
   @Test
@@ -143,7 +143,7 @@ class AuditTest {
   @Test
   void theLogShowsASnapshotThatNeverEnds() {
     bank.start("A", 1).arrive(bank.mark("A", "B", 1));
-    assertThat(Verification.of(BankLog.of(bank.audit(), 1)).verdicts())
+    assertThat(LogVerifier.of(BankLog.of(bank.audit(), 1)).verdicts())
         .singleElement()
         .satisfies(verdict -> {
           assertThat(verdict.status()).isEqualTo(Verdict.Status.INCOMPLETE);

@@ -4,9 +4,9 @@ import cutline.bank.BankConnection;
 import cutline.bank.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.ThisProgram;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.operations.remote.RemoteBank;
 import cutline.operations.supervisor.LocalBank;
 import cutline.runtime.Network;
@@ -62,8 +62,8 @@ final class ColdStart {
       }
       double start = perProcess(began);
       BankDefinition bank =
-          BankDefinition.dealt(
-                  4_000, members, 1, Traffic.irregular(INTERVAL, DurationRange.NONE, 100, 1))
+          BankDefinition.ofBranches(
+                  4_000, members, 1, TrafficSettings.irregular(INTERVAL, DurationRange.NONE, 100, 1))
               .withOrder(setting.protocol().order());
       LocalBank.deal(bank, network);
       try (BankConnection client =
@@ -79,7 +79,7 @@ final class ColdStart {
     }
   }
 
-  private static Child branch(String name, Protocol protocol, Path directory) throws IOException {
+  private static Child branch(String name, TransportProtocol protocol, Path directory) throws IOException {
     String launcher = ThisProgram.repository().orElseThrow().resolve("branch").toString();
     return new Child(
         name,

@@ -1,12 +1,12 @@
 package cutline.bench;
 
 import cutline.bank.BankDefinition;
-import cutline.bank.BankProcess;
-import cutline.bank.ProcessEnvironment;
-import cutline.bank.ProcessLog;
-import cutline.bank.ProcessStatus;
+import cutline.bank.MemberNode;
+import cutline.bank.MemberEnvironment;
+import cutline.bank.MemberListener;
+import cutline.bank.MemberStatus;
 import cutline.bank.config.Member;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import cutline.rocksdb.RocksDbStore;
 import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
@@ -40,7 +40,7 @@ final class EmbeddedBank implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofNanos(200_000);
 
-  final List<BankProcess> branches = new ArrayList<>();
+  final List<MemberNode> branches = new ArrayList<>();
   final FrameCounter frames = new FrameCounter();
   final StepTimer steps = new StepTimer();
 
@@ -51,13 +51,13 @@ final class EmbeddedBank implements AutoCloseable {
    * An idle bank with one account per branch. If {@code directory} is {@code null}, it has no
    * files.
    */
-  EmbeddedBank(Protocol protocol, int size, @Nullable Path directory) throws Exception {
+  EmbeddedBank(TransportProtocol protocol, int size, @Nullable Path directory) throws Exception {
     this(protocol, size, directory, 1, null);
   }
 
   /** {@code received} gets the amount of each transfer, after the receiver has committed it. */
   EmbeddedBank(
-      Protocol protocol,
+      TransportProtocol protocol,
       int size,
       @Nullable Path directory,
       int accounts,
@@ -78,11 +78,11 @@ final class EmbeddedBank implements AutoCloseable {
       members.add(new Member("B%03d".formatted(i), "127.0.0.1", server.address().getPort()));
     }
     BankDefinition bank =
-        BankDefinition.dealt(TOTAL, members, accounts, MeasuredBank.IDLE)
+        BankDefinition.ofBranches(TOTAL, members, accounts, MeasuredBank.IDLE)
             .withOrder(protocol.order());
     for (int i = 0; i < size; i++) {
       branches.add(
-          new BankProcess(
+          new MemberNode(
               members.get(i).name(), bank, environment(networks.get(i), directory, received)));
     }
     // A branch dials those with later names, so start the last one first.
@@ -91,7 +91,7 @@ final class EmbeddedBank implements AutoCloseable {
     }
   }
 
-  private ProcessEnvironment environment(
+  private MemberEnvironment environment(
       Network network, @Nullable Path directory, @Nullable LongConsumer received) throws Exception {
     stores.add(
         directory == null
@@ -99,7 +99,7 @@ final class EmbeddedBank implements AutoCloseable {
             : steps.observing(
                 RocksDbStore.open(
                     Files.createTempDirectory(directory, "branch"), System.err::println)));
-    return new ProcessEnvironment(
+    return new MemberEnvironment(
         bank -> frames.counting(network.transport(bank.address().sockets())),
         network.order(),
         stores.getLast(),
@@ -131,21 +131,21 @@ final class EmbeddedBank implements AutoCloseable {
 
   /** Waits until no money is in flight, and checks the balances. Stop all transfers first. */
   void readBalances() throws Exception {
-    List<ProcessStatus> all = ask(BankProcess::status);
+    List<MemberStatus> all = ask(MemberNode::status);
     while (all.stream().mapToLong(each -> each.sent() - each.received()).sum() > 0) {
       Thread.sleep(POLL_INTERVAL);
-      all = ask(BankProcess::status);
+      all = ask(MemberNode::status);
     }
-    long sum = all.stream().mapToLong(ProcessStatus::balance).sum();
+    long sum = all.stream().mapToLong(MemberStatus::balance).sum();
     if (sum != TOTAL) {
       throw new IllegalStateException("the bank has $%,d instead of $%,d".formatted(sum, TOTAL));
     }
   }
 
   /** Asks all branches at once, and waits for their answers. */
-  List<ProcessStatus> ask(Function<BankProcess, CompletableFuture<ProcessStatus>> question)
+  List<MemberStatus> ask(Function<MemberNode, CompletableFuture<MemberStatus>> question)
       throws Exception {
-    List<ProcessStatus> answers = new ArrayList<>();
+    List<MemberStatus> answers = new ArrayList<>();
     for (var answer : branches.stream().map(question).toList()) {
       answers.add(answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
@@ -154,12 +154,12 @@ final class EmbeddedBank implements AutoCloseable {
 
   @Override
   public void close() {
-    branches.forEach(BankProcess::close);
+    branches.forEach(MemberNode::close);
     networks.forEach(Network::close);
     stores.forEach(Store::close);
   }
 
-  private record Log(LongConsumer amounts) implements ProcessLog {
+  private record Log(LongConsumer amounts) implements MemberListener {
 
     @Override
     public void received(String from, long amount, long balance) {

@@ -1,6 +1,6 @@
 package cutline.bench;
 
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.io.PrintStream;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
@@ -9,9 +9,9 @@ final class FigureOutput {
 
   private final PrintStream out;
   private final boolean json;
-  private final Protocol protocol;
+  private final TransportProtocol protocol;
 
-  FigureOutput(PrintStream out, boolean json, Protocol protocol) {
+  FigureOutput(PrintStream out, boolean json, TransportProtocol protocol) {
     this.out = out;
     this.json = json;
     this.protocol = protocol;
@@ -46,7 +46,7 @@ final class FigureOutput {
           rounded(value),
           unit,
           samples,
-          protocol == Protocol.TCP ? "" : ",\"transport\":\"%s\"".formatted(protocol.word()),
+          protocol == TransportProtocol.TCP ? "" : ",\"transport\":\"%s\"".formatted(protocol.word()),
           isRange ? ",\"low\":%s,\"high\":%s".formatted(rounded(min), rounded(max)) : "");
     } else {
       out.printf(
@@ -56,7 +56,7 @@ final class FigureOutput {
           unit,
           samples,
           isRange ? " (%s to %s)".formatted(text(min), text(max)) : "",
-          protocol == Protocol.TCP ? "" : " over " + protocol);
+          protocol == TransportProtocol.TCP ? "" : " over " + protocol);
     }
     out.flush();
   }

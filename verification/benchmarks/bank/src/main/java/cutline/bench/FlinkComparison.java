@@ -1,7 +1,7 @@
 package cutline.bench;
 
-import cutline.bank.BankProcess;
-import cutline.bank.ProcessStatus;
+import cutline.bank.MemberNode;
+import cutline.bank.MemberStatus;
 import cutline.cli.command.ThisProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ final class FlinkComparison {
           new Loaded(
               "peers.cutline.loaded",
               bank::snapshot,
-              () -> bank.ask(BankProcess::status).stream().mapToLong(ProcessStatus::received).sum(),
+              () -> bank.ask(MemberNode::status).stream().mapToLong(MemberStatus::received).sum(),
               () -> load(bank)));
     }
   }

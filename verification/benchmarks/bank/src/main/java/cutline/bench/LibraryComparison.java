@@ -1,6 +1,6 @@
 package cutline.bench;
 
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ final class LibraryComparison {
   }
 
   static void measure(Setting setting) throws Exception {
-    if (setting.protocol() != Protocol.TCP) {
+    if (setting.protocol() != TransportProtocol.TCP) {
       System.err.println("library is skipped: it measures only the default transport, TCP");
       return;
     }

@@ -5,11 +5,11 @@ import cutline.bank.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.wire.Status;
 import cutline.cli.command.ThisProgram;
 import cutline.operations.remote.RemoteBank;
-import cutline.operations.supervisor.BranchProcess;
+import cutline.operations.supervisor.BranchSubprocess;
 import cutline.operations.supervisor.LocalBank;
 import cutline.runtime.Network;
 import java.io.IOException;
@@ -25,22 +25,22 @@ import org.jspecify.annotations.Nullable;
 
 final class MeasuredBank implements AutoCloseable {
 
-  static final Traffic IDLE = Traffic.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 1);
-  static final Traffic FULL_LOAD = Traffic.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
-  static final Traffic BUSY =
-      Traffic.irregular(Duration.ofNanos(100_000), DurationRange.NONE, 1, 1);
+  static final TrafficSettings IDLE = TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 1);
+  static final TrafficSettings FULL_LOAD = TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
+  static final TrafficSettings BUSY =
+      TrafficSettings.irregular(Duration.ofNanos(100_000), DurationRange.NONE, 1, 1);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(10);
   private static final long SHARE = 500_000_000L;
 
   private final Setting setting;
   private final @Nullable Path directory;
-  private final List<BranchProcess> processes = new ArrayList<>();
+  private final List<BranchSubprocess> processes = new ArrayList<>();
   private final Network network;
   private final BankConnection connection;
 
   /** If {@code directory} is {@code null}, the branches keep their state in memory. */
-  MeasuredBank(Setting setting, int branches, @Nullable Path directory, Traffic traffic)
+  MeasuredBank(Setting setting, int branches, @Nullable Path directory, TrafficSettings traffic)
       throws Exception {
     this(setting, branches, branches, directory, 1, traffic);
   }
@@ -51,7 +51,7 @@ final class MeasuredBank implements AutoCloseable {
       int jvms,
       @Nullable Path directory,
       int accounts,
-      Traffic traffic)
+      TrafficSettings traffic)
       throws Exception {
     this.setting = setting;
     this.directory = directory == null ? null : Files.createTempDirectory(directory, "bank");
@@ -65,14 +65,14 @@ final class MeasuredBank implements AutoCloseable {
         processes.add(start(names, 0));
       }
       List<Member> members = new ArrayList<>();
-      for (BranchProcess process : processes) {
+      for (BranchSubprocess process : processes) {
         int port = process.awaitPort(TIMEOUT);
         for (String name : process.name().split(",", -1)) {
           members.add(new Member(name, "127.0.0.1", port));
         }
       }
       BankDefinition bank =
-          BankDefinition.dealt(SHARE * branches, members, accounts, traffic)
+          BankDefinition.ofBranches(SHARE * branches, members, accounts, traffic)
               .withOrder(setting.protocol().order());
       LocalBank.deal(bank, network);
       connection = new RemoteBank(network, bank.address(), null, TIMEOUT).connect(TIMEOUT);
@@ -82,7 +82,7 @@ final class MeasuredBank implements AutoCloseable {
     }
   }
 
-  private BranchProcess start(String names, int port) throws IOException {
+  private BranchSubprocess start(String names, int port) throws IOException {
     List<String> options = new ArrayList<>();
     options.addAll(
         directory == null
@@ -91,7 +91,7 @@ final class MeasuredBank implements AutoCloseable {
     if (setting.tls().isGiven()) {
       options.addAll(List.of("--tls", "" + setting.tls().directory()));
     }
-    return BranchProcess.start(ThisProgram.command(), names, port, setting.protocol(), options);
+    return BranchSubprocess.start(ThisProgram.command(), names, port, setting.protocol(), options);
   }
 
   long received() throws InterruptedException {
@@ -146,7 +146,7 @@ final class MeasuredBank implements AutoCloseable {
   }
 
   Duration recover() throws Exception {
-    BranchProcess killed = processes.removeFirst();
+    BranchSubprocess killed = processes.removeFirst();
     killed.kill();
     long start = System.nanoTime();
     processes.addFirst(start(killed.name(), killed.awaitPort(TIMEOUT)));
@@ -169,7 +169,7 @@ final class MeasuredBank implements AutoCloseable {
 
   private void end() {
     network.close();
-    processes.forEach(BranchProcess::requestEnd);
-    processes.forEach(BranchProcess::close);
+    processes.forEach(BranchSubprocess::requestEnd);
+    processes.forEach(BranchSubprocess::close);
   }
 }

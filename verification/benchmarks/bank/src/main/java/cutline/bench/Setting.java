@@ -1,7 +1,7 @@
 package cutline.bench;
 
 import cutline.cli.command.TlsChoice;
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -11,14 +11,14 @@ import java.time.Duration;
  */
 record Setting(
     String figure,
-    Protocol protocol,
+    TransportProtocol protocol,
     TlsChoice tls,
     Duration each,
     int warmUp,
     Path directory,
     FigureOutput figures) {
 
-  Setting with(Protocol other) {
+  Setting with(TransportProtocol other) {
     return new Setting(figure, other, tls, each, warmUp, directory, figures);
   }
 

@@ -1,6 +1,6 @@
 package cutline.bench;
 
-import cutline.bank.BankProcess;
+import cutline.bank.MemberNode;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -40,8 +40,8 @@ final class SteadyTransfers {
         };
     try (EmbeddedBank bank =
         new EmbeddedBank(setting.protocol(), 2, setting.directory(), 1, received)) {
-      BankProcess a = bank.branches.get(0);
-      BankProcess b = bank.branches.get(1);
+      MemberNode a = bank.branches.get(0);
+      MemberNode b = bank.branches.get(1);
       long start = System.nanoTime();
       origin.set(start);
       for (long amount = 1; amount <= warmUp + measured; amount++) {

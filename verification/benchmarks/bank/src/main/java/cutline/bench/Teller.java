@@ -1,7 +1,7 @@
 package cutline.bench;
 
-import cutline.bank.BankProcess;
-import cutline.operations.Protocol;
+import cutline.bank.MemberNode;
+import cutline.operations.TransportProtocol;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -60,7 +60,7 @@ final class Teller implements PostgresComparison.Server, AutoCloseable {
     List<Session> sessions = new CopyOnWriteArrayList<>();
     try (EmbeddedBank bank =
             new EmbeddedBank(
-                Protocol.valueOf(arguments[0]),
+                TransportProtocol.valueOf(arguments[0]),
                 2,
                 Path.of(arguments[1]),
                 ACCOUNTS,
@@ -80,7 +80,7 @@ final class Teller implements PostgresComparison.Server, AutoCloseable {
 
   private record Session(Socket socket, int amount, AtomicInteger inFlight) {
 
-    void serve(List<BankProcess> branches) {
+    void serve(List<MemberNode> branches) {
       try (DataInputStream in =
           new DataInputStream(new BufferedInputStream(socket.getInputStream()))) {
         while (true) {

@@ -1,6 +1,6 @@
 package cutline.bench;
 
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -81,9 +81,9 @@ final class TransferRates {
   }
 
   private void overUdp() throws Exception {
-    try (MeasuredBank udp = warmBank(setting.with(Protocol.UDP), 2, setting.directory())) {
+    try (MeasuredBank udp = warmBank(setting.with(TransportProtocol.UDP), 2, setting.directory())) {
       udp.load(false);
-      try (MeasuredBank tcp = warmBank(setting.with(Protocol.TCP), 2, setting.directory())) {
+      try (MeasuredBank tcp = warmBank(setting.with(TransportProtocol.TCP), 2, setting.directory())) {
         tcp.load(false);
         printRatio(
             "transfers.udp-ratio",

@@ -2,7 +2,7 @@ package cutline.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.operations.Protocol;
+import cutline.operations.TransportProtocol;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,7 @@ class FigureOutputTest {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-  private FigureOutput figures(Protocol protocol) {
+  private FigureOutput figures(TransportProtocol protocol) {
     return new FigureOutput(new PrintStream(out, true, StandardCharsets.UTF_8), true, protocol);
   }
 
@@ -24,7 +24,7 @@ class FigureOutputTest {
 
   @Test
   void theIntervalOfAFewRoundsIsTheirWholeRange() {
-    figures(Protocol.TCP).print("x", new Rounds(List.of(4.0, 1.0, 3.0, 2.0)), "1/s");
+    figures(TransportProtocol.TCP).print("x", new Rounds(List.of(4.0, 1.0, 3.0, 2.0)), "1/s");
     assertThat(said())
         .isEqualTo(
             "{\"schema\":\"cutline.bench/1\",\"name\":\"x\",\"value\":2.5,\"unit\":\"1/s\","
@@ -38,14 +38,14 @@ class FigureOutputTest {
   @Test
   void theIntervalOfManyRoundsIsNarrower() {
     Rounds many = new Rounds(IntStream.rangeClosed(1, 100).asDoubleStream().boxed().toList());
-    figures(Protocol.TCP).print("x", many, "ms");
+    figures(TransportProtocol.TCP).print("x", many, "ms");
     assertThat(said())
         .endsWith("\"value\":50.5,\"unit\":\"ms\",\"samples\":100,\"low\":40.0,\"high\":61.0}");
   }
 
   @Test
   void namesUdpInTheOutput() {
-    figures(Protocol.UDP).print("x", 0.12346, "us", 1);
+    figures(TransportProtocol.UDP).print("x", 0.12346, "us", 1);
     assertThat(said())
         .isEqualTo(
             "{\"schema\":\"cutline.bench/1\",\"name\":\"x\",\"value\":0.1235,\"unit\":\"us\","

@@ -11,7 +11,7 @@ import cutline.trace.EventLog;
 import cutline.trace.EventLogException;
 import cutline.trace.EventLogReader;
 import cutline.trace.LogHeader;
-import cutline.trace.Processes;
+import cutline.trace.ProcessNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -73,7 +73,7 @@ final class Consoles {
                 Instant.now()),
             new LogShape(
                 new LogHeader(
-                    "b1", new Processes(names), null, each * names.size(), ChannelOrder.FIFO),
+                    "b1", new ProcessNames(names), null, each * names.size(), ChannelOrder.FIFO),
                 null,
                 opening));
     try {

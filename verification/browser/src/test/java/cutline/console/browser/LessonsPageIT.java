@@ -17,7 +17,7 @@ import cutline.console.log.LogState;
 import cutline.console.log.WatchedLog;
 import cutline.console.web.Site;
 import cutline.simulation.scenario.Caption;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -198,10 +198,10 @@ class LessonsPageIT {
         "events",
         log.between(1, seq).stream()
             .filter(event ->
-                !(event.details() instanceof Details.ChannelClosed
-                    || event.details() instanceof Details.Complete
-                    || event.details() instanceof Details.Connect
-                    || event.details() instanceof Details.Disconnect))
+                !(event.details() instanceof EventDetails.ChannelClosed
+                    || event.details() instanceof EventDetails.Complete
+                    || event.details() instanceof EventDetails.Connect
+                    || event.details() instanceof EventDetails.Disconnect))
             .map(event -> Math.toIntExact(event.seq()))
             .toList());
     expected.put("areButtonsVisible", true);

@@ -15,7 +15,7 @@ import cutline.console.Console;
 import cutline.console.web.AccessKeys;
 import cutline.core.ChannelOrder;
 import cutline.trace.Collector;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.LocalEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -123,14 +123,14 @@ class LivePageIT {
     page.navigate(console.launchLink());
     Browser.awaitText(page.locator("#total"), "\\$4,000");
     Collector bank = bank();
-    bank.take(new LocalEvent("A", 1, new Details.Send("B", "0.1", 40, null)));
-    bank.take(new LocalEvent("B", 2, new Details.Gap("it was away", 1_040L)));
+    bank.take(new LocalEvent("A", 1, new EventDetails.Send("B", "0.1", 40, null)));
+    bank.take(new LocalEvent("B", 2, new EventDetails.Gap("it was away", 1_040L)));
     Browser.awaitText(page.locator(".total .verdict"), "not certain");
     assertThat(shown(page, "total")).isEqualTo("$4,040");
-    bank.take(new LocalEvent("A", 3, new Details.Send("B", "0.2", 5, null)));
-    bank.take(new LocalEvent("B", 4, new Details.Receive("A", "0.2", 5, null, List.of())));
+    bank.take(new LocalEvent("A", 3, new EventDetails.Send("B", "0.2", 5, null)));
+    bank.take(new LocalEvent("B", 4, new EventDetails.Receive("A", "0.2", 5, null, List.of())));
     page.waitForCondition(() -> {
-      bank.take(new LocalEvent("C", 5, new Details.Connect("A")));
+      bank.take(new LocalEvent("C", 5, new EventDetails.Connect("A")));
       return shown(page, "total").equals("$4,000");
     });
     assertThat(page.locator(".total .verdict").textContent()).isEmpty();
@@ -145,15 +145,15 @@ class LivePageIT {
     Collector bank = bank();
     Queue<Route> held = new ArrayDeque<>();
     page.route(STATE_OR_LOG, held::add);
-    bank.take(new LocalEvent("C", 1, new Details.Gap("the page asks for the state", 1_000L)));
+    bank.take(new LocalEvent("C", 1, new EventDetails.Gap("the page asks for the state", 1_000L)));
     page.waitForCondition(() -> !held.isEmpty());
     Route state = held.remove();
     APIResponse answer = state.fetch();
-    bank.take(new LocalEvent("A", 2, new Details.Send("B", "0.1", 7, 993L)));
+    bank.take(new LocalEvent("A", 2, new EventDetails.Send("B", "0.1", 7, 993L)));
     page.waitForTimeout(EVENT_DELAY);
     state.fulfill(new Route.FulfillOptions().setResponse(answer));
     page.waitForCondition(() -> !held.isEmpty());
-    bank.take(new LocalEvent("A", 3, new Details.Send("B", "0.2", 9, 984L)));
+    bank.take(new LocalEvent("A", 3, new EventDetails.Send("B", "0.2", 9, 984L)));
     page.waitForTimeout(EVENT_DELAY);
     page.unroute(STATE_OR_LOG);
     held.forEach(Route::resume);
@@ -167,17 +167,17 @@ class LivePageIT {
     page.navigate(console.launchLink());
     Browser.awaitText(page.locator("#total"), "\\$4,000");
     Collector bank = bank();
-    bank.take(new LocalEvent("A", 1, new Details.Send("B", "0.1", 7, 993L)));
+    bank.take(new LocalEvent("A", 1, new EventDetails.Send("B", "0.1", 7, 993L)));
     Browser.awaitText(page.locator("#in-flight"), "\\$7");
     Queue<Route> held = new ArrayDeque<>();
     page.route(STATE_OR_LOG, held::add);
-    bank.take(new LocalEvent("C", 2, new Details.Gap("the page asks for the state", 1_000L)));
+    bank.take(new LocalEvent("C", 2, new EventDetails.Gap("the page asks for the state", 1_000L)));
     page.waitForCondition(() -> held.size() == 1);
     page.keyboard().press("ArrowLeft");
     page.unroute(STATE_OR_LOG);
     held.forEach(Route::resume);
     Browser.awaitText(page.locator("timeline-bar .place"), "event [01] of 2.*");
-    bank.take(new LocalEvent("A", 3, new Details.Send("B", "0.2", 9, 984L)));
+    bank.take(new LocalEvent("A", 3, new EventDetails.Send("B", "0.2", 9, 984L)));
     Browser.awaitText(page.locator("timeline-bar .place"), "event [01] of 3.*");
   }
 
@@ -217,7 +217,7 @@ class LivePageIT {
         () -> refused.size() > 1, new Page.WaitForConditionOptions().setTimeout(120_000));
     page.context().newPage().navigate(console.launchLink());
     Browser.awaitText(page.locator(".mode"), "LIVE");
-    bank().take(new LocalEvent("A", 1, new Details.Send("B", "0.1", 7, 993L)));
+    bank().take(new LocalEvent("A", 1, new EventDetails.Send("B", "0.1", 7, 993L)));
     Browser.awaitText(page.locator("#in-flight"), "\\$7");
     // The browser reports refused requests as errors, but this test expects them.
     browser.complaints().removeIf(complaint -> complaint.contains("status of 401"));

@@ -3,7 +3,7 @@ package cutline.console.browser;
 import cutline.console.log.WatchedLog;
 import cutline.core.ChannelOrder;
 import cutline.trace.Collector;
-import cutline.trace.Details;
+import cutline.trace.EventDetails;
 import cutline.trace.LocalEvent;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -75,7 +75,7 @@ final class Trade implements AutoCloseable {
     balances[from] -= amount;
     number++;
     String message = "0." + number;
-    observe(from, new Details.Send(names.get(to), message, amount, balances[from]));
+    observe(from, new EventDetails.Send(names.get(to), message, amount, balances[from]));
     inFlight.add(new InFlight(from, to, message, amount, now() + delay));
   }
 
@@ -83,7 +83,7 @@ final class Trade implements AutoCloseable {
     balances[money.to()] += money.amount();
     observe(
         money.to(),
-        new Details.Receive(
+        new EventDetails.Receive(
             names.get(money.from()),
             money.message(),
             money.amount(),
@@ -91,7 +91,7 @@ final class Trade implements AutoCloseable {
             List.of()));
   }
 
-  private void observe(int process, Details details) {
+  private void observe(int process, EventDetails details) {
     collector.take(new LocalEvent(names.get(process), now(), details));
   }
 

@@ -23,7 +23,7 @@ class ArchiveFuzzTest {
   static Stream<byte[]> files() {
     return Stream.of(
             SNAPSHOT,
-            new String(Seal.seal(SNAPSHOT), UTF_8),
+            new String(JsonChecksum.seal(SNAPSHOT), UTF_8),
             "{}",
             "01234567-A.1.7.json",
             "01234567-%41%2F.1.7.json",
@@ -35,7 +35,7 @@ class ArchiveFuzzTest {
   @FuzzTest
   void aFileIsReadOrRejected(byte[] bytes) throws ConfigurationException {
     try {
-      assertThat(Seal.seal(Seal.open("a.json", bytes))).isEqualTo(bytes);
+      assertThat(JsonChecksum.seal(JsonChecksum.open("a.json", bytes))).isEqualTo(bytes);
     } catch (ConfigurationException e) {
       Texts.requireLine(e);
     }
@@ -51,7 +51,7 @@ class ArchiveFuzzTest {
       return; // The archive turns any exception into a one-line error.
     }
     String written = read.json();
-    assertThat(ArchivedSnapshot.read(Seal.open("again", Seal.seal(written)))).isEqualTo(read);
+    assertThat(ArchivedSnapshot.read(JsonChecksum.open("again", JsonChecksum.seal(written)))).isEqualTo(read);
     ArchiveName name = ArchiveName.of(read);
     assertThat(ArchiveName.parse(name.file())).contains(name);
   }

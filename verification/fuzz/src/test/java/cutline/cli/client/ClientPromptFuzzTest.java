@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import cutline.bank.BankDefinition;
-import cutline.bank.BankProcess;
-import cutline.bank.ProcessEnvironment;
-import cutline.bank.archive.Archivist;
+import cutline.bank.MemberNode;
+import cutline.bank.MemberEnvironment;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.core.ChannelOrder;
 import cutline.fuzz.Texts;
 import cutline.operations.log.LocalLogWriter;
@@ -32,28 +32,28 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ClientPromptFuzzTest implements ClientConsole {
 
-  private static final Traffic TRAFFIC =
-      Traffic.irregular(Duration.ofDays(1), DurationRange.NONE, 100, 1);
+  private static final TrafficSettings TRAFFIC =
+      TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 100, 1);
 
   private final Queue<String> typed = new ArrayDeque<>();
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
-  private BankProcess process;
+  private MemberNode process;
   private ClientPrompt prompt;
 
   @BeforeEach
   void start() throws Exception {
     BankDefinition bank =
-        BankDefinition.joined(
+        BankDefinition.ofClients(
             List.of(new Member("1", "memory", 9_101), new Member("2", "memory", 9_102)),
             List.of(1_000L, 1_000L),
             TRAFFIC);
     ClientLog log = new ClientLog("1", _ -> {}, true, (_, _) -> {}, LocalLogWriter.NONE);
     MemoryNetwork network = new MemoryNetwork();
     process =
-        new BankProcess(
+        new MemberNode(
             "1",
             bank,
-            new ProcessEnvironment(
+            new MemberEnvironment(
                 _ -> network.transport("1"),
                 ChannelOrder.FIFO,
                 new MemoryStore(),
@@ -65,7 +65,7 @@ class ClientPromptFuzzTest implements ClientConsole {
                 true,
                 false));
     network.listen("1", process.start());
-    prompt = new ClientPrompt(process, Duration.ofMillis(1), Archivist.NONE, this);
+    prompt = new ClientPrompt(process, Duration.ofMillis(1), SnapshotArchiver.NONE, this);
   }
 
   @AfterEach

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.bank.BankCodec;
 import cutline.bank.domain.Bank;
-import cutline.bank.domain.Branch;
+import cutline.bank.domain.BankApplication;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.Traffic;
+import cutline.bank.domain.TrafficSettings;
 import cutline.bank.domain.Transfer;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
@@ -35,10 +35,10 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
 
   private static final long SHARE = 1_000;
   private static final List<String> NAMES = List.of("A", "B", "C");
-  private static final Traffic NO_TRAFFIC =
-      Traffic.irregular(Duration.ofDays(1), DurationRange.NONE, 100, 1);
+  private static final TrafficSettings NO_TRAFFIC =
+      TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 100, 1);
 
-  final Branch branch;
+  final BankApplication branch;
   final Node<BranchState, Transfer> node;
 
   private final Endpoint endpoint;
@@ -48,8 +48,8 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
   AttackedNode(Store store) throws Store.StoreException {
     LinkedHashMap<String, Long> balances = new LinkedHashMap<>();
     NAMES.forEach(name -> balances.put(name, SHARE));
-    Bank bank = new Bank(Bank.Founding.DEALT, balances, 1);
-    branch = new Branch("B", bank, NO_TRAFFIC, new Random(1), null, false, ChannelOrder.FIFO);
+    Bank bank = new Bank(Bank.Mode.CONTROLLER, balances, 1);
+    branch = new BankApplication("B", bank, NO_TRAFFIC, new Random(1), null, false, ChannelOrder.FIFO);
     NodeConfig config =
         NodeConfig.of(SYSTEM, "B", Topology.complete(NAMES, ChannelOrder.FIFO), () -> 7);
     node = new Node<>(config, branch, new BankCodec(bank.total()), store, (_, _) -> {}, this, now);

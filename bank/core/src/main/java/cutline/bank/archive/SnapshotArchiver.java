@@ -1,0 +1,41 @@
+package cutline.bank.archive;
+
+import cutline.bank.domain.BankSnapshot;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Archives complete and consistent snapshots. A failure causes only a warning, because the snapshot
+ * is valid even if it can't be archived.
+ */
+public final class SnapshotArchiver {
+
+  public static final SnapshotArchiver NONE = new SnapshotArchiver(null, _ -> {});
+
+  private final @Nullable SnapshotArchive archive;
+  private final Consumer<String> warnings;
+  private String lastFailure = "";
+
+  public SnapshotArchiver(@Nullable SnapshotArchive archive, Consumer<String> warnings) {
+    this.archive = archive;
+    this.warnings = warnings;
+  }
+
+  public synchronized void keep(String bank, BankSnapshot snapshot) {
+    if (archive == null || !snapshot.snapshot().isComplete() || snapshot.isInconsistent()) {
+      return;
+    }
+    String failure = "";
+    try {
+      archive.add(new ArchivedSnapshot(bank, snapshot));
+    } catch (IOException e) {
+      failure = SnapshotArchive.text(e);
+    }
+    if (!failure.isEmpty() && !failure.equals(lastFailure)) {
+      warnings.accept(
+          "Snapshot %s was not archived: %s".formatted(snapshot.snapshot().id(), failure));
+    }
+    lastFailure = failure;
+  }
+}

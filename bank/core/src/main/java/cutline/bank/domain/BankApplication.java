@@ -1,0 +1,285 @@
+package cutline.bank.domain;
+
+import cutline.core.ChannelOrder;
+import cutline.runtime.Application;
+import cutline.runtime.RefusedException;
+import cutline.runtime.Sender;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member of the bank. Once started, it sends random amounts to random members, at the rate that
+ * {@link TrafficSettings} sets.
+ */
+public final class BankApplication implements Application<BranchState, Transfer> {
+
+  /** Maximum number of transfers per tick, so that other work gets its turn. */
+  private static final int BURST = 512;
+
+  /**
+   * How far a branch may fall behind its schedule, in nanoseconds. If it made up for all missed
+   * transfers, each long tick on an overloaded machine would make the next tick even longer.
+   */
+  private static final long MAX_LAG = 20_000_000;
+
+  /** How long to wait after a failed attempt to send money, in nanoseconds. */
+  private static final long RETRY_DELAY = 100_000;
+
+  /**
+   * Maximum number of automatic transfers in flight, across all channels. A higher limit would not
+   * make money arrive sooner, but would slow down snapshots.
+   */
+  private static final int MAX_IN_FLIGHT = 1_024;
+
+  private static final int MIN_PER_CHANNEL = 16;
+
+  /** How many random accounts to try in the search for one with money. */
+  private static final int ATTEMPTS = 8;
+
+  private static final long UNPLANNED = Long.MIN_VALUE;
+
+  private final String name;
+  private final List<String> others;
+  private final boolean onlyToConnected;
+  private final long total;
+  private final RandomGenerator random;
+  private final @Nullable TransferListener log;
+  private final @Nullable Ledger ledger;
+
+  private TrafficSettings traffic;
+  private final Accounts accounts;
+  private long sent;
+  private long received;
+  private boolean started;
+  private boolean paused;
+
+  private long nextTransfer = UNPLANNED;
+
+  public BankApplication(
+      String name,
+      Bank bank,
+      TrafficSettings traffic,
+      RandomGenerator random,
+      @Nullable TransferListener log,
+      boolean keepsLedger,
+      ChannelOrder order) {
+    this.name = name;
+    this.others = bank.names();
+    this.others.remove(name);
+    this.onlyToConnected = bank.mode() == Bank.Mode.CLIENTS;
+    this.total = bank.total();
+    this.accounts = new Accounts(bank.openingBalance(name), bank.accounts());
+    this.traffic = traffic;
+    this.random = random;
+    this.log = log;
+    this.ledger = keepsLedger ? new Ledger(order) : null;
+  }
+
+  public void start(long now) {
+    if (!started) {
+      started = true;
+      plan(now);
+    }
+  }
+
+  private void plan(long now) {
+    nextTransfer = now + traffic.schedule().drawInterval(random);
+  }
+
+  public boolean isStarted() {
+    return started;
+  }
+
+  /** A paused branch still accepts money. */
+  public void pause(boolean pause) {
+    paused = pause;
+    nextTransfer = UNPLANNED;
+  }
+
+  public boolean isPaused() {
+    return paused;
+  }
+
+  public TrafficSettings traffic() {
+    return traffic;
+  }
+
+  /** The new delay does not apply to money already in flight. */
+  public void setTraffic(TrafficSettings changed) {
+    traffic = changed;
+    nextTransfer = UNPLANNED;
+  }
+
+  public long balance() {
+    return accounts.sum();
+  }
+
+  public long sent() {
+    return sent;
+  }
+
+  public long received() {
+    return received;
+  }
+
+  public @Nullable Ledger ledger() {
+    return ledger;
+  }
+
+  public Optional<TransferRefusal> transfer(String to, long amount, Sender<Transfer> sender) {
+    return transfer(to, 0, 0, amount, sender);
+  }
+
+  public Optional<TransferRefusal> transfer(
+      String to, int fromAccount, int toAccount, long amount, Sender<Transfer> sender) {
+    Objects.checkIndex(fromAccount, accounts.size());
+    Objects.checkIndex(toAccount, accounts.size());
+    return refusal(to, fromAccount, amount, sender)
+        .or(() -> send(to, fromAccount, toAccount, amount, sender));
+  }
+
+  /**
+   * Sends money to another branch. The debit and the message are committed together, so that a
+   * crash can't lose or create money.
+   */
+  private Optional<TransferRefusal> send(
+      String to, int fromAccount, int toAccount, long amount, Sender<Transfer> sender) {
+    long number = ledger == null ? 0 : ledger.next(to, sender);
+    try {
+      sender.send(to, new Transfer(amount, fromAccount, toAccount, number));
+    } catch (RefusedException e) {
+      return Optional.of(new TransferRefusal.NotNow(String.valueOf(e.getMessage())));
+    }
+    if (ledger != null) {
+      ledger.sent(to, sender);
+    }
+    accounts.add(fromAccount, -amount, sender);
+    sent++;
+    if (log != null) {
+      long after = balance();
+      sender.afterCommit(() -> log.sent(to, amount, after));
+    }
+    return Optional.empty();
+  }
+
+  private Optional<TransferRefusal> refusal(
+      String to, int fromAccount, long amount, Sender<Transfer> sender) {
+    if (amount < 1) {
+      return Optional.of(new TransferRefusal.InvalidAmount(amount));
+    }
+    if (to.equals(name)) {
+      return Optional.of(new TransferRefusal.ToItself(to));
+    }
+    if (!others.contains(to)) {
+      return Optional.of(new TransferRefusal.UnknownBranch(to));
+    }
+    if (onlyToConnected && !sender.isConnected(to)) {
+      return Optional.of(new TransferRefusal.NotConnected(to));
+    }
+    long balance = accounts.balance(fromAccount, sender);
+    return amount > balance
+        ? Optional.of(new TransferRefusal.InsufficientFunds(balance, amount))
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<String> rejectionReason(String from, Transfer transfer) {
+    if (transfer.toAccount() >= accounts.size()) {
+      return Optional.of(
+          "a transfer to account %d, but the last account is %d"
+              .formatted(transfer.toAccount(), accounts.size() - 1));
+    }
+    return transfer.amount() <= total - balance()
+        ? Optional.empty()
+        : Optional.of(
+            "a transfer of $%,d would raise the balance of $%,d above the bank's total of $%,d"
+                .formatted(transfer.amount(), balance(), total));
+  }
+
+  @Override
+  public void deliver(String from, Transfer transfer, Sender<Transfer> sender) {
+    accounts.add(transfer.toAccount(), transfer.amount(), sender);
+    if (ledger != null) {
+      ledger.applied(from, transfer.number(), sender);
+    }
+    received++;
+    if (log != null) {
+      long after = balance();
+      sender.afterCommit(() -> log.received(from, transfer.amount(), after));
+    }
+  }
+
+  @Override
+  public void tick(long now, Sender<Transfer> sender) {
+    if (!isActive()) {
+      return;
+    }
+    if (nextTransfer == UNPLANNED) {
+      plan(now);
+    }
+    nextTransfer = Math.max(nextTransfer, now - MAX_LAG);
+    boolean able = true;
+    for (int turn = 0; turn < BURST && able && nextTransfer <= now; turn++) {
+      able = !traffic.schedule().drawTransfer(random) || transferAtRandom(sender);
+      nextTransfer += traffic.schedule().drawInterval(random);
+    }
+    nextTransfer = Math.max(nextTransfer, able ? now : now + RETRY_DELAY);
+  }
+
+  private boolean isActive() {
+    return started && !paused && !others.isEmpty();
+  }
+
+  private boolean transferAtRandom(Sender<Transfer> sender) {
+    int from = 0;
+    long balance = 0;
+    for (int attempt = 0; attempt < ATTEMPTS && balance == 0; attempt++) {
+      from = randomAccount();
+      balance = accounts.balance(from, sender);
+    }
+    long max = Math.min(balance, traffic.maxAmount());
+    if (max < 1) {
+      return false;
+    }
+    String to = withRoom(random.nextInt(others.size()), sender);
+    return to != null
+        && send(to, from, randomAccount(), random.nextLong(max) + 1, sender).isEmpty();
+  }
+
+  /**
+   * Returns a connected member whose channel has room. Money for a member that is down would only
+   * pile up until the others have none left.
+   */
+  private @Nullable String withRoom(int first, Sender<Transfer> sender) {
+    int max = Math.max(MIN_PER_CHANNEL, MAX_IN_FLIGHT / others.size());
+    for (int i = 0; i < others.size(); i++) {
+      String to = others.get((first + i) % others.size());
+      if (sender.isConnected(to) && sender.inTransit(to) < max) {
+        return to;
+      }
+    }
+    return null;
+  }
+
+  private int randomAccount() {
+    return accounts.size() == 1 ? 0 : random.nextInt(accounts.size());
+  }
+
+  @Override
+  public long nextTick() {
+    return isActive() ? nextTransfer : Long.MAX_VALUE;
+  }
+
+  @Override
+  public BranchState capture() {
+    return new BranchState(balance());
+  }
+
+  @Override
+  public void restore(BranchState state) {
+    accounts.restore(state.balance());
+  }
+}

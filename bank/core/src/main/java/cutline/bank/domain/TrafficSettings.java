@@ -1,0 +1,27 @@
+package cutline.bank.domain;
+
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+/** Settings for automatic transfers. {@code delay} is how long money stays in flight. */
+public record TrafficSettings(TransferSchedule schedule, DurationRange delay, long maxAmount, long seed) {
+
+  public TrafficSettings {
+    if (maxAmount < 1) {
+      throw new IllegalArgumentException(
+          "the largest transfer must be at least $1, not $%d".formatted(maxAmount));
+    }
+  }
+
+  public static TrafficSettings irregular(Duration every, DurationRange delay, long maxAmount, long seed) {
+    return new TrafficSettings(new TransferSchedule.Irregular(every), delay, maxAmount, seed);
+  }
+
+  public TrafficSettings with(DurationRange otherDelay) {
+    return new TrafficSettings(schedule, otherDelay, maxAmount, seed);
+  }
+
+  public long drawDelay(RandomGenerator random) {
+    return delay.isNone() ? 0 : random.nextLong(delay.min().toNanos(), delay.max().toNanos() + 1);
+  }
+}

@@ -1,0 +1,35 @@
+package cutline.operations.member;
+
+import cutline.runtime.Ticker;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** Limits how many snapshots a terminal describes, however many members share it. */
+final class NarrationLimit {
+
+  private static final long PERIOD = Duration.ofSeconds(1).toNanos();
+  private static final int MAX_PER_PERIOD = 5;
+
+  private final Consumer<String> lines;
+  private final Ticker ticker;
+  private long periodEnd = Long.MIN_VALUE;
+  private int inPeriod;
+
+  NarrationLimit(Consumer<String> lines, Ticker ticker) {
+    this.lines = lines;
+    this.ticker = ticker;
+  }
+
+  /** Returns whether a member may describe its part in another snapshot. */
+  synchronized boolean admitsAnother() {
+    long now = ticker.nanos();
+    if (now >= periodEnd) {
+      periodEnd = now + PERIOD;
+      inPeriod = 0;
+    }
+    if (inPeriod == MAX_PER_PERIOD) {
+      lines.accept("◆ Only %d parts of snapshots are shown per second".formatted(inPeriod));
+    }
+    return ++inPeriod <= MAX_PER_PERIOD;
+  }
+}

@@ -1,0 +1,176 @@
+package cutline.operations.member;
+
+import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.BranchState;
+import cutline.bank.domain.Transfer;
+import cutline.core.Limits;
+import cutline.core.LocalSnapshot;
+import cutline.core.SnapshotId;
+import cutline.runtime.ProcessEvent;
+import cutline.runtime.Untrusted;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells each step that one member takes in the snapshot algorithm. In a large or fast bank, it
+ * leaves out details or whole snapshots, and says so. Not thread-safe.
+ */
+final class SnapshotNarrator {
+
+  private static final int MAX_CHANNELS = 8;
+  private static final int MAX_PAYMENTS = 10;
+  private static final int MAX_STORIES = 2 * Limits.DEFAULT.maxSnapshots();
+
+  private final String member;
+  private final int peers;
+  private final UnaryOperator<String> title;
+  private final Consumer<String> lines;
+  private final NarrationLimit limit;
+  private final SequencedMap<SnapshotId, Story> stories = new LinkedHashMap<>();
+
+  /** The story whose markers are being sent, if any. They share one line. */
+  private @Nullable Story sending;
+
+  /** {@code title} turns a member's name into what the lines call it, such as "Client 1". */
+  SnapshotNarrator(
+      String member,
+      int peers,
+      UnaryOperator<String> title,
+      Consumer<String> lines,
+      NarrationLimit limit) {
+    this.member = member;
+    this.peers = peers;
+    this.title = title;
+    this.lines = lines;
+    this.limit = limit;
+  }
+
+  void tell(ProcessEvent<BranchState, Transfer> event) {
+    if (sending != null && !(event instanceof ProcessEvent.MarkerSent)) {
+      sending.markersSent();
+    }
+    switch (event) {
+      case ProcessEvent.StateRecorded(var id, var state, var cause) ->
+          story(id).recorded(state, cause);
+      case ProcessEvent.MarkerSent(var to, _, var id) -> story(id).markerSent(to);
+      case ProcessEvent.MarkerReceived(var from, _, var id) -> story(id).markerReceived(from);
+      case ProcessEvent.Received(var from, _, var transfer, var ids) ->
+          ids.forEach(id -> story(id).caught(from, transfer));
+      case ProcessEvent.ChannelClosed(var from, var id, var held) -> story(id).closed(from, held);
+      case ProcessEvent.PartComplete(var part) -> story(part.id()).finished(part);
+      case ProcessEvent.SnapshotFailed(var id, var reason) ->
+          story(id).end("gave up (%s)".formatted(Untrusted.line(reason)));
+      case ProcessEvent.Sent<?, ?> _, ProcessEvent.Resumed<?, ?> _ -> {}
+    }
+  }
+
+  void retrieved(SnapshotId id) {
+    story(id).end("returned its part to the controller");
+  }
+
+  private Story story(SnapshotId id) {
+    if (stories.size() > MAX_STORIES) {
+      stories.pollFirstEntry();
+    }
+    return stories.computeIfAbsent(id, _ -> new Story(id, limit.admitsAnother()));
+  }
+
+  /** The lines about one snapshot. */
+  private final class Story {
+    private final SnapshotId id;
+    private final List<String> receivers = new ArrayList<>();
+    private boolean isShown;
+    private final Set<String> markers = new HashSet<>();
+    private int channels;
+    private int payments;
+
+    Story(SnapshotId id, boolean isShown) {
+      this.id = id;
+      this.isShown = isShown;
+    }
+
+    void recorded(BranchState state, ProcessEvent.@Nullable Cause cause) {
+      if (id.initiator().equals(member)) {
+        say("started the snapshot");
+      } else if (cause != null) {
+        say(
+            "learned of the snapshot from a payment that overtook %s's marker"
+                .formatted(title.apply(cause.from())));
+      }
+      say("recorded its balance: $%,d".formatted(state.balance()));
+    }
+
+    void markerSent(String to) {
+      sending = this;
+      receivers.add(title.apply(to));
+      if (receivers.size() == peers) {
+        markersSent();
+      }
+    }
+
+    void markersSent() {
+      String whom =
+          receivers.size() > MAX_CHANNELS
+              ? receivers.size() + " members"
+              : String.join(", ", receivers);
+      say((receivers.size() == 1 ? "sent a marker to " : "sent markers to ") + whom);
+      receivers.clear();
+      sending = null;
+    }
+
+    void markerReceived(String from) {
+      markers.add(from);
+      if (markers.size() <= MAX_CHANNELS) {
+        say("received a marker from " + title.apply(from));
+      } else if (markers.size() == MAX_CHANNELS + 1) {
+        say("received more markers, which aren't shown");
+      }
+    }
+
+    void caught(String from, Transfer transfer) {
+      if (++payments <= MAX_PAYMENTS) {
+        say(
+            "caught that $%,d in flight: %s sent it before its marker%s"
+                .formatted(
+                    transfer.amount(),
+                    title.apply(from),
+                    markers.contains(from) ? ", which overtook it" : ""));
+      } else if (payments == MAX_PAYMENTS + 1) {
+        say("caught more payments in flight, which aren't shown");
+      }
+    }
+
+    void closed(String from, List<Transfer> held) {
+      if (++channels <= MAX_CHANNELS) {
+        String content =
+            held.isEmpty() ? "was empty" : "held $%,d".formatted(BankSnapshot.sum(held));
+        say("recorded the channel from %s: it %s".formatted(title.apply(from), content));
+      }
+    }
+
+    void finished(LocalSnapshot<BranchState, Transfer> part) {
+      List<Transfer> inFlight = part.channels().values().stream().flatMap(List::stream).toList();
+      say(
+          "finished its part: a balance of $%,d, and $%,d in flight"
+              .formatted(part.state().balance(), BankSnapshot.sum(inFlight)));
+    }
+
+    void end(String step) {
+      say(step);
+      isShown = false;
+    }
+
+    private void say(String step) {
+      if (isShown) {
+        lines.accept("◆ Snapshot " + id + ": " + title.apply(member) + " " + step);
+      }
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package cutline.operations.supervisor;
+
+import cutline.operations.log.LiveLog;
+import cutline.operations.log.LocalLogWriter;
+import cutline.trace.EventDetails;
+import cutline.trace.Event;
+import cutline.trace.EventLogException;
+import cutline.trace.LocalEvent;
+import cutline.trace.LocalLogReader;
+import cutline.trace.LogHeader;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the logs of all branches of a {@link LocalBank}. The branches write their logs to pipes,
+ * from which even the last events of a killed branch can be read.
+ */
+public final class MergedBranchLogs implements AutoCloseable {
+
+  public static final List<String> OPTIONS = List.of("--log", "-");
+
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
+
+  private final LiveLog log;
+  private final Consumer<String> told;
+  private final Map<String, Thread> followers = new HashMap<>();
+  private final Map<String, LocalLogReader> readers = new HashMap<>();
+
+  public MergedBranchLogs(LogHeader header, Consumer<Event> out, Consumer<String> told) {
+    this.log = new LiveLog(header, out);
+    this.told = told;
+    for (String name : header.processes().names()) {
+      readers.put(name, new LocalLogReader(name, header));
+    }
+  }
+
+  /**
+   * Reads the log of a new process. If the process is a restarted branch, the rest of the branch's
+   * previous log is read first.
+   */
+  public synchronized void follow(BranchSubprocess branch) {
+    Thread earlier = followers.get(branch.name());
+    followers.put(branch.name(), Thread.ofPlatform().daemon().start(() -> follow(branch, earlier)));
+  }
+
+  private void follow(BranchSubprocess branch, @Nullable Thread earlier) {
+    try (BufferedReader lines =
+        new BufferedReader(new InputStreamReader(branch.output(), StandardCharsets.UTF_8))) {
+      if (earlier != null) {
+        earlier.join();
+      }
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        take(branch.name(), line);
+      }
+      if (branch.awaitKill()) {
+        log.take(new LocalEvent(branch.name(), LocalLogWriter.now(), new EventDetails.Kill()));
+      }
+    } catch (IOException | InterruptedException e) {
+      // Stop reading. If events are missing, there will be a gap in the sequence numbers.
+    }
+  }
+
+  private synchronized void take(String process, String line) {
+    LocalLogReader reader = readers.get(process);
+    if (reader == null) {
+      return;
+    }
+    try {
+      reader.line("the log of " + process + ": ", line).forEach(log::take);
+    } catch (EventLogException e) {
+      readers.clear();
+      log.end();
+      told.accept("The log ends here: " + e.getMessage());
+    }
+  }
+
+  /** Reads the rest of the logs. Call this after the branches' processes have ended. */
+  @Override
+  public void close() {
+    List<Thread> last;
+    synchronized (this) {
+      last = List.copyOf(followers.values());
+    }
+    try {
+      for (Thread follower : last) {
+        if (!follower.join(END_TIMEOUT)) {
+          told.accept("The log may be incomplete at the end");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    log.end();
+  }
+}
