@@ -7,7 +7,7 @@ import cutline.bank.config.Durations;
 import cutline.bank.domain.DurationRange;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
-import cutline.cli.command.LibraryLog;
+import cutline.cli.command.DependencyLog;
 import cutline.cli.command.Platform;
 import cutline.cli.command.ThisProgram;
 import cutline.cli.command.Usage;
@@ -83,7 +83,7 @@ public final class Main implements Runnable {
   /** Runs any command with Cutline's rules for arguments, errors and exit codes. */
   public static void runAndExit(CommandLine command, String... args) {
     if (Platform.IS_WINDOWS) {
-      WindowsConsole.prepare();
+      WindowsTerminal.prepare();
     }
     StandardOutput out = new StandardOutput();
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
@@ -111,7 +111,7 @@ public final class Main implements Runnable {
     System.setOut(out);
     System.setErr(err);
     Locale.setDefault(Locale.ROOT);
-    LibraryLog.to(err::println);
+    DependencyLog.to(err::println);
     if (args.length > 0 && args[0].equals("backup")) {
       err.println("cutline: backups have their own program: run ./cutline-backup instead");
       return ExitCode.USAGE;

@@ -8,7 +8,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.bank.wire.InitBranch;
 import cutline.bank.wire.InitSnapshot;
 import cutline.bank.wire.Request;
-import cutline.cli.command.LibraryLog;
+import cutline.cli.command.DependencyLog;
 import cutline.cli.testing.SocketBank;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
@@ -40,7 +40,7 @@ class HostileConnectionsTest {
 
   @Test
   void hostileConnectionsDoNotDisturbTheBank() throws Exception {
-    LibraryLog.to(logged::add);
+    DependencyLog.to(logged::add);
     try (SocketBank branches = SocketBank.forAnybody(3);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       BankDefinition bank = branches.of(3_000);

@@ -6,7 +6,7 @@ import cutline.cli.command.ExitCode;
 import cutline.cli.testing.Said;
 import cutline.simulation.bug.Bug;
 import cutline.simulation.plan.Fault;
-import cutline.simulation.plan.Names;
+import cutline.simulation.plan.EnumNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -205,8 +205,8 @@ class SimulateTest {
   @Test
   void anyFaultCanBeChosenAlone() {
     for (Fault fault : Fault.values()) {
-      Said said = Said.by("simulate", "--seeds=1..40", "--faults=" + Names.of(fault));
-      assertThat(said.exitCode()).as(Names.of(fault)).isEqualTo(ExitCode.OK);
+      Said said = Said.by("simulate", "--seeds=1..40", "--faults=" + EnumNames.of(fault));
+      assertThat(said.exitCode()).as(EnumNames.of(fault)).isEqualTo(ExitCode.OK);
     }
   }
 }

@@ -8,7 +8,7 @@ import cutline.console.log.WatchedLog;
 import cutline.console.web.AccessKeys;
 import cutline.console.web.ConsoleServer;
 import cutline.console.web.Origin;
-import cutline.simulation.scenario.Changes;
+import cutline.simulation.scenario.MessageChanges;
 import cutline.trace.EventLog;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +60,8 @@ public final class Console implements AutoCloseable {
   public static Console simulation(
       ConsoleAddress address, AccessKeys keys, String title, Scenario scenario, @Nullable Long seed)
       throws IOException, ConfigurationException {
-    Scenario.Run run = scenario.run(seed, Changes.NONE);
-    Origin origin = new Origin(null, title, scenario, seed, Changes.NONE);
+    Scenario.Run run = scenario.run(seed, MessageChanges.NONE);
+    Origin origin = new Origin(null, title, scenario, seed, MessageChanges.NONE);
     WatchedLog log = origin.watched(LogInfo.MAIN, run);
     return new Console(address, keys, log, origin);
   }

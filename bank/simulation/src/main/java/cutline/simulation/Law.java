@@ -1,6 +1,6 @@
 package cutline.simulation;
 
-import cutline.simulation.plan.Names;
+import cutline.simulation.plan.EnumNames;
 import org.jspecify.annotations.Nullable;
 
 public enum Law {
@@ -47,6 +47,6 @@ public enum Law {
 
   @Override
   public String toString() {
-    return Names.of(this);
+    return EnumNames.of(this);
   }
 }

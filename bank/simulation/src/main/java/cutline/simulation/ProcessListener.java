@@ -32,7 +32,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
     EventTrace trace = process.isCopy ? null : world.trace;
     return (number, event) -> {
       if (trace != null) {
-        trace.event(process.process(), world.agenda.now(), number, event);
+        trace.event(process.process(), world.eventQueue.now(), number, event);
       }
     };
   }

@@ -72,7 +72,7 @@ final class SimulatedConnection implements Connection {
   }
 
   private long now() {
-    return network.agenda.now();
+    return network.eventQueue.now();
   }
 
   @Override
@@ -119,7 +119,7 @@ final class SimulatedConnection implements Connection {
       lastArrival = arrival;
     }
     Arrival what = new Arrival(frames, isDuplicate);
-    network.agenda.at(arrival, () -> other.arrive(what));
+    network.eventQueue.at(arrival, () -> other.arrive(what));
   }
 
   /**
@@ -130,12 +130,12 @@ final class SimulatedConnection implements Connection {
     long arrival = Math.max(now() + network.latency(from(), to()), firstArrival);
     firstArrival = firstArrival == 0 ? arrival : firstArrival;
     lastArrival = Math.max(lastArrival, arrival);
-    network.agenda.at(arrival, () -> other.arrive(frame));
+    network.eventQueue.at(arrival, () -> other.arrive(frame));
   }
 
   private void breakUp() {
-    network.agenda.at(now() + network.notice(from(), to()), this::finish);
-    network.agenda.at(now() + network.notice(to(), from()), other::finish);
+    network.eventQueue.at(now() + network.notice(from(), to()), this::finish);
+    network.eventQueue.at(now() + network.notice(to(), from()), other::finish);
   }
 
   /** Ends the connection because this process has died. Frames in flight may still arrive. */
@@ -145,15 +145,15 @@ final class SimulatedConnection implements Connection {
     boolean flushed = network.draw(from(), to(), 2) == 0;
     losesFramesInFlight = !flushed;
     long noticed = now() + network.latency(from(), to());
-    network.agenda.at(flushed ? Math.max(noticed, lastArrival) : noticed, other::finish);
+    network.eventQueue.at(flushed ? Math.max(noticed, lastArrival) : noticed, other::finish);
   }
 
   @Override
   public void close() {
     if (!over) {
       over = true;
-      network.agenda.at(now(), this::finish);
-      network.agenda.at(
+      network.eventQueue.at(now(), this::finish);
+      network.eventQueue.at(
           Math.max(lastArrival, now() + network.latency(from(), to())), other::finish);
     }
   }
@@ -215,7 +215,7 @@ final class SimulatedConnection implements Connection {
   @Override
   public void resumeReading() {
     paused = false;
-    network.agenda.at(
+    network.eventQueue.at(
         now(),
         () -> {
           while (!paused && !over && !waiting.isEmpty()) {

@@ -7,7 +7,7 @@ import cutline.runtime.Transport;
 import cutline.runtime.node.Endpoint;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
-import cutline.simulation.plan.Weather;
+import cutline.simulation.plan.NetworkFaults;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
@@ -19,19 +19,19 @@ final class SimulatedNetwork {
   private static final long MAX_DETECTION_TIME = 300_000_000;
   private static final long DIAL_TIMEOUT = 100_000_000;
 
-  final Agenda agenda;
-  final Mutation mutation;
+  final EventQueue eventQueue;
+  final BugInjector mutation;
   private final Topology topology;
   private final SplittableRandom[][] random;
   private final int[][] blocked;
-  private Weather weather;
+  private NetworkFaults networkFaults;
   private long digest;
 
-  SimulatedNetwork(Agenda agenda, Plan plan, Mutation mutation) {
-    this.agenda = agenda;
+  SimulatedNetwork(EventQueue eventQueue, Plan plan, BugInjector mutation) {
+    this.eventQueue = eventQueue;
     this.mutation = mutation;
     this.topology = plan.topology();
-    this.weather = plan.weather();
+    this.networkFaults = plan.networkFaults();
     int size = topology.size();
     this.blocked = new int[size][size];
     this.random = new SplittableRandom[size][size];
@@ -49,7 +49,7 @@ final class SimulatedNetwork {
   }
 
   void calm() {
-    weather = Weather.CALM;
+    networkFaults = NetworkFaults.NONE;
     for (int[] row : blocked) {
       Arrays.fill(row, 0);
     }
@@ -68,20 +68,20 @@ final class SimulatedNetwork {
   }
 
   boolean isLost(int from, int to) {
-    return isBlocked(from, to) || happens(weather.lost(), from, to);
+    return isBlocked(from, to) || happens(networkFaults.lost(), from, to);
   }
 
   boolean isDuplicated(int from, int to) {
-    return happens(weather.duplicated(), from, to);
+    return happens(networkFaults.duplicated(), from, to);
   }
 
   boolean overtakes(int from, int to) {
-    return happens(weather.reordered(), from, to);
+    return happens(networkFaults.reordered(), from, to);
   }
 
   long latency(int from, int to) {
     SplittableRandom link = random[from][to];
-    return happens(weather.late(), from, to)
+    return happens(networkFaults.late(), from, to)
         ? link.nextLong(MAX_LATE_LATENCY)
         : MIN_LATENCY + link.nextLong(LATENCY_RANGE);
   }
@@ -95,7 +95,7 @@ final class SimulatedNetwork {
   }
 
   long moneyDelay(int from) {
-    return weather.moneyDelay() == 0 ? 0 : random[from][from].nextLong(weather.moneyDelay() + 1);
+    return networkFaults.moneyDelay() == 0 ? 0 : random[from][from].nextLong(networkFaults.moneyDelay() + 1);
   }
 
   void dial(SimulatedProcess from, SimulatedProcess to, Transport.Dialer dialer) {
@@ -103,8 +103,8 @@ final class SimulatedNetwork {
     long latency = latency(from.process(), to.process());
     boolean isReachable =
         !isLost(from.process(), to.process()) && !isLost(to.process(), from.process());
-    agenda.at(
-        agenda.now() + (isReachable ? latency : DIAL_TIMEOUT),
+    eventQueue.at(
+        eventQueue.now() + (isReachable ? latency : DIAL_TIMEOUT),
         () -> {
           if (from.isUp() && from.incarnation() == incarnation) {
             if (isReachable && to.isUp()) {
@@ -130,7 +130,7 @@ final class SimulatedNetwork {
   }
 
   void note(long what) {
-    digest = (digest ^ what ^ agenda.now()) * 0x9E3779B97F4A7C15L;
+    digest = (digest ^ what ^ eventQueue.now()) * 0x9E3779B97F4A7C15L;
     digest ^= digest >>> 29;
   }
 

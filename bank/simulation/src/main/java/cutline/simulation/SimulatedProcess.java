@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A process in a simulated world. When the process restarts, this instance stays and gets a new
  * {@link Node}.
  */
-final class SimulatedProcess implements Mutation.Site {
+final class SimulatedProcess implements BugInjector.Site {
 
   private static final String SYSTEM = "bank";
   private static final long DEFAULT_REACTION = 30_000;
@@ -40,7 +40,7 @@ final class SimulatedProcess implements Mutation.Site {
   final Oracle oracle;
   final boolean isCopy;
   private final LocalClock clock = new LocalClock();
-  final SimulatedClient client;
+  final SimulatedUser client;
   final List<SimulatedConnection> connections = new ArrayList<>();
   private @Nullable Node<TracedState, TracedTransfer> node;
   private @Nullable NodeAccess<TracedState, TracedTransfer> access;
@@ -66,11 +66,11 @@ final class SimulatedProcess implements Mutation.Site {
     this.process = process;
     this.name = world.plan.topology().name(process);
     this.random = new SplittableRandom(world.plan.seed() * 1_000 - (isCopy ? 500 : 1) - process);
-    this.largestDelay = Duration.ofNanos(world.plan.weather().moneyDelay());
+    this.largestDelay = Duration.ofNanos(world.plan.networkFaults().moneyDelay());
     this.oracle = oracle;
     this.store = store;
     this.isCopy = isCopy;
-    this.client = new SimulatedClient(world, this);
+    this.client = new SimulatedUser(world, this);
   }
 
   SimulatedProcess copy() {
@@ -109,7 +109,7 @@ final class SimulatedProcess implements Mutation.Site {
   }
 
   long localTime() {
-    return clock.read(world.agenda.now());
+    return clock.read(world.eventQueue.now());
   }
 
   void countEvent() {
@@ -118,7 +118,7 @@ final class SimulatedProcess implements Mutation.Site {
 
   void log(EventDetails details) {
     if (world.trace != null && !isCopy) {
-      world.trace.take(process, world.agenda.now(), details);
+      world.trace.take(process, world.eventQueue.now(), details);
     }
   }
 
@@ -175,7 +175,7 @@ final class SimulatedProcess implements Mutation.Site {
     List<SimulatedConnection> ends = List.copyOf(connections);
     connections.clear();
     ends.forEach(SimulatedConnection::die);
-    world.agenda.at(world.agenda.now() + down, this::startUnlessUp);
+    world.eventQueue.at(world.eventQueue.now() + down, this::startUnlessUp);
   }
 
   void startUnlessUp() {
@@ -210,7 +210,7 @@ final class SimulatedProcess implements Mutation.Site {
 
   void mayDieSending() {
     if (sendsUntilDeath-- == 0) {
-      throw new Death(Operation.CrashPoint.WHILE_SENDING);
+      throw new SimulatedCrash(Operation.CrashPoint.WHILE_SENDING);
     }
   }
 
@@ -223,7 +223,7 @@ final class SimulatedProcess implements Mutation.Site {
   }
 
   void wake() {
-    stepAt(world.agenda.now() + reaction());
+    stepAt(world.eventQueue.now() + reaction());
   }
 
   private long reaction() {
@@ -231,7 +231,7 @@ final class SimulatedProcess implements Mutation.Site {
   }
 
   void setClockRate(int rate) {
-    clock.setRate(rate, world.agenda.now());
+    clock.setRate(rate, world.eventQueue.now());
     planNextStep();
   }
 
@@ -240,7 +240,7 @@ final class SimulatedProcess implements Mutation.Site {
     if (current != null && !current.isHalted()) {
       long next = clock.whenShows(current.nextStep());
       if (next < Long.MAX_VALUE) {
-        stepAt(Math.max(next, world.agenda.now()) + (reaction > DEFAULT_REACTION ? reaction() : 0));
+        stepAt(Math.max(next, world.eventQueue.now()) + (reaction > DEFAULT_REACTION ? reaction() : 0));
       }
     }
   }
@@ -249,7 +249,7 @@ final class SimulatedProcess implements Mutation.Site {
     if (time < stepAt) {
       stepAt = time;
       int current = incarnation;
-      world.agenda.at(
+      world.eventQueue.at(
           time,
           () -> {
             if (stepAt == time && incarnation == current) {
@@ -269,7 +269,7 @@ final class SimulatedProcess implements Mutation.Site {
     world.network.note(process);
     try {
       current.step(localTime());
-    } catch (Death death) {
+    } catch (SimulatedCrash death) {
       die(death.where);
       return;
     }
@@ -322,7 +322,7 @@ final class SimulatedProcess implements Mutation.Site {
 
   /** Makes the process commit, by changing its state without sending or receiving a message. */
   void changeState() {
-    pay(new Operation.Pay(world.agenda.now(), name, name, 1, Operation.Manner.NOTED));
+    pay(new Operation.Pay(world.eventQueue.now(), name, name, 1, Operation.Manner.NOTED));
   }
 
   /** Has the failed messages delivered again, by a retry or by a restart. */

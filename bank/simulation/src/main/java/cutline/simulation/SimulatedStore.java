@@ -75,7 +75,7 @@ final class SimulatedStore implements Store {
     }
     if (where == Operation.CrashPoint.TORN_WRITE || where == Operation.CrashPoint.BEFORE_SYNC) {
       trap = null;
-      throw new Death(where);
+      throw new SimulatedCrash(where);
     }
     disk.commit(batch);
     byte[] state = batch.changes().get(STATE);
@@ -85,7 +85,7 @@ final class SimulatedStore implements Store {
     }
     if (where != null) {
       trap = null;
-      throw new Death(where);
+      throw new SimulatedCrash(where);
     }
   }
 

@@ -30,11 +30,11 @@ public final class SimulatedWorld {
   private static final long SNAPSHOT_INTERVAL = 100_000;
 
   final Plan plan;
-  final Agenda agenda = new Agenda();
+  final EventQueue eventQueue = new EventQueue();
   final Oracle oracle;
   final TracedCodec codec;
   final Bank bank;
-  final Mutation mutation;
+  final BugInjector mutation;
   final @Nullable EventTrace trace;
   final SimulatedNetwork network;
   final List<SimulatedProcess> processes = new ArrayList<>();
@@ -57,7 +57,7 @@ public final class SimulatedWorld {
    */
   boolean isCatchingUp;
 
-  private @Nullable OldCopy copy;
+  private @Nullable OldCopyFault copy;
 
   /**
    * Whether a process has been started from an old copy of its data. From then on, warnings are
@@ -69,22 +69,22 @@ public final class SimulatedWorld {
   private long lastEventAt;
   private int inFlight;
 
-  SimulatedWorld(Plan plan, Mutation mutation, @Nullable EventTrace trace) {
+  SimulatedWorld(Plan plan, BugInjector mutation, @Nullable EventTrace trace) {
     this.plan = plan;
     this.mutation = mutation;
-    this.checksInvariants = mutation.equals(Mutation.NONE);
+    this.checksInvariants = mutation.equals(BugInjector.NONE);
     this.trace = trace;
     this.oracle = new Oracle(plan.topology(), plan.openingBalances());
     this.bank = new Bank(Bank.Mode.CONTROLLER, plan.opening(), 1);
     this.codec = new TracedCodec(oracle.total, oracle);
-    this.network = new SimulatedNetwork(agenda, plan, mutation);
+    this.network = new SimulatedNetwork(eventQueue, plan, mutation);
     for (int process = 0; process < plan.topology().size(); process++) {
       processes.add(new SimulatedProcess(this, process));
     }
   }
 
   /** Runs a world until it ends or breaks a law. Each run needs a new {@code mutation}. */
-  public static Outcome run(Plan plan, Mutation mutation, @Nullable EventTrace trace) {
+  public static WorldOutcome run(Plan plan, BugInjector mutation, @Nullable EventTrace trace) {
     SimulatedWorld world = new SimulatedWorld(plan, mutation, trace);
     BrokenLaw broken = null;
     try {
@@ -94,7 +94,7 @@ public final class SimulatedWorld {
     } catch (RuntimeException | AssertionError e) {
       broken = new BrokenLaw(Law.NO_BUG, "unexpected exception: " + describe(e));
     }
-    return new Outcome(
+    return new WorldOutcome(
         world.events, world.oracle.complete.size(), world.inFlight, world.network.digest(), broken);
   }
 
@@ -105,11 +105,11 @@ public final class SimulatedWorld {
 
   void countEvent() {
     events++;
-    lastEventAt = agenda.now();
+    lastEventAt = eventQueue.now();
   }
 
   boolean isCalmFor(long nanos) {
-    return agenda.now() > plan.end() + nanos;
+    return eventQueue.now() > plan.end() + nanos;
   }
 
   void decided(@Nullable SnapshotId id) {
@@ -132,14 +132,14 @@ public final class SimulatedWorld {
       if (operation instanceof Operation.Join) {
         late.add(operation.process());
       }
-      agenda.at(operation.at(), () -> act(operation, process(operation.process())));
+      eventQueue.at(operation.at(), () -> act(operation, process(operation.process())));
     }
     for (SimulatedProcess process : processes) {
       if (!late.contains(process.name())) {
-        agenda.at(0, process::startUnlessUp);
+        eventQueue.at(0, process::startUnlessUp);
       }
     }
-    agenda.at(plan.end(), this::calm);
+    eventQueue.at(plan.end(), this::calm);
     settle();
     if (isCatchingUp) {
       isCatchingUp = false;
@@ -174,11 +174,11 @@ public final class SimulatedWorld {
   }
 
   void until(long time) {
-    while (agenda.next() < time) {
+    while (eventQueue.next() < time) {
       if (events > MAX_EVENTS) {
         throw neverSettles();
       }
-      agenda.runNext();
+      eventQueue.runNext();
     }
   }
 
@@ -200,18 +200,18 @@ public final class SimulatedWorld {
       case Operation.Crash crash -> process.crash(crash);
       case Operation.Partition partition -> {
         network.block(partition, 1);
-        agenda.at(partition.until(), () -> heal(partition));
+        eventQueue.at(partition.until(), () -> heal(partition));
       }
       case Operation.Slow slow -> {
         process.reactsWithin(slow.reaction());
-        agenda.at(slow.until(), process::reactsAsUsual);
+        eventQueue.at(slow.until(), process::reactsAsUsual);
       }
       case Operation.Clock clock -> {
         process.setClockRate(clock.rate());
-        agenda.at(clock.until(), () -> process.setClockRate(1));
+        eventQueue.at(clock.until(), () -> process.setClockRate(1));
       }
       case Operation.Absence absence -> leave(absence, process);
-      case Operation.Copy made -> copy = new OldCopy(this, process, made.keepsOriginal());
+      case Operation.Copy made -> copy = new OldCopyFault(this, process, made.keepsOriginal());
       case Operation.Window _ -> {}
       case Operation.Join _ -> process.startUnlessUp();
     }
@@ -223,14 +223,14 @@ public final class SimulatedWorld {
     long away = absence.snapshots() * SNAPSHOT_INTERVAL;
     process.crash(
         new Operation.Crash(at, process.name(), Operation.CrashPoint.BETWEEN_STEPS, 0, away));
-    SimulatedClient client = process(absence.initiator()).client;
+    SimulatedUser client = process(absence.initiator()).client;
     for (long next = at; next < at + away; next += SNAPSHOT_INTERVAL) {
-      agenda.at(next, () -> client.initiate(0));
+      eventQueue.at(next, () -> client.initiate(0));
     }
   }
 
   private void heal(Operation.Partition partition) {
-    if (agenda.now() < plan.end()) {
+    if (eventQueue.now() < plan.end()) {
       network.block(partition, -1);
     }
   }

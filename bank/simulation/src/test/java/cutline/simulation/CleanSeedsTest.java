@@ -2,8 +2,8 @@ package cutline.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.simulation.Search.Result;
-import cutline.simulation.plan.Channels;
+import cutline.simulation.SeedSearch.Result;
+import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
@@ -31,7 +31,7 @@ class CleanSeedsTest {
 
   private static Result run(String faults) {
     Result result =
-        new Search(Fault.parse(faults), null, () -> Mutation.NONE).run(1, SEEDS, () -> {});
+        new SeedSearch(Fault.parse(faults), null, () -> BugInjector.NONE).run(1, SEEDS, () -> {});
     assertThat(result.first()).isNull();
     assertThat(result.schedules()).isEqualTo(SEEDS);
     assertThat(result.snapshots()).isGreaterThan(SEEDS);
@@ -57,8 +57,8 @@ class CleanSeedsTest {
 
   @ParameterizedTest
   @EnumSource
-  void everyKindOfChannelsIsUsed(Channels channels) {
-    assertThat(LongStream.range(0, 100).filter(seed -> Channels.of(seed) == channels).count())
+  void everyKindOfChannelsIsUsed(ChannelMode channels) {
+    assertThat(LongStream.range(0, 100).filter(seed -> ChannelMode.of(seed) == channels).count())
         .isGreaterThan(20);
   }
 
@@ -69,7 +69,7 @@ class CleanSeedsTest {
     Set<Operation.CrashPoint> crashes = EnumSet.noneOf(Operation.CrashPoint.class);
     Map<Class<?>, Integer> happened = new HashMap<>();
     for (long seed = 1; seed <= 300; seed++) {
-      Plan plan = Planner.plan(seed, Fault.parse("all"), Channels.of(seed));
+      Plan plan = Planner.plan(seed, Fault.parse("all"), ChannelMode.of(seed));
       for (Operation operation : plan.operations()) {
         operations.add(operation.getClass());
         if (operation instanceof Operation.Pay pay) {
@@ -80,7 +80,7 @@ class CleanSeedsTest {
         }
       }
       EventTrace trace = new EventTrace(null, plan);
-      SimulatedWorld.run(plan, Mutation.NONE, trace);
+      SimulatedWorld.run(plan, BugInjector.NONE, trace);
       trace
           .log()
           .events()
@@ -100,7 +100,7 @@ class CleanSeedsTest {
   void everyCrashPointIsReached(Operation.CrashPoint where) {
     boolean died = false;
     for (long seed = 1; seed <= 100 && !died; seed++) {
-      Plan all = Planner.plan(seed, Fault.parse("all"), Channels.FIFO);
+      Plan all = Planner.plan(seed, Fault.parse("all"), ChannelMode.FIFO);
       Plan plan =
           all.with(
               all.operations().stream()
@@ -110,7 +110,7 @@ class CleanSeedsTest {
                       each -> !(each instanceof Operation.Crash crash) || crash.where() == where)
                   .toList());
       EventTrace trace = new EventTrace(null, plan);
-      SimulatedWorld.run(plan, Mutation.NONE, trace);
+      SimulatedWorld.run(plan, BugInjector.NONE, trace);
       died =
           trace.log().events().stream()
               .anyMatch(event ->

@@ -3,7 +3,7 @@ package cutline.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.simulation.bug.Bug;
-import cutline.simulation.plan.Channels;
+import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Planner;
@@ -22,9 +22,9 @@ class DeterminismTest {
   static String trace() {
     StringBuilder trace = new StringBuilder();
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, Fault.parse("all"), Channels.of(seed));
+      Plan plan = Planner.plan(seed, Fault.parse("all"), ChannelMode.of(seed));
       EventTrace events = new EventTrace(null, plan);
-      trace.append(SimulatedWorld.run(plan, Mutation.NONE, events)).append('\n');
+      trace.append(SimulatedWorld.run(plan, BugInjector.NONE, events)).append('\n');
       trace.append(EventJson.lines(events.log()));
     }
     return trace.toString();
@@ -60,15 +60,15 @@ class DeterminismTest {
   @Test
   void tracingDoesNotChangeTheRun() {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, Fault.parse("all"), Channels.of(seed));
-      assertThat(SimulatedWorld.run(plan, Mutation.NONE, new EventTrace(null, plan)))
-          .isEqualTo(SimulatedWorld.run(plan, Mutation.NONE, null));
+      Plan plan = Planner.plan(seed, Fault.parse("all"), ChannelMode.of(seed));
+      assertThat(SimulatedWorld.run(plan, BugInjector.NONE, new EventTrace(null, plan)))
+          .isEqualTo(SimulatedWorld.run(plan, BugInjector.NONE, null));
     }
   }
 
   @Test
   void resultDoesNotDependOnTheNumberOfThreads() throws Exception {
-    Search search = new Search(Fault.parse("all"), null, Bug.ID_REUSED::plant);
+    SeedSearch search = new SeedSearch(Fault.parse("all"), null, Bug.ID_REUSED::plant);
     try (ForkJoinPool one = new ForkJoinPool(1);
         ForkJoinPool three = new ForkJoinPool(3)) {
       assertThat(three.submit(() -> search.run(1, 150, () -> {})).get())

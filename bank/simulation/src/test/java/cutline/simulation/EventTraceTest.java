@@ -3,7 +3,7 @@ package cutline.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.simulation.bug.Bug;
-import cutline.simulation.plan.Channels;
+import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Planner;
@@ -19,7 +19,7 @@ class EventTraceTest {
 
   private static final int SEEDS = 200;
 
-  private static EventLog log(long seed, Channels channels, Mutation mutation) {
+  private static EventLog log(long seed, ChannelMode channels, BugInjector mutation) {
     // Applications must not fail in this test, because the log doesn't show messages whose receiver
     // threw an exception.
     Set<Fault> told = EnumSet.complementOf(EnumSet.of(Fault.APPLICATION, Fault.BACKLOG));
@@ -36,7 +36,7 @@ class EventTraceTest {
     int inFlight = 0;
     int unproven = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
-      LogVerifier verification = LogVerifier.of(log(seed, Channels.FIFO, Mutation.NONE));
+      LogVerifier verification = LogVerifier.of(log(seed, ChannelMode.FIFO, BugInjector.NONE));
       assertThat(verification.violations()).as("seed %d", seed).isEmpty();
       for (Verdict verdict : verification.verdicts()) {
         consistent += verdict.status() == Verdict.Status.CONSISTENT ? 1 : 0;
@@ -53,7 +53,7 @@ class EventTraceTest {
   void logRevealsAPlantedBug() {
     boolean found = false;
     for (long seed = 1; seed <= SEEDS && !found; seed++) {
-      EventLog log = log(seed, Channels.FIFO, Bug.STATE_RECORDED_LATE.plant());
+      EventLog log = log(seed, ChannelMode.FIFO, Bug.STATE_RECORDED_LATE.plant());
       found = !LogVerifier.of(log).violations().isEmpty();
     }
     assertThat(found).isTrue();

@@ -15,7 +15,7 @@ import cutline.core.Topology;
 import cutline.runtime.Sender;
 import cutline.runtime.Warning;
 import cutline.simulation.bug.Bug;
-import cutline.simulation.plan.Channels;
+import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
@@ -73,15 +73,15 @@ class LawsTest {
     "SNAPSHOT_FAILED, NO_FALSE_ALARM"
   })
   void aWarningBreaksItsLawWhateverItsWording(Warning.Kind kind, Law law) {
-    Plan plan = Planner.plan(1, Fault.parse("none"), Channels.FIFO);
-    SimulatedWorld world = new SimulatedWorld(plan, Mutation.NONE, null);
+    Plan plan = Planner.plan(1, Fault.parse("none"), ChannelMode.FIFO);
+    SimulatedWorld world = new SimulatedWorld(plan, BugInjector.NONE, null);
     ProcessListener listener = new ProcessListener(world, world.processes.getFirst());
     assertBroken(law, "reworded", () -> listener.warning(new Warning(kind, "reworded")));
   }
 
   private static void find(Law law, Bug bug) {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, Fault.parse("all"), Channels.FIFO);
+      Plan plan = Planner.plan(seed, Fault.parse("all"), ChannelMode.FIFO);
       BrokenLaw violation = SimulatedWorld.run(plan, bug.plant(), null).broken();
       if (violation != null && violation.law() == law) {
         return;
@@ -234,9 +234,9 @@ class LawsTest {
   }
 
   /** Returns the law that {@code mutation} breaks in a world without any other faults. */
-  private static BrokenLaw atArrivals(Mutation mutation) {
+  private static BrokenLaw atArrivals(BugInjector mutation) {
     @Nullable BrokenLaw violation =
-        SimulatedWorld.run(Planner.plan(1, Fault.parse("none"), Channels.FIFO), mutation, null)
+        SimulatedWorld.run(Planner.plan(1, Fault.parse("none"), ChannelMode.FIFO), mutation, null)
             .broken();
     return requireNonNull(violation);
   }
@@ -244,7 +244,7 @@ class LawsTest {
   private static void breakWithEndlessWork() {
     BrokenLaw violation =
         atArrivals(
-            new Mutation() {
+            new BugInjector() {
               @Override
               public byte[] incomingFrame(Site site, int from, byte[] frame, boolean isDuplicate) {
                 busy(site);
@@ -261,7 +261,7 @@ class LawsTest {
   private static void breakWithException() {
     BrokenLaw violation =
         atArrivals(
-            new Mutation() {
+            new BugInjector() {
               @Override
               public byte[] incomingFrame(Site site, int from, byte[] frame, boolean isDuplicate) {
                 throw new IllegalStateException("planted");

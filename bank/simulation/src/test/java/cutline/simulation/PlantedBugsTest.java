@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.simulation.Search.Finding;
-import cutline.simulation.Search.Result;
+import cutline.simulation.SeedSearch.Finding;
+import cutline.simulation.SeedSearch.Result;
 import cutline.simulation.bug.Bug;
-import cutline.simulation.plan.Channels;
+import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
@@ -121,8 +121,8 @@ class PlantedBugsTest {
     };
   }
 
-  private static Finding find(Bug bug, Channels channels) {
-    Search search = new Search(faults(bug), channels, bug::plant);
+  private static Finding find(Bug bug, ChannelMode channels) {
+    SeedSearch search = new SeedSearch(faults(bug), channels, bug::plant);
     @Nullable Finding found = null;
     for (long from = 1; found == null && from <= MAX_SCHEDULES; from += CHUNK) {
       Result result = search.run(from, from + CHUNK - 1, () -> {});
@@ -135,23 +135,23 @@ class PlantedBugsTest {
   @ParameterizedTest
   @EnumSource
   void everyBugIsFoundAndNamed(Bug bug) {
-    Finding found = find(bug, Channels.FIFO);
+    Finding found = find(bug, ChannelMode.FIFO);
     assertThat(found.broken().sentence()).matches(requireNonNull(SENTENCES.get(bug)));
-    Plan plan = Planner.plan(found.seed(), faults(bug), Channels.FIFO);
-    assertThat(SimulatedWorld.run(plan, Mutation.NONE, null).broken()).isNull();
+    Plan plan = Planner.plan(found.seed(), faults(bug), ChannelMode.FIFO);
+    assertThat(SimulatedWorld.run(plan, BugInjector.NONE, null).broken()).isNull();
   }
 
   @ParameterizedTest
   @EnumSource
   @Tag("long")
   void everyBugIsFoundOnNonFifoChannelsToo(Bug bug) {
-    Optional<String> reason = bug.cannotShowOn(Channels.NON_FIFO);
+    Optional<String> reason = bug.cannotShowOn(ChannelMode.NON_FIFO);
     if (reason.isEmpty()) {
-      find(bug, Channels.NON_FIFO);
+      find(bug, ChannelMode.NON_FIFO);
     } else {
       assertThat(reason.get())
           .isEqualTo(bug + " has no effect on non-FIFO channels, which guarantee no order");
-      Search search = new Search(faults(bug), Channels.NON_FIFO, bug::plant);
+      SeedSearch search = new SeedSearch(faults(bug), ChannelMode.NON_FIFO, bug::plant);
       assertThat(search.run(1, 200, () -> {}).first()).isNull();
     }
   }
@@ -165,7 +165,7 @@ class PlantedBugsTest {
     "ID_REUSED, an initiator records each of its snapshots until it is decided"
   })
   void invariantsFindABugBeforeItBreaksALaw(Bug bug, String claim) {
-    Plan plan = Planner.plan(find(bug, Channels.FIFO).seed(), faults(bug), Channels.FIFO);
+    Plan plan = Planner.plan(find(bug, ChannelMode.FIFO).seed(), faults(bug), ChannelMode.FIFO);
     SimulatedWorld world = new SimulatedWorld(plan, bug.plant(), null);
     world.checksInvariants = true;
 
@@ -185,10 +185,10 @@ class PlantedBugsTest {
   @EnumSource
   @Tag("long")
   void minimisedPlanHasNothingToLeaveOut(Bug bug) {
-    Finding found = find(bug, Channels.FIFO);
+    Finding found = find(bug, ChannelMode.FIFO);
     Law law = found.broken().law();
-    Plan plan = Planner.plan(found.seed(), faults(bug), Channels.FIFO);
-    Plan small = Minimiser.minimise(plan, bug::plant, law);
+    Plan plan = Planner.plan(found.seed(), faults(bug), ChannelMode.FIFO);
+    Plan small = PlanMinimizer.minimise(plan, bug::plant, law);
     assertThat(requireNonNull(SimulatedWorld.run(small, bug.plant(), null).broken()).law())
         .isEqualTo(law);
     assertThat(small.operations().size()).isLessThan(plan.operations().size() / 2);
@@ -214,7 +214,7 @@ class PlantedBugsTest {
     for (Bug bug : Bug.values()) {
       for (long seed = 1; seed <= 200; seed++) {
         @Nullable BrokenLaw violation =
-            SimulatedWorld.run(Planner.plan(seed, faults(bug), Channels.FIFO), bug.plant(), null)
+            SimulatedWorld.run(Planner.plan(seed, faults(bug), ChannelMode.FIFO), bug.plant(), null)
                 .broken();
         if (violation != null) {
           broken.add(violation.law());

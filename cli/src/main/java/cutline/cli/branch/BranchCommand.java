@@ -2,15 +2,15 @@ package cutline.cli.branch;
 
 import cutline.bank.domain.Bank;
 import cutline.cli.command.CommandException;
-import cutline.cli.command.End;
+import cutline.cli.command.ShutdownLatch;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.LibraryLog;
-import cutline.cli.command.Listening;
-import cutline.cli.command.LogChoice;
-import cutline.cli.command.StoreChoice;
-import cutline.cli.command.TlsChoice;
-import cutline.cli.command.TransportChoice;
+import cutline.cli.command.DependencyLog;
+import cutline.cli.command.ListenAddress;
+import cutline.cli.command.LogOptions;
+import cutline.cli.command.StoreOptions;
+import cutline.cli.command.TlsOptions;
+import cutline.cli.command.TransportOptions;
 import cutline.cli.command.Usage;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
@@ -97,15 +97,15 @@ public final class BranchCommand implements Callable<Integer> {
       description = "Number the transfers and keep a ledger for an audit.")
   private boolean ledger;
 
-  @Mixin private LogChoice logChoice = new LogChoice();
-  @Mixin private StoreChoice storeChoice = new StoreChoice();
-  @Mixin private TransportChoice transportChoice = new TransportChoice();
-  @Mixin private TlsChoice tls = new TlsChoice();
+  @Mixin private LogOptions logOptions = new LogOptions();
+  @Mixin private StoreOptions storeOptions = new StoreOptions();
+  @Mixin private TransportOptions transportOptions = new TransportOptions();
+  @Mixin private TlsOptions tls = new TlsOptions();
 
   @Override
   public Integer call() throws Exception {
-    storeChoice.prepare();
-    TransportProtocol protocol = transportChoice.protocol();
+    storeOptions.prepare();
+    TransportProtocol protocol = transportOptions.protocol();
     check();
     String address = address(protocol);
     tls.requireOwner(names());
@@ -115,27 +115,27 @@ public final class BranchCommand implements Callable<Integer> {
       // decides when to stop this process.
       Signals.register("INT", () -> {});
     }
-    End end = new End();
+    ShutdownLatch shutdown = new ShutdownLatch();
     List<HostedBranch> branches = new ArrayList<>();
     try (AsyncLog lines = AsyncLog.onStandardError();
         Network network = tls.open(protocol)) {
-      LibraryLog.to(lines::line);
+      DependencyLog.to(lines::line);
       for (String each : names()) {
         String part = names().size() == 1 ? "" : each;
-        Store store = storeChoice.open(each + "-" + port, part, lines::line);
-        branches.add(new HostedBranch(each, store, logChoice.open(part, lines::line)));
+        Store store = storeOptions.open(each + "-" + port, part, lines::line);
+        branches.add(new HostedBranch(each, store, logOptions.open(part, lines::line)));
       }
-      BranchHost host = start(branches, network, lines, end);
-      Network.Server server = Listening.listen(network, address, port, host.acceptor());
+      BranchHost host = start(branches, network, lines, shutdown);
+      Network.Server server = ListenAddress.listen(network, address, port, host.acceptor());
       try (server) {
         String where =
             protocol.at("" + server.address().getPort())
-                + (address.equals(Listening.ALL) ? ", at all addresses" : "");
+                + (address.equals(ListenAddress.ALL) ? ", at all addresses" : "");
         branches.forEach(branch -> lines.line(branch.greeting(where)));
         if (untilEndOfInput) {
-          Thread.ofPlatform().daemon().start(() -> awaitEndOfInput(end));
+          Thread.ofPlatform().daemon().start(() -> awaitEndOfInput(shutdown));
         }
-        end.await();
+        shutdown.await();
         return ExitCode.OK;
       } catch (InterruptedException e) {
         return interrupts.exitCode();
@@ -171,37 +171,37 @@ public final class BranchCommand implements Callable<Integer> {
 
   private String address(TransportProtocol protocol) {
     if (bind != null) {
-      return Listening.checked(spec, protocol, bind, insecure || tls.isGiven());
+      return ListenAddress.checked(spec, protocol, bind, insecure || tls.isGiven());
     }
-    return insecure || Listening.hasTlsOption(spec) ? Listening.ALL : Listening.LOOPBACK;
+    return insecure || ListenAddress.hasTlsOption(spec) ? ListenAddress.ALL : ListenAddress.LOOPBACK;
   }
 
-  private BranchHost start(List<HostedBranch> branches, Network network, AsyncLog lines, End end)
+  private BranchHost start(List<HostedBranch> branches, Network network, AsyncLog lines, ShutdownLatch shutdown)
       throws CommandException {
     BranchHost host =
         new BranchHost(
             network,
-            () -> storeChoice.executor(network.executor()),
+            () -> storeOptions.executor(network.executor()),
             new BranchHost.Options(bank, quiet, ledger),
             lines::line,
-            end::halted);
+            shutdown::halted);
     for (HostedBranch branch : branches) {
       try {
         host.start(branch);
       } catch (Store.StoreException e) {
         String part = branches.size() == 1 ? "" : branch.name;
-        throw storeChoice.unusable(branch.name + "-" + port, part, e);
+        throw storeOptions.unusable(branch.name + "-" + port, part, e);
       }
     }
     return host;
   }
 
-  private static void awaitEndOfInput(End end) {
+  private static void awaitEndOfInput(ShutdownLatch shutdown) {
     try {
       System.in.transferTo(java.io.OutputStream.nullOutputStream());
     } catch (IOException e) {
       // Treat a read error like the end of input.
     }
-    end.reached();
+    shutdown.request();
   }
 }

@@ -3,7 +3,7 @@ package cutline.cli.certificates;
 import cutline.bank.Role;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
-import cutline.cli.command.SafeName;
+import cutline.cli.command.FileNames;
 import cutline.cli.command.Usage;
 import cutline.netty.CertificateAuthority;
 import java.io.IOException;
@@ -64,7 +64,7 @@ public final class CertificatesCommand implements Callable<Integer> {
       for (Holder holder : parsed) {
         String name = holder.name();
         String role = holder.role();
-        Path to = directory.resolve(SafeName.of(name));
+        Path to = directory.resolve(FileNames.of(name));
         authority.issue(to, List.of(name.split(",", -1)), List.of(role), days);
         spec.commandLine().getOut().printf("%s: %s may %s, for %d days%n", to, name, role, days);
       }

@@ -8,22 +8,22 @@ import cutline.bank.config.ClientsConfig;
 import cutline.bank.config.ClientsFile;
 import cutline.bank.config.Member;
 import cutline.cli.command.CommandException;
-import cutline.cli.command.End;
+import cutline.cli.command.ShutdownLatch;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.LibraryLog;
-import cutline.cli.command.Listening;
-import cutline.cli.command.LogChoice;
-import cutline.cli.command.SafeName;
-import cutline.cli.command.StoreChoice;
-import cutline.cli.command.TlsChoice;
-import cutline.cli.command.TransportChoice;
+import cutline.cli.command.DependencyLog;
+import cutline.cli.command.ListenAddress;
+import cutline.cli.command.LogOptions;
+import cutline.cli.command.FileNames;
+import cutline.cli.command.StoreOptions;
+import cutline.cli.command.TlsOptions;
+import cutline.cli.command.TransportOptions;
 import cutline.cli.command.Usage;
-import cutline.cli.snapshots.ArchiveChoice;
+import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.Prompt;
 import cutline.cli.terminal.Terminals;
 import cutline.cli.web.BankPage;
-import cutline.cli.web.WebChoice;
+import cutline.cli.web.WebOptions;
 import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.log.LocalLogWriter;
@@ -100,37 +100,37 @@ public final class ClientCommand implements Callable<Integer> {
   @Option(names = "--quiet", description = "Do not log transfers or the steps of snapshots.")
   private boolean quiet;
 
-  @Mixin private LogChoice logChoice = new LogChoice();
-  @Mixin private StoreChoice storeChoice = new StoreChoice();
-  @Mixin private ArchiveChoice archiveChoice = new ArchiveChoice();
-  @Mixin private WebChoice webChoice = new WebChoice();
-  @Mixin private TransportChoice transportChoice = new TransportChoice();
-  @Mixin private TlsChoice tls = new TlsChoice();
+  @Mixin private LogOptions logOptions = new LogOptions();
+  @Mixin private StoreOptions storeOptions = new StoreOptions();
+  @Mixin private ArchiveOptions archiveOptions = new ArchiveOptions();
+  @Mixin private WebOptions webOptions = new WebOptions();
+  @Mixin private TransportOptions transportOptions = new TransportOptions();
+  @Mixin private TlsOptions tls = new TlsOptions();
 
   @Override
   public Integer call() throws Exception {
-    storeChoice.prepare();
+    storeOptions.prepare();
     Usage.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
     ClientsConfig config = ClientsFile.read(file);
     TransportProtocol protocol =
-        transportChoice.chosen().or(() -> config.order().map(TransportProtocol::of)).orElse(TransportProtocol.TCP);
+        transportOptions.chosen().or(() -> config.order().map(TransportProtocol::of)).orElse(TransportProtocol.TCP);
     Member self = config.member(id, file);
     // The configuration file overrides CUTLINE_TLS, because this variable names the certificate of
     // a program that controls a bank, not of a client.
-    if (!Listening.hasTlsOption(spec)) {
-      config.tls().ifPresent(all -> tls.set(file.resolveSibling(all).resolve(SafeName.of(id))));
+    if (!ListenAddress.hasTlsOption(spec)) {
+      config.tls().ifPresent(all -> tls.set(file.resolveSibling(all).resolve(FileNames.of(id))));
     }
     String address = address(protocol, config, self);
     tls.requireOwner(List.of(id));
     SecureRandom random = new SecureRandom();
     BankDefinition bank = BankDefinition.of(config, random).withOrder(protocol.order());
     Interrupts interrupts = new Interrupts();
-    End end = new End();
-    try (ClientConsole console = console(bank);
-        LocalLogWriter eventLog = logChoice.open("", console::log);
-        Store store = storeChoice.open("client-" + id, "", console::log);
+    ShutdownLatch shutdown = new ShutdownLatch();
+    try (ClientIo io = io(bank);
+        LocalLogWriter eventLog = logOptions.open("", io::log);
+        Store store = storeOptions.open("client-" + id, "", io::log);
         Network network = tls.open(protocol)) {
-      LibraryLog.to(console::log);
+      DependencyLog.to(io::log);
       MemberNode process =
           new MemberNode(
               id,
@@ -141,63 +141,63 @@ public final class ClientCommand implements Callable<Integer> {
                   store,
                   Ticker.system(),
                   Clock.systemUTC(),
-                  storeChoice.executor(network.executor()),
+                  storeOptions.executor(network.executor()),
                   random::nextLong,
-                  new ClientLog(id, console::log, quiet, end::halted, eventLog),
+                  new ClientLog(id, io::log, quiet, shutdown::halted, eventLog),
                   true,
                   false));
-      SnapshotArchiver archiver = archiveChoice.archiver(console::log);
-      ClientPrompt prompt = new ClientPrompt(process, timeout, archiver, console);
+      SnapshotArchiver archiver = archiveOptions.archiver(io::log);
+      ClientPrompt prompt = new ClientPrompt(process, timeout, archiver, io);
       CompletableFuture<Transport.Acceptor> acceptor = new CompletableFuture<>();
       try (BankPage _ =
               BankPage.open(
-                  webChoice, tls, bank.address(), "clients", timeout, archiver, console::log);
+                  webOptions, tls, bank.address(), "clients", timeout, archiver, io::log);
           Network.Server server =
-              Listening.listen(
+              ListenAddress.listen(
                   network,
                   address,
                   self.port(),
                   connection -> acceptor.join().accepted(connection))) {
         String port = protocol.at("" + server.address().getPort());
         String where =
-            address.equals(Listening.ALL) ? port + ", at all addresses" : address + ":" + port;
-        console.log(
+            address.equals(ListenAddress.ALL) ? port + ", at all addresses" : address + ":" + port;
+        io.log(
             "Client %s of %d listening on %s. Balance: $%,d"
                 .formatted(id, bank.members().size(), where, process.balance()));
         acceptor.complete(process.start());
-        return work(process, prompt, console, end, interrupts);
+        return work(process, prompt, io, shutdown, interrupts);
       }
     } catch (Store.StoreException e) {
-      throw storeChoice.unusable("client-" + id, "", e);
+      throw storeOptions.unusable("client-" + id, "", e);
     }
   }
 
   private String address(TransportProtocol protocol, ClientsConfig config, Member self) {
     if (bind != null) {
-      return Listening.checked(spec, protocol, bind, insecure || tls.isGiven());
+      return ListenAddress.checked(spec, protocol, bind, insecure || tls.isGiven());
     }
     if (self.isLoopback()) {
       return self.host();
     }
     Usage.require(
         spec,
-        insecure || Listening.hasTlsOption(spec) || config.tls().isPresent(),
+        insecure || ListenAddress.hasTlsOption(spec) || config.tls().isPresent(),
         "%s lists client %s at %s, so other machines must be able to connect; add --tls DIR (see ./cutline certificates), or `--insecure` to let anyone connect"
             .formatted(file, id, self.host()));
-    return Listening.ALL;
+    return ListenAddress.ALL;
   }
 
   private static int work(
       MemberNode process,
       ClientPrompt prompt,
-      ClientConsole console,
-      End end,
+      ClientIo io,
+      ShutdownLatch shutdown,
       Interrupts interrupts)
       throws CommandException, InterruptedException {
     RunningBanks banks = new RunningBanks();
-    banks.add(process.bank().address(), console::log);
-    if (console.isInteractive()) {
-      console.log("Type snapshot to take a snapshot, or help to list all commands.");
+    banks.add(process.bank().address(), io::log);
+    if (io.isInteractive()) {
+      io.log("Type snapshot to take a snapshot, or help to list all commands.");
     }
     Thread reader =
         Thread.ofPlatform()
@@ -209,34 +209,34 @@ public final class ClientCommand implements Callable<Integer> {
               } catch (InterruptedException e) {
                 interrupts.typed();
               } catch (ExecutionException | RuntimeException | Error e) {
-                end.failed(e);
+                shutdown.failed(e);
               }
-              end.reached();
+              shutdown.request();
             });
     try {
-      end.await();
+      shutdown.await();
     } catch (InterruptedException e) {
       // The exit code will show that the client was interrupted.
     } finally {
       banks.remove();
       reader.interrupt();
-      if (console.isInteractive()) {
+      if (io.isInteractive()) {
         reader.join(READER_TIMEOUT); // The reader's thread restores the terminal.
       }
       process.close();
-      console.log("Client %s stopped. Balance: $%,d".formatted(process.name(), process.balance()));
+      io.log("Client %s stopped. Balance: $%,d".formatted(process.name(), process.balance()));
     }
     SnapshotTally tally = prompt.tally();
     return interrupts.wasCaught() ? tally.exitCode(interrupts.exitCode()) : tally.exitCode();
   }
 
-  private static ClientConsole console(BankDefinition bank) throws IOException {
+  private static ClientIo io(BankDefinition bank) throws IOException {
     return Terminals.isInput() && Terminals.isOutput()
-        ? new TerminalConsole(
+        ? new TerminalIo(
             new Prompt(
                 new ArgumentCompleter(
                     new StringsCompleter(ClientPrompt.words()),
                     new StringsCompleter(bank.names()))))
-        : new PlainConsole();
+        : new ScriptIo();
   }
 }

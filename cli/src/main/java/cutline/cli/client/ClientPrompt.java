@@ -37,18 +37,18 @@ final class ClientPrompt {
   private final MemberNode process;
   private final Duration timeout;
   private final SnapshotArchiver archiver;
-  private final ClientConsole console;
+  private final ClientIo io;
   private final SnapshotTally tally = new SnapshotTally();
 
   private CompletableFuture<Void> shown = CompletableFuture.completedFuture(null);
 
   private boolean ended;
 
-  ClientPrompt(MemberNode process, Duration timeout, SnapshotArchiver archiver, ClientConsole console) {
+  ClientPrompt(MemberNode process, Duration timeout, SnapshotArchiver archiver, ClientIo io) {
     this.process = process;
     this.timeout = timeout;
     this.archiver = archiver;
-    this.console = console;
+    this.io = io;
   }
 
   static List<String> words() {
@@ -66,20 +66,20 @@ final class ClientPrompt {
    * command starts.
    */
   void run() throws InterruptedException, ExecutionException {
-    String line = console.readLine();
-    if (line == null && !console.isInteractive()) {
-      console.log(
+    String line = io.readLine();
+    if (line == null && !io.isInteractive()) {
+      io.log(
           "Standard input is empty, so this client stops. To keep it running, put `tail -f /dev/null |` before the command.");
     }
     while (line != null) {
       execute(line);
-      if (!console.isInteractive()) {
+      if (!io.isInteractive()) {
         shown.get();
       }
-      line = ended ? null : console.readLine();
+      line = ended ? null : io.readLine();
     }
     if (!shown.isDone()) {
-      console.log("Waiting for a snapshot. Press Ctrl-C to quit now.");
+      io.log("Waiting for a snapshot. Press Ctrl-C to quit now.");
     }
     shown.get();
   }
@@ -106,7 +106,7 @@ final class ClientPrompt {
       new CommandLine.RunLast().execute(commands.parseArgs(words));
     } catch (ParameterException e) {
       Throwable clearest = e.getCause() instanceof TypeConversionException cause ? cause : e;
-      console.log(Untrusted.line(String.valueOf(clearest.getMessage())));
+      io.log(Untrusted.line(String.valueOf(clearest.getMessage())));
     }
   }
 
@@ -149,7 +149,7 @@ final class ClientPrompt {
             .map(peer -> "Client " + peer.name())
             .toList();
     if (!away.isEmpty()) {
-      console.log("The snapshot is waiting for " + String.join(", ", away));
+      io.log("The snapshot is waiting for " + String.join(", ", away));
     }
     CompletableFuture<Void> taken =
         process.snapshot(timeout).thenAcceptAsync(snapshot -> show(snapshot, json));
@@ -159,7 +159,7 @@ final class ClientPrompt {
   private void show(BankSnapshot snapshot, boolean json) {
     archiver.keep(process.bank().id(), snapshot);
     tally.add(snapshot);
-    console.result(
+    io.result(
         json ? SnapshotJson.line(snapshot) : String.join("\n", SnapshotText.ofClients(snapshot)));
   }
 
@@ -172,9 +172,9 @@ final class ClientPrompt {
         .transfer(to, amount)
         .join()
         .ifPresentOrElse(
-            refusal -> console.log(text(refusal)),
+            refusal -> io.log(text(refusal)),
             () ->
-                console.result(
+                io.result(
                     "$%,d is in flight to Client %s%s"
                         .formatted(
                             amount,
@@ -208,30 +208,30 @@ final class ClientPrompt {
 
   @Command(description = "show this client's balance")
   void balance() {
-    console.result("Client %s: $%,d".formatted(process.name(), status().balance()));
+    io.result("Client %s: $%,d".formatted(process.name(), status().balance()));
   }
 
   @Command(description = "stop automatic transfers")
   void pause() {
     process.pause(true).join();
-    console.result("Client %s has paused automatic transfers.".formatted(process.name()));
+    io.result("Client %s has paused automatic transfers.".formatted(process.name()));
   }
 
   @Command(description = "resume automatic transfers")
   void resume() {
     process.pause(false).join();
-    console.result("Client %s has resumed automatic transfers.".formatted(process.name()));
+    io.result("Client %s has resumed automatic transfers.".formatted(process.name()));
   }
 
   @Command(description = "set how long payments take, for example: delay 0s..2s")
   void delay(@Parameters(index = "0", paramLabel = "TIME") DurationRange delay) {
     process.changeTraffic(traffic -> traffic.with(delay)).join();
-    console.result("Payments now take %s.".formatted(text(delay)));
+    io.result("Payments now take %s.".formatted(text(delay)));
   }
 
   @Command(description = "show this list")
   void help() {
-    console.result(
+    io.result(
         String.join(
             "\n",
             TextTable.lines(

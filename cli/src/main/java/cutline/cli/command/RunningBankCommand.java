@@ -7,7 +7,7 @@ import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.Member;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.ProgressBar;
-import cutline.cli.text.Figures;
+import cutline.cli.text.Formats;
 import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.RunningBanks.Running;
@@ -45,8 +45,8 @@ public abstract class RunningBankCommand implements Callable<Integer> {
       description = "How long to wait for members (default: ${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ZERO;
 
-  @Mixin private TransportChoice transport = new TransportChoice();
-  @Mixin private TlsChoice tls = new TlsChoice();
+  @Mixin private TransportOptions transport = new TransportOptions();
+  @Mixin private TlsOptions tls = new TlsOptions();
 
   @Override
   public final Integer call() throws Exception {
@@ -97,9 +97,9 @@ public abstract class RunningBankCommand implements Callable<Integer> {
     return "--bank %s%s ($%,d, %s)"
         .formatted(
             HostPort.text(first.host(), first.port()),
-            TransportChoice.option(TransportProtocol.of(bank.order())),
+            TransportOptions.option(TransportProtocol.of(bank.order())),
             bank.total(),
-            Figures.members(bank));
+            Formats.members(bank));
   }
 
   private RemoteBank ask(InetSocketAddress member) throws Exception {

@@ -12,12 +12,12 @@ import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.TlsChoice;
-import cutline.cli.command.TransportChoice;
+import cutline.cli.command.TlsOptions;
+import cutline.cli.command.TransportOptions;
 import cutline.cli.command.Usage;
-import cutline.cli.snapshots.ArchiveChoice;
+import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.web.BankPage;
-import cutline.cli.web.WebChoice;
+import cutline.cli.web.WebOptions;
 import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.UnavailableException;
@@ -126,14 +126,14 @@ public final class ControllerCommand implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object per snapshot (docs/formats.md).")
   private boolean json;
 
-  @Mixin private ArchiveChoice choice = new ArchiveChoice();
-  @Mixin private WebChoice webChoice = new WebChoice();
-  @Mixin private TransportChoice transportChoice = new TransportChoice();
-  @Mixin private TlsChoice tls = new TlsChoice();
+  @Mixin private ArchiveOptions archiveOptions = new ArchiveOptions();
+  @Mixin private WebOptions webOptions = new WebOptions();
+  @Mixin private TransportOptions transportOptions = new TransportOptions();
+  @Mixin private TlsOptions tls = new TlsOptions();
 
   @Override
   public Integer call() throws Exception {
-    TransportProtocol protocol = transportChoice.protocol();
+    TransportProtocol protocol = transportOptions.protocol();
     Usage.require(spec, total >= 0, "TOTAL must be at least 0");
     Usage.require(spec, count == null || count >= 1, "--count must be at least 1");
     Usage.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
@@ -152,10 +152,10 @@ public final class ControllerCommand implements Callable<Integer> {
                 accounts,
                 TrafficSettings.irregular(every, delay, maxAmount, chosen))
             .withOrder(protocol.order());
-    BankDefinition bank = from == null ? dealt : choice.archive().startFrom(from, dealt, heirs());
+    BankDefinition bank = from == null ? dealt : archiveOptions.archive().startFrom(from, dealt, heirs());
     ControllerSettings options = new ControllerSettings(count, interval, timeout, chosen);
     try (Publisher publisher = new Publisher()) {
-      return new BankRun(System.out, System.err, json, new RunningBanks(), publisher)
+      return new ControllerRunner(System.out, System.err, json, new RunningBanks(), publisher)
           .run(bank, tls.directory(), options, interrupts);
     } catch (ControllerException e) {
       throw StartAdvice.addTo(e, bank.address(), tls.directory());
@@ -163,8 +163,8 @@ public final class ControllerCommand implements Callable<Integer> {
   }
 
   /** Passes each snapshot to the archive and to the web page. */
-  private final class Publisher implements BankRun.Listener, AutoCloseable {
-    private final SnapshotArchiver archiver = choice.archiver(System.err::println);
+  private final class Publisher implements ControllerRunner.Listener, AutoCloseable {
+    private final SnapshotArchiver archiver = archiveOptions.archiver(System.err::println);
     private String bankId = "";
     private @Nullable BankPage page;
 
@@ -174,7 +174,7 @@ public final class ControllerCommand implements Callable<Integer> {
       bankId = bank.id();
       page =
           BankPage.open(
-              webChoice, tls, bank.address(), "branches", timeout, archiver, System.err::println);
+              webOptions, tls, bank.address(), "branches", timeout, archiver, System.err::println);
     }
 
     @Override

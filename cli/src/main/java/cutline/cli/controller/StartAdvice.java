@@ -3,8 +3,8 @@ package cutline.cli.controller;
 import cutline.bank.BankAddress;
 import cutline.bank.ControllerException;
 import cutline.bank.config.Member;
-import cutline.cli.command.SafeName;
-import cutline.cli.command.TransportChoice;
+import cutline.cli.command.FileNames;
+import cutline.cli.command.TransportOptions;
 import cutline.operations.TransportProtocol;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ final class StartAdvice {
             .collect(Collectors.joining(","));
     String command = "./branch %s %d".formatted(quoted(names), branch.port());
     if (tls != null) {
-      command += " --tls " + quoted(tls.resolveSibling(SafeName.of(names)).toString());
+      command += " --tls " + quoted(tls.resolveSibling(FileNames.of(names)).toString());
     } else if (!branch.isLoopback()) {
       command += " --insecure";
     }
@@ -36,7 +36,7 @@ final class StartAdvice {
         && (tls != null || !branch.host().matches("127\\.0\\.0\\.1|localhost"))) {
       command += " --bind " + quoted(branch.host());
     }
-    command += TransportChoice.option(TransportProtocol.of(bank.order()));
+    command += TransportOptions.option(TransportProtocol.of(bank.order()));
     String risk =
         tls == null && !branch.isLoopback()
             ? " (anyone can then connect; see docs/use/machines.md)"

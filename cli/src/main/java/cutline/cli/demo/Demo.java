@@ -4,8 +4,8 @@ import cutline.bank.ControllerException;
 import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.LibraryLog;
-import cutline.cli.snapshots.ArchiveChoice;
+import cutline.cli.command.DependencyLog;
+import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.Prompt;
@@ -46,7 +46,7 @@ final class Demo implements BankCommands.Listener {
       @Nullable Prompt prompt,
       Colors colors,
       WatchedLog log,
-      ArchiveChoice archive) {
+      ArchiveOptions archive) {
     this.bank = bank;
     this.prompt = prompt;
     this.colors = colors;
@@ -69,7 +69,7 @@ final class Demo implements BankCommands.Listener {
    */
   int converse(Interrupts interrupts, List<String> head, String name, String again)
       throws ControllerException, InterruptedException {
-    LibraryLog.to(this::say);
+    DependencyLog.to(this::say);
     print(head.subList(0, 1));
     bank.initBranches();
     print(head.subList(1, head.size()));

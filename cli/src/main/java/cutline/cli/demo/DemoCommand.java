@@ -6,14 +6,14 @@ import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.ThisProgram;
-import cutline.cli.command.TransportChoice;
+import cutline.cli.command.TransportOptions;
 import cutline.cli.command.Usage;
-import cutline.cli.controller.BankRun;
-import cutline.cli.snapshots.ArchiveChoice;
+import cutline.cli.controller.ControllerRunner;
+import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.Prompt;
 import cutline.cli.terminal.Terminals;
-import cutline.cli.text.Figures;
+import cutline.cli.text.Formats;
 import cutline.cli.web.WebAddress;
 import cutline.console.Console;
 import cutline.console.WebPage;
@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
       "Starts a demo bank for you to snapshot and break.",
       "Each branch is a separate process. The commands you can type are shown at the start."
     },
-    subcommands = {BranchProcessCommand.Kill.class, BranchProcessCommand.Restart.class},
+    subcommands = {BranchSubprocessCommand.Kill.class, BranchSubprocessCommand.Restart.class},
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
 
@@ -99,7 +99,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object per snapshot (docs/formats.md).")
   private boolean json;
 
-  @Mixin private ArchiveChoice archive = new ArchiveChoice();
+  @Mixin private ArchiveOptions archive = new ArchiveOptions();
 
   @Option(
       names = "--log",
@@ -118,7 +118,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(names = "--open", description = "Open the console in your browser.")
   private boolean open;
 
-  @Mixin private TransportChoice transportChoice = new TransportChoice();
+  @Mixin private TransportOptions transportOptions = new TransportOptions();
 
   @Option(
       names = "--tls",
@@ -128,7 +128,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    TransportProtocol protocol = transportChoice.protocol();
+    TransportProtocol protocol = transportOptions.protocol();
     Usage.require(spec, branches >= 1 && branches <= 26, "--branches must be between 1 and 26");
     Usage.require(spec, total >= 0, "--total must be at least 0");
     Usage.require(spec, count == null || count >= 1, "--count must be at least 1");
@@ -159,7 +159,7 @@ public final class DemoCommand implements Callable<Integer> {
         page.open();
       }
       List<String> head = new ArrayList<>();
-      head.add(Figures.bankTitle(branches, total, chosen, protocol));
+      head.add(Formats.bankTitle(branches, total, chosen, protocol));
       if (processes.tls() != null) {
         head.add("In other terminals: export CUTLINE_TLS=" + processes.tls());
       }
@@ -186,7 +186,7 @@ public final class DemoCommand implements Callable<Integer> {
       throws Exception {
     Demo demo = new Demo(bank, null, Colors.NONE, shown, archive);
     try (Supervisor _ = demo.acceptCommands()) {
-      return new BankRun(System.out, System.err, json, null, demo::keep)
+      return new ControllerRunner(System.out, System.err, json, null, demo::keep)
           .run(
               bank.definition(),
               bank.tls(),

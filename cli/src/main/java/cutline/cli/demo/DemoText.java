@@ -4,7 +4,7 @@ import cutline.bank.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.ProgressBar;
-import cutline.cli.text.Figures;
+import cutline.cli.text.Formats;
 import cutline.cli.text.SnapshotText;
 import cutline.console.log.Command;
 import cutline.console.log.Notice;
@@ -78,7 +78,7 @@ final class DemoText {
         "Snapshot %s  total $%s ✓ exact   (%s)"
             .formatted(
                 snapshot.snapshot().id(),
-                Figures.number(snapshot.total()),
+                Formats.number(snapshot.total()),
                 String.join(", ", waits)));
   }
 

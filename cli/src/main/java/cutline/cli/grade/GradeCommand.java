@@ -4,7 +4,7 @@ import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
 import cutline.cli.terminal.Colors;
-import cutline.cli.web.WebChoice;
+import cutline.cli.web.WebOptions;
 import cutline.console.Console;
 import cutline.console.ConsoleAddress;
 import cutline.console.web.AccessKeys;
@@ -121,7 +121,7 @@ public final class GradeCommand implements Callable<Integer> {
       description = "Grade a class without a sandbox. Submissions can then change files and marks.")
   private boolean noSandbox;
 
-  @Mixin private WebChoice web = new WebChoice();
+  @Mixin private WebOptions web = new WebOptions();
 
   @Override
   public Integer call() throws Exception {

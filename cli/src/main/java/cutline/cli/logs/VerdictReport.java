@@ -3,7 +3,7 @@ package cutline.cli.logs;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
-import cutline.cli.web.WebChoice;
+import cutline.cli.web.WebOptions;
 import cutline.console.Console;
 import cutline.console.ConsoleAddress;
 import cutline.console.web.AccessKeys;
@@ -27,7 +27,7 @@ final class VerdictReport {
   @Option(names = "--json", description = "One JSON object per snapshot (docs/formats.md).")
   private boolean json;
 
-  @Mixin private WebChoice web = new WebChoice();
+  @Mixin private WebOptions web = new WebOptions();
 
   boolean isJson() {
     return json;

@@ -4,7 +4,7 @@ import cutline.bank.SnapshotJson;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
-import cutline.cli.web.WebChoice;
+import cutline.cli.web.WebOptions;
 import cutline.console.Console;
 import cutline.console.lesson.Scenario;
 import cutline.operations.log.OutputFiles;
@@ -82,7 +82,7 @@ public final class RunCommand implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object per snapshot (docs/formats.md).")
   private boolean json;
 
-  @Mixin private WebChoice web = new WebChoice();
+  @Mixin private WebOptions web = new WebOptions();
 
   @Override
   public Integer call() throws ConfigurationException, CommandException {

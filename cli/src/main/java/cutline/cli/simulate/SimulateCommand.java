@@ -6,12 +6,12 @@ import cutline.cli.terminal.ProgressBar;
 import cutline.operations.log.OutputFiles;
 import cutline.simulation.BrokenLaw;
 import cutline.simulation.EventTrace;
-import cutline.simulation.Mutation;
-import cutline.simulation.Outcome;
-import cutline.simulation.Search;
+import cutline.simulation.BugInjector;
+import cutline.simulation.WorldOutcome;
+import cutline.simulation.SeedSearch;
 import cutline.simulation.SimulatedWorld;
 import cutline.simulation.bug.Bug;
-import cutline.simulation.plan.Channels;
+import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.scenario.SearchWorlds;
 import cutline.simulation.scenario.SimulationResult;
@@ -115,15 +115,15 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private int search() throws ConfigurationException {
     Bug planted = parse("--bug", bug, Bug::parse);
-    Channels kinds = parse("--channels", channels, Channels::parse);
+    ChannelMode kinds = parse("--channels", channels, ChannelMode::parse);
     if (planted != null && kinds != null && planted.cannotShowOn(kinds).isPresent()) {
       throw misuse("--bug: " + planted.cannotShowOn(kinds).get());
     }
-    Supplier<Mutation> mutation = planted == null ? () -> Mutation.NONE : planted::plant;
-    Search search =
-        new Search(
+    Supplier<BugInjector> mutation = planted == null ? () -> BugInjector.NONE : planted::plant;
+    SeedSearch search =
+        new SeedSearch(
             Objects.requireNonNull(parse("--faults", faults, Fault::parse)), kinds, mutation);
-    Search.Result result;
+    SeedSearch.Result result;
     try (ProgressBar bar = new ProgressBar()) {
       AtomicInteger ended = new AtomicInteger();
       result =
@@ -139,7 +139,7 @@ public final class SimulateCommand implements Callable<Integer> {
       printSummary(result);
     }
     WorldFile kept = null;
-    Search.Finding first = result.first();
+    SeedSearch.Finding first = result.first();
     if (first != null) {
       kept = new SearchWorlds(search, planted).smallest(first);
       words.printf("%nSeed %d breaks the law %s:%n", first.seed(), first.broken().law());
@@ -154,7 +154,7 @@ public final class SimulateCommand implements Callable<Integer> {
     return first == null ? ExitCode.OK : ExitCode.INCONSISTENT;
   }
 
-  private static void printSummary(Search.Result result) {
+  private static void printSummary(SeedSearch.Result result) {
     System.out.printf(
         "%,d schedules · %,d events · %,d snapshots completed, %d%% of them with money in"
             + " flight%n",
@@ -204,13 +204,13 @@ public final class SimulateCommand implements Callable<Integer> {
       }
     }
     WorldFile file = WorldFile.read(path);
-    Outcome outcome = SimulatedWorld.run(file.plan(), file.plant(), null);
+    WorldOutcome outcome = SimulatedWorld.run(file.plan(), file.plant(), null);
     BrokenLaw broken = outcome.broken();
     PrintStream words = json ? System.err : System.out;
     tell(file, broken, words);
     words.println(broken == null ? "\nNo law was broken." : "\nBroken law: " + broken.law());
     if (json) {
-      Search.Result result = Search.Result.of(file.seed(), outcome);
+      SeedSearch.Result result = SeedSearch.Result.of(file.seed(), outcome);
       System.out.println(SimulationResult.json(null, file.bug(), result));
     }
     boolean isExpected = Objects.equals(broken, file.broken());

@@ -34,11 +34,11 @@ abstract class ArchiveCommand implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object per snapshot (docs/formats.md).")
   boolean json;
 
-  @Mixin private ArchiveChoice choice = new ArchiveChoice();
+  @Mixin private ArchiveOptions archiveOptions = new ArchiveOptions();
 
   @Override
   public Integer call() throws CommandException, ConfigurationException {
-    return run(choice.archive());
+    return run(archiveOptions.archive());
   }
 
   abstract int run(SnapshotArchive archive) throws ConfigurationException;

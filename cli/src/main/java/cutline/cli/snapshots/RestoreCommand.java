@@ -58,12 +58,12 @@ final class RestoreCommand extends RunningBankCommand {
   @Option(names = "--json", description = "One JSON object per line (docs/formats.md).")
   private boolean json;
 
-  @Mixin private ArchiveChoice choice = new ArchiveChoice();
+  @Mixin private ArchiveOptions archiveOptions = new ArchiveOptions();
 
   @Override
   protected int run(RemoteBank remote, Colors colors)
       throws CommandException, ConfigurationException, InterruptedException {
-    SnapshotArchive archive = choice.archive();
+    SnapshotArchive archive = archiveOptions.archive();
     String bank = remote.bank().id();
     ArchivedSnapshot archived = archive.verify(archive.find(id, bank));
     if (!archived.bank().equals(bank)) {
@@ -84,7 +84,7 @@ final class RestoreCommand extends RunningBankCommand {
       tell(archived, result, "--coordinator %s --request %s".formatted(member, requestId));
       BankSnapshot snapshot = SnapshotCommand.take(connection, member);
       System.out.println(SnapshotText.of(snapshot, json));
-      choice.archiver(System.err::println).keep(bank, snapshot);
+      archiveOptions.archiver(System.err::println).keep(bank, snapshot);
       SnapshotTally tally = new SnapshotTally();
       tally.add(snapshot);
       return tally.exitCode();

@@ -47,7 +47,7 @@ public final class SnapshotCommand extends RunningBankCommand {
   @Option(names = "--json", description = "One JSON object per snapshot (docs/formats.md).")
   private boolean json;
 
-  @Mixin private ArchiveChoice choice = new ArchiveChoice();
+  @Mixin private ArchiveOptions archiveOptions = new ArchiveOptions();
 
   @Override
   protected void check(CommandSpec command) {
@@ -58,7 +58,7 @@ public final class SnapshotCommand extends RunningBankCommand {
   protected int run(RemoteBank remote, Colors colors)
       throws CommandException, InterruptedException {
     SnapshotTally tally = new SnapshotTally();
-    SnapshotArchiver archiver = choice.archiver(System.err::println);
+    SnapshotArchiver archiver = archiveOptions.archiver(System.err::println);
     try (BankConnection connection = remote.connect(remote.timeout())) {
       String initiator = member("--from", from, connection, remote.timeout());
       for (int number = 1; number <= count && !System.out.checkError(); number++) {

@@ -4,7 +4,7 @@ import cutline.bank.config.Member;
 import cutline.bank.wire.Status;
 import cutline.cli.command.HostPort;
 import cutline.cli.terminal.Colors;
-import cutline.cli.text.Figures;
+import cutline.cli.text.Formats;
 import cutline.cli.text.TextTable;
 import cutline.operations.TransportProtocol;
 import cutline.operations.remote.BankStatus;
@@ -26,7 +26,7 @@ final class StatusText {
     status.bank().members().forEach(member -> rows.add(row(member, status, colors)));
     List<String> lines = new ArrayList<>();
     lines.add(
-        "Bank of %s · total $%,d".formatted(Figures.members(status.bank()), status.bank().total()));
+        "Bank of %s · total $%,d".formatted(Formats.members(status.bank()), status.bank().total()));
     TextTable.lines(rows, FIGURES).forEach(line -> lines.add("  " + line));
     lines.set(1, colors.faint(lines.get(1)));
     status
@@ -57,9 +57,9 @@ final class StatusText {
         member.name(),
         address,
         state.equals("started") ? colors.good(state) : colors.notable(state),
-        Figures.number(said.getBalance()),
-        Figures.number(said.getSent()),
-        Figures.number(said.getReceived()),
+        Formats.number(said.getBalance()),
+        Formats.number(said.getSent()),
+        Formats.number(said.getReceived()),
         BankStatus.connected(said) + "/" + said.getPeersCount(),
         String.valueOf(said.getOpenCount()));
   }

@@ -35,7 +35,7 @@ public final class SnapshotText {
             .formatted(
                 snapshot.id(),
                 snapshot.initiator(),
-                Figures.took(bankSnapshot.took()),
+                Formats.took(bankSnapshot.took()),
                 snapshot.markers()));
     int width = dollars(bankSnapshot.total()).length();
     lines.addAll(rows("balances", bankSnapshot.balanceTotal(), width, balances(snapshot.states())));
@@ -54,7 +54,7 @@ public final class SnapshotText {
     List<String> lines = new ArrayList<>();
     lines.add(
         "Snapshot %s from Client %s took %s"
-            .formatted(snapshot.id(), snapshot.initiator(), Figures.took(bankSnapshot.took())));
+            .formatted(snapshot.id(), snapshot.initiator(), Formats.took(bankSnapshot.took())));
     lines.add(
         snapshot.states().entrySet().stream()
             .map(state -> "Client %s: $%,d".formatted(state.getKey(), state.getValue().balance()))

@@ -4,7 +4,7 @@ import cutline.bank.BankAddress;
 import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
-import cutline.cli.command.TlsChoice;
+import cutline.cli.command.TlsOptions;
 import cutline.console.Console;
 import cutline.console.WebPage;
 import cutline.operations.TransportProtocol;
@@ -24,8 +24,8 @@ public record BankPage(BankView view, WebPage page) implements AutoCloseable {
    * page.
    */
   public static @Nullable BankPage open(
-      WebChoice choice,
-      TlsChoice tls,
+      WebOptions choice,
+      TlsOptions tls,
       BankAddress bank,
       String members,
       Duration timeout,

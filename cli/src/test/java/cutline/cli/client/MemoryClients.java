@@ -127,7 +127,7 @@ final class MemoryClients implements AutoCloseable {
     return all;
   }
 
-  private final class Console implements ClientConsole {
+  private final class Console implements ClientIo {
 
     @Override
     public boolean isInteractive() {

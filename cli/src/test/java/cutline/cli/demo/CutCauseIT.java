@@ -20,9 +20,9 @@ import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.LocalBank;
 import cutline.operations.supervisor.Supervisor;
 import cutline.simulation.EventTrace;
-import cutline.simulation.Mutation;
+import cutline.simulation.BugInjector;
 import cutline.simulation.SimulatedWorld;
-import cutline.simulation.plan.Channels;
+import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Planner;
@@ -124,18 +124,18 @@ class CutCauseIT {
   }
 
   @ParameterizedTest
-  @EnumSource(Channels.class)
-  void inSimulatedBanks(Channels channels) {
+  @EnumSource(ChannelMode.class)
+  void inSimulatedBanks(ChannelMode channels) {
     int checked = 0;
     for (long seed = 1; seed <= 50; seed++) {
       Set<Fault> faults = EnumSet.of(Fault.DELAY, Fault.REORDER, Fault.SLOW, Fault.CONCURRENT);
       Plan plan = Planner.plan(seed, faults, channels);
       EventTrace trace = new EventTrace(null, plan);
-      SimulatedWorld.run(plan, Mutation.NONE, trace);
+      SimulatedWorld.run(plan, BugInjector.NONE, trace);
       checked += check(trace.log(), false);
     }
     assertThat(checked).isGreaterThan(50);
-    assertThat(causedByPayment > 0).isEqualTo(channels != Channels.FIFO);
+    assertThat(causedByPayment > 0).isEqualTo(channels != ChannelMode.FIFO);
   }
 
   @ParameterizedTest

@@ -8,7 +8,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.cli.terminal.Colors;
 import cutline.cli.testing.Snapshots;
 import cutline.cli.testing.SocketBank;
-import cutline.cli.text.Figures;
+import cutline.cli.text.Formats;
 import cutline.cli.text.SnapshotText;
 import cutline.console.log.Command;
 import cutline.console.log.Notice;
@@ -37,11 +37,11 @@ class DemoTextTest {
 
   @Test
   void titleAndOpeningBalances() {
-    assertThat(Figures.bankTitle(4, 4_000, 7, TransportProtocol.TCP))
+    assertThat(Formats.bankTitle(4, 4_000, 7, TransportProtocol.TCP))
         .isEqualTo("Bank of 4 branches · total $4,000 · seed 7");
-    assertThat(Figures.bankTitle(4, 4_000, 7, TransportProtocol.UDP))
+    assertThat(Formats.bankTitle(4, 4_000, 7, TransportProtocol.UDP))
         .isEqualTo("Bank of 4 branches · total $4,000 · seed 7 · over UDP");
-    assertThat(Figures.bankTitle(1, 0, -3, TransportProtocol.TCP))
+    assertThat(Formats.bankTitle(1, 0, -3, TransportProtocol.TCP))
         .isEqualTo("Bank of 1 branch · total $0 · seed -3");
     assertThat(DemoText.opening(bank(4_000, 4)))
         .containsExactly(" A $1,000   B $1,000   C $1,000   D $1,000   in flight $0");

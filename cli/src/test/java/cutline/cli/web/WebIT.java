@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.bank.BankDefinition;
 import cutline.bank.archive.SnapshotArchiver;
-import cutline.cli.command.TlsChoice;
+import cutline.cli.command.TlsOptions;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.Said;
 import cutline.cli.testing.SocketBank;
@@ -95,12 +95,12 @@ class WebIT {
       BankDefinition bank = branches.of(3_000);
       branches.takeExact(bank, 1);
       Queue<String> told = new ConcurrentLinkedQueue<>();
-      WebChoice choice =
-          CommandLine.populateCommand(new WebChoice(), "--web", ":" + taken.getLocalPort());
+      WebOptions choice =
+          CommandLine.populateCommand(new WebOptions(), "--web", ":" + taken.getLocalPort());
       try (BankPage view =
           BankPage.open(
               choice,
-              new TlsChoice(),
+              new TlsOptions(),
               bank.address(),
               "branches",
               SocketBank.TIMEOUT,

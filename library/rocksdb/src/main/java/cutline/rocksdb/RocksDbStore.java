@@ -26,7 +26,7 @@ import org.rocksdb.WriteOptions;
 public final class RocksDbStore implements Store {
 
   private final StoreDirectory directory;
-  private final StoreOptions settings;
+  private final RocksDbSettings settings;
   private final WriteOptions synced = new WriteOptions().setSync(true);
   private final RocksDB database;
 
@@ -39,7 +39,7 @@ public final class RocksDbStore implements Store {
   private int scans;
 
   private RocksDbStore(
-      StoreDirectory directory, StoreOptions settings, RocksDB database, byte[] identity) {
+      StoreDirectory directory, RocksDbSettings settings, RocksDB database, byte[] identity) {
     this.directory = directory;
     this.settings = settings;
     this.database = database;
@@ -89,7 +89,7 @@ public final class RocksDbStore implements Store {
 
   private static RocksDbStore open(StoreDirectory directory, Consumer<Options> changes)
       throws IOException, RocksDBException, StoreException {
-    StoreOptions settings = new StoreOptions();
+    RocksDbSettings settings = new RocksDbSettings();
     changes.accept(settings.options());
     @Nullable RocksDB database = null;
     try {

@@ -5,9 +5,9 @@ import cutline.bank.domain.TrafficSettings;
 import cutline.cli.Main;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.Platform;
-import cutline.cli.command.TransportChoice;
+import cutline.cli.command.TransportOptions;
 import cutline.cli.command.Usage;
-import cutline.cli.text.Figures;
+import cutline.cli.text.Formats;
 import cutline.operations.TransportProtocol;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +75,7 @@ public final class ChaosCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the result as one JSON object (docs/formats.md).")
   private boolean json;
 
-  @Mixin private TransportChoice transportChoice = new TransportChoice();
+  @Mixin private TransportOptions transportOptions = new TransportOptions();
 
   public static void main(String[] args) {
     Main.runAndExit(new CommandLine(new ChaosCommand()), args);
@@ -84,13 +84,13 @@ public final class ChaosCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Platform.requireUnix();
-    TransportProtocol protocol = transportChoice.protocol();
+    TransportProtocol protocol = transportOptions.protocol();
     Usage.require(spec, branches >= 2 && branches <= 26, "--branches must be between 2 and 26");
     Usage.require(spec, kills >= 1, "--kills must be at least 1");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? ThreadLocalRandom.current().nextLong(1_000_000) : seed;
     long total = SHARE * branches;
-    System.err.println(Figures.bankTitle(branches, total, chosen, protocol));
+    System.err.println(Formats.bankTitle(branches, total, chosen, protocol));
     Consumer<String> progress = System.err::println;
     try (Chaos chaos =
         new Chaos(

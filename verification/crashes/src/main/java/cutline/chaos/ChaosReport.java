@@ -2,7 +2,7 @@ package cutline.chaos;
 
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.ExitCode;
-import cutline.cli.text.Figures;
+import cutline.cli.text.Formats;
 import cutline.core.SnapshotStatus;
 import cutline.operations.TransportProtocol;
 import java.math.BigInteger;
@@ -97,7 +97,7 @@ record ChaosReport(
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     figures()
-        .forEach((name, figure) -> lines.add("%-20s %10s".formatted(name, Figures.number(figure))));
+        .forEach((name, figure) -> lines.add("%-20s %10s".formatted(name, Formats.number(figure))));
     snapshots.stream()
         .map(Taken::snapshot)
         .filter(BankSnapshot::isInconsistent)

@@ -2,7 +2,7 @@ package cutline.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.simulation.Search.Result;
+import cutline.simulation.SeedSearch.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package cutline.console.lesson;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.simulation.scenario.Changes;
+import cutline.simulation.scenario.MessageChanges;
 import cutline.simulation.scenario.ScenarioTopology;
 import cutline.simulation.scenario.Script;
 import cutline.simulation.scenario.WorldFile;
@@ -49,7 +49,7 @@ public final class Lessons {
   private static Lesson lesson(String part, String id, String title) {
     try {
       Scenario scenario = scenario(id);
-      return new Lesson(id, part, title, scenario, scenario.run(null, Changes.NONE));
+      return new Lesson(id, part, title, scenario, scenario.run(null, MessageChanges.NONE));
     } catch (ConfigurationException e) {
       throw new IllegalStateException("lesson " + id, e);
     }

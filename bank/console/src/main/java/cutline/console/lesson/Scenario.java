@@ -5,10 +5,10 @@ import cutline.console.log.LogShape;
 import cutline.core.Channel;
 import cutline.simulation.BrokenLaw;
 import cutline.simulation.EventTrace;
-import cutline.simulation.Outcome;
+import cutline.simulation.WorldOutcome;
 import cutline.simulation.SimulatedWorld;
 import cutline.simulation.plan.Plan;
-import cutline.simulation.scenario.Changes;
+import cutline.simulation.scenario.MessageChanges;
 import cutline.simulation.scenario.Delays;
 import cutline.simulation.scenario.ScenarioRun;
 import cutline.simulation.scenario.ScenarioRun.LogCaption;
@@ -37,7 +37,7 @@ public sealed interface Scenario {
    * Runs the scenario. {@code changes} must be empty unless {@link #takesChanges} returns true. If
    * {@code seed} is {@code null}, the scenario's own seed is used.
    */
-  Run run(@Nullable Long seed, Changes changes) throws ConfigurationException;
+  Run run(@Nullable Long seed, MessageChanges changes) throws ConfigurationException;
 
   /** If something went wrong in the run, {@code outcome} describes the problem in a sentence. */
   record Run(LogShape shape, EventLog log, List<LogCaption> captions, @Nullable String outcome) {
@@ -67,7 +67,7 @@ public sealed interface Scenario {
     }
 
     @Override
-    public Run run(@Nullable Long seed, Changes changes) throws ConfigurationException {
+    public Run run(@Nullable Long seed, MessageChanges changes) throws ConfigurationException {
       String fixed = seed == null ? delays : null;
       Delays drawn =
           fixed == null
@@ -98,10 +98,10 @@ public sealed interface Scenario {
     }
 
     @Override
-    public Run run(@Nullable Long seed, Changes changes) {
+    public Run run(@Nullable Long seed, MessageChanges changes) {
       Plan plan = seed == null ? file.plan() : file.plan().with(seed);
       EventTrace trace = new EventTrace(name, plan);
-      Outcome outcome = SimulatedWorld.run(plan, file.plant(), trace);
+      WorldOutcome outcome = SimulatedWorld.run(plan, file.plant(), trace);
       EventLog log = trace.log();
       BrokenLaw broken = outcome.broken();
       return new Run(

@@ -3,7 +3,7 @@ package cutline.console.web;
 import cutline.console.lesson.Scenario;
 import cutline.console.log.LogInfo;
 import cutline.console.log.WatchedLog;
-import cutline.simulation.scenario.Changes;
+import cutline.simulation.scenario.MessageChanges;
 import org.jspecify.annotations.Nullable;
 
 /** How a simulated log was made, so that the simulation can be run again with changes. */
@@ -12,7 +12,7 @@ public record Origin(
     String title,
     Scenario scenario,
     @Nullable Long seed,
-    Changes changes) {
+    MessageChanges changes) {
 
   /**
    * Whether a message can be dropped or delayed. A run allows only one change, because each change

@@ -8,8 +8,8 @@ import cutline.console.lesson.Lessons;
 import cutline.console.lesson.Scenario;
 import cutline.console.log.LogInfo;
 import cutline.console.log.WatchedLog;
-import cutline.simulation.scenario.Changes;
-import cutline.simulation.scenario.Changes.Change;
+import cutline.simulation.scenario.MessageChanges;
+import cutline.simulation.scenario.MessageChanges.Change;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
@@ -103,7 +103,7 @@ final class SimulationApi {
     SimulationRequest wanted = CommandApi.body(request, SimulationRequest.class);
     Origin origin = origin(wanted);
     Long seed = wanted.seed() == null ? origin.seed() : wanted.seed();
-    Changes changes = wanted.changes() == null ? origin.changes() : changes(wanted.changes());
+    MessageChanges changes = wanted.changes() == null ? origin.changes() : changes(wanted.changes());
     if (!changes.byMessage().isEmpty() && !origin.scenario().takesChanges()) {
       throw new BadRequestResponse("In this scenario, only the seed can be changed.");
     }
@@ -113,7 +113,7 @@ final class SimulationApi {
     request.status(201).json(SimulationAnswer.of(log, run, changes.lost()));
   }
 
-  private Scenario.Run run(Scenario scenario, @Nullable Long seed, Changes changes)
+  private Scenario.Run run(Scenario scenario, @Nullable Long seed, MessageChanges changes)
       throws ConfigurationException {
     if (!running.tryAcquire()) {
       throw new TooManyRequestsResponse(
@@ -132,7 +132,7 @@ final class SimulationApi {
       if (lesson == null) {
         throw new NotFoundResponse("There is no such lesson.");
       }
-      return new Origin(lesson.id(), lesson.title(), lesson.scenario(), null, Changes.NONE);
+      return new Origin(lesson.id(), lesson.title(), lesson.scenario(), null, MessageChanges.NONE);
     }
     String log = wanted.log() == null ? wanted.scenario() : wanted.log();
     Origin origin = log == null ? null : logs.get(log).origin();
@@ -141,11 +141,11 @@ final class SimulationApi {
           "The request must name a \"lesson\", or the \"scenario\" or \"log\" of a simulation.");
     }
     return wanted.log() == null
-        ? new Origin(origin.lesson(), origin.title(), origin.scenario(), null, Changes.NONE)
+        ? new Origin(origin.lesson(), origin.title(), origin.scenario(), null, MessageChanges.NONE)
         : origin;
   }
 
-  private static Changes changes(List<MessageChange> wanted) {
+  private static MessageChanges changes(List<MessageChange> wanted) {
     if (wanted.size() > MAX_CHANGES || wanted.stream().anyMatch(Objects::isNull)) {
       throw new BadRequestResponse(
           "\"changes\" must be a list of at most %d changes.".formatted(MAX_CHANGES));
@@ -154,6 +154,6 @@ final class SimulationApi {
     for (MessageChange change : wanted) {
       changes.put(String.valueOf(change.message()), change.change());
     }
-    return new Changes(changes);
+    return new MessageChanges(changes);
   }
 }

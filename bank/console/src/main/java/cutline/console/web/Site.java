@@ -9,8 +9,8 @@ import cutline.console.log.LogInfo;
 import cutline.console.log.LogShape;
 import cutline.console.log.SnapshotTrack;
 import cutline.console.log.WatchedLog;
-import cutline.simulation.scenario.Changes;
-import cutline.simulation.scenario.Changes.Change;
+import cutline.simulation.scenario.MessageChanges;
+import cutline.simulation.scenario.MessageChanges.Change;
 import cutline.trace.EventDetails;
 import cutline.trace.Event;
 import cutline.trace.EventJson;
@@ -103,11 +103,11 @@ public final class Site {
   /** Writes a lesson's run, and a second file with the answers to "What if?". */
   private void write(Lesson lesson) throws IOException, ConfigurationException {
     String id = lesson.id();
-    data(id, Map.of(id, run(lesson, id, null, Changes.NONE)));
+    data(id, Map.of(id, run(lesson, id, null, MessageChanges.NONE)));
     Map<String, LogAnswers> others = new LinkedHashMap<>();
     for (long seed = 1; seed <= SEEDS; seed++) {
       String name = "%s~seed-%d".formatted(id, seed);
-      others.put(name, run(lesson, name, seed, Changes.NONE));
+      others.put(name, run(lesson, name, seed, MessageChanges.NONE));
     }
     if (lesson.scenario().takesChanges()) {
       for (LoggedMessage message : new LoggedMessages(lesson.run().log()).all()) {
@@ -115,14 +115,14 @@ public final class Site {
           String name =
               "%s~%s-%s"
                   .formatted(id, message.id(), change instanceof Change.Drop ? "drop" : "delay");
-          others.put(name, run(lesson, name, null, new Changes(Map.of(message.id(), change))));
+          others.put(name, run(lesson, name, null, new MessageChanges(Map.of(message.id(), change))));
         }
       }
     }
     data(id + "~", others);
   }
 
-  private static LogAnswers run(Lesson lesson, String id, @Nullable Long seed, Changes changes)
+  private static LogAnswers run(Lesson lesson, String id, @Nullable Long seed, MessageChanges changes)
       throws ConfigurationException {
     Scenario.Run run = lesson.scenario().run(seed, changes);
     Origin origin = new Origin(lesson.id(), lesson.title(), lesson.scenario(), seed, changes);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.simulation.scenario.Caption;
-import cutline.simulation.scenario.Changes;
+import cutline.simulation.scenario.MessageChanges;
 import cutline.simulation.scenario.ScenarioRun.LogCaption;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,9 +82,9 @@ class LessonsTest {
   @Test
   void aLessonCanBeRunWithChanges() throws ConfigurationException {
     Lesson lesson = Objects.requireNonNull(LESSONS.get("marker"));
-    assertThat(lesson.scenario().run(7L, Changes.NONE).verification().violations()).isEmpty();
+    assertThat(lesson.scenario().run(7L, MessageChanges.NONE).verification().violations()).isEmpty();
     Scenario.Run lost =
-        lesson.scenario().run(null, new Changes(Map.of("m1", new Changes.Change.Drop())));
+        lesson.scenario().run(null, new MessageChanges(Map.of("m1", new MessageChanges.Change.Drop())));
     assertThat(lost.outcome()).contains("abandoned");
   }
 }

@@ -1,8 +1,8 @@
 package cutline.simulation.bug;
 
-import cutline.simulation.Mutation;
-import cutline.simulation.plan.Channels;
-import cutline.simulation.plan.Names;
+import cutline.simulation.BugInjector;
+import cutline.simulation.plan.ChannelMode;
+import cutline.simulation.plan.EnumNames;
 import java.util.Optional;
 
 public enum Bug {
@@ -46,26 +46,26 @@ public enum Bug {
   SET_ASIDE_OVERTAKEN;
 
   public static Bug parse(String name) {
-    return Names.find(Bug.class, "a bug", name);
+    return EnumNames.find(Bug.class, "a bug", name);
   }
 
   @Override
   public String toString() {
-    return Names.of(this);
+    return EnumNames.of(this);
   }
 
   /**
    * Returns the reason why the bug can't have any effect on these channels, or an empty value if it
    * can.
    */
-  public Optional<String> cannotShowOn(Channels channels) {
+  public Optional<String> cannotShowOn(ChannelMode channels) {
     return (this == MARKER_OVERTAKES_MONEY || this == FIFO_BROKEN || this == SET_ASIDE_OVERTAKEN)
-            && channels == Channels.NON_FIFO
+            && channels == ChannelMode.NON_FIFO
         ? Optional.of(this + " has no effect on non-FIFO channels, which guarantee no order")
         : Optional.empty();
   }
 
-  public Mutation plant() {
+  public BugInjector plant() {
     return new PlantedBug(this);
   }
 }

@@ -12,7 +12,7 @@ import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.RestoreAbort;
 import cutline.simulation.ForwardingEffects;
-import cutline.simulation.Mutation;
+import cutline.simulation.BugInjector;
 import cutline.simulation.TracedTransfer;
 import cutline.simulation.plan.Operation;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
-final class PlantedBug implements Mutation {
+final class PlantedBug implements BugInjector {
 
   private final Bug bug;
 

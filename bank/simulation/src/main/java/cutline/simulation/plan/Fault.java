@@ -47,7 +47,7 @@ public enum Fault {
       case "none" -> {}
       default -> {
         for (String name : text.split(",", -1)) {
-          chosen.add(Names.find(Fault.class, "a fault", name));
+          chosen.add(EnumNames.find(Fault.class, "a fault", name));
         }
       }
     }
@@ -59,6 +59,6 @@ public enum Fault {
         ? "none"
         : faults.size() == values().length
             ? "all"
-            : faults.stream().map(Names::of).collect(Collectors.joining(","));
+            : faults.stream().map(EnumNames::of).collect(Collectors.joining(","));
   }
 }

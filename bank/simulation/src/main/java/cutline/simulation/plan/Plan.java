@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that determines what happens in a simulated world.
  *
- * @param weather the random network faults, which last until {@code end}
+ * @param networkFaults the random network faults, which last until {@code end}
  * @param end the virtual time at which all faults end, in nanoseconds; every operation starts
  *     earlier
  */
@@ -19,7 +19,7 @@ public record Plan(
     long seed,
     Topology topology,
     List<Long> openingBalances,
-    Weather weather,
+    NetworkFaults networkFaults,
     List<Operation> operations,
     long end) {
 
@@ -96,14 +96,14 @@ public record Plan(
   }
 
   public Plan with(List<Operation> others) {
-    return new Plan(seed, topology, openingBalances, weather, others, end);
+    return new Plan(seed, topology, openingBalances, networkFaults, others, end);
   }
 
-  public Plan with(Weather other) {
+  public Plan with(NetworkFaults other) {
     return new Plan(seed, topology, openingBalances, other, operations, end);
   }
 
   public Plan with(long otherSeed) {
-    return new Plan(otherSeed, topology, openingBalances, weather, operations, end);
+    return new Plan(otherSeed, topology, openingBalances, networkFaults, operations, end);
   }
 }

@@ -49,15 +49,15 @@ public final class Planner {
   private final List<Operation> operations = new ArrayList<>();
   private final List<Operation.Initiate> snapshots = new ArrayList<>();
 
-  private Planner(long seed, Set<Fault> faults, Channels channels) {
-    this.random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + Names.of(channels).hashCode());
+  private Planner(long seed, Set<Fault> faults, ChannelMode channels) {
+    this.random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + EnumNames.of(channels).hashCode());
     this.faults = faults;
     this.topology = topology(channels);
     this.size = topology.size();
     this.end = (200 + random.nextLong(800)) * MILLISECOND;
   }
 
-  public static Plan plan(long seed, Set<Fault> faults, Channels channels) {
+  public static Plan plan(long seed, Set<Fault> faults, ChannelMode channels) {
     return new Planner(seed, faults, channels).plan(seed);
   }
 
@@ -71,7 +71,7 @@ public final class Planner {
     planLateJoins();
     planAbsence();
     planCopy();
-    Weather weather = weather();
+    NetworkFaults networkFaults = networkFaults();
     List<Long> opening = new ArrayList<>();
     for (int process = 0; process < size; process++) {
       opening.add(random.nextInt(8) == 0 ? 0 : 1 + random.nextLong(2 * AVERAGE_BALANCE));
@@ -79,10 +79,10 @@ public final class Planner {
     planBacklog();
     operations.removeIf(operation -> operation.at() >= end);
     operations.sort(Comparator.comparingLong(Operation::at));
-    return new Plan(seed, topology, opening, weather, operations, end);
+    return new Plan(seed, topology, opening, networkFaults, operations, end);
   }
 
-  private Topology topology(Channels channels) {
+  private Topology topology(ChannelMode channels) {
     int[] sizes = {2, 3, 3, 3, 4, 4, 4, 5};
     List<String> names = NAMES.subList(0, sizes[random.nextInt(sizes.length)]);
     boolean isRing = names.size() > 2 && random.nextInt(8) == 0;
@@ -173,10 +173,10 @@ public final class Planner {
     return isChosen(fault) ? 1 + random.nextInt(max) : 0;
   }
 
-  private Weather weather() {
+  private NetworkFaults networkFaults() {
     boolean isDelayed = isChosen(Fault.DELAY);
     long[] delays = {1, 5, 20, 50};
-    return new Weather(
+    return new NetworkFaults(
         isDelayed ? delays[random.nextInt(delays.length)] * MILLISECOND : 0,
         isDelayed ? 0.05 : 0,
         isChosen(Fault.REORDER) ? 0.02 : 0,

@@ -58,7 +58,7 @@ public interface Delays {
 
   static Delays parse(String file, String text) throws ConfigurationException {
     List<Integer> delays = new ArrayList<>();
-    for (Words line : Words.lines(file, text)) {
+    for (LineWords line : LineWords.lines(file, text)) {
       for (int word = 0; word < line.count(); word++) {
         delays.add(Math.toIntExact(line.get(word).number("the delay", 1, 1_000_000)));
       }

@@ -67,7 +67,7 @@ public record ScenarioRun(
   public static ScenarioRun of(
       String name, ScenarioTopology topology, Script script, Delays delays, @Nullable Long seed)
       throws ConfigurationException {
-    ScenarioRun run = changed(name, topology, script, delays, seed, Changes.NONE);
+    ScenarioRun run = changed(name, topology, script, delays, seed, MessageChanges.NONE);
     if (run.outcome != null) {
       throw new ConfigurationException(run.outcome);
     }
@@ -80,7 +80,7 @@ public record ScenarioRun(
       Script script,
       Delays delays,
       @Nullable Long seed,
-      Changes changes) {
+      MessageChanges changes) {
     ProcessNames processes = new ProcessNames(topology.topology().names());
     List<Event> events = new ArrayList<>();
     ChannelOrder order = topology.topology().order();

@@ -32,11 +32,11 @@ public record ScenarioTopology(Topology topology, SortedMap<String, Long> tokens
   }
 
   public static ScenarioTopology parse(String file, String text) throws ConfigurationException {
-    List<Words> lines = Words.lines(file, text);
+    List<LineWords> lines = LineWords.lines(file, text);
     if (lines.isEmpty()) {
       throw new ConfigurationException(file + " is empty; expected " + CONTENT);
     }
-    Words first = lines.getFirst();
+    LineWords first = lines.getFirst();
     first.requireCount(1, 1, "only the number of processes in the first line");
     int count = Math.toIntExact(first.get(0).number("the number of processes", 1, MAX_PROCESSES));
     if (lines.size() <= count) {
@@ -57,13 +57,13 @@ public record ScenarioTopology(Topology topology, SortedMap<String, Long> tokens
     }
   }
 
-  private static SortedMap<String, Long> processes(List<Words> lines)
+  private static SortedMap<String, Long> processes(List<LineWords> lines)
       throws ConfigurationException {
     SortedMap<String, Long> tokens = new TreeMap<>();
     long total = 0;
-    for (Words line : lines) {
+    for (LineWords line : lines) {
       line.requireCount(2, 2, "NAME TOKENS, a process and its initial tokens");
-      Words.Word name = line.get(0);
+      LineWords.Word name = line.get(0);
       try {
         Topology.complete(List.of(name.text()), ChannelOrder.FIFO);
       } catch (IllegalArgumentException _) {
@@ -83,9 +83,9 @@ public record ScenarioTopology(Topology topology, SortedMap<String, Long> tokens
   }
 
   private static SortedMap<Channel, ChannelOrder> channels(
-      List<Words> lines, SortedMap<String, Long> tokens) throws ConfigurationException {
+      List<LineWords> lines, SortedMap<String, Long> tokens) throws ConfigurationException {
     SortedMap<Channel, ChannelOrder> channels = new TreeMap<>();
-    for (Words line : lines) {
+    for (LineWords line : lines) {
       line.requireCount(2, 2, "FROM TO, a channel");
       for (int end = 0; end < 2; end++) {
         if (!tokens.containsKey(line.get(end).text())) {
@@ -105,7 +105,7 @@ public record ScenarioTopology(Topology topology, SortedMap<String, Long> tokens
     return channels;
   }
 
-  String process(Words.Word word) throws ConfigurationException {
+  String process(LineWords.Word word) throws ConfigurationException {
     if (!tokens.containsKey(word.text())) {
       throw word.unknown("process", tokens.keySet(), "a process in the topology");
     }

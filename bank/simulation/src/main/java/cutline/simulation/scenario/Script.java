@@ -60,21 +60,21 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
     int number = 0;
     int snapshots = 0;
     long ticks = 0;
-    for (String line : Words.split(text)) {
+    for (String line : LineWords.split(text)) {
       number++;
       String extension = line.startsWith(EXTENSION) ? line.substring(EXTENSION.length()) : "";
       if (extension.stripLeading().startsWith("{")) {
         Caption caption = WorldFile.json(file, number, extension, Caption.class);
         if (caption instanceof Caption.Read(String process)) {
-          Words name = Words.of(file, number, 1, process);
+          LineWords name = LineWords.of(file, number, 1, process);
           name.requireCount(1, 1, "the name of a process");
           var _ = topology.process(name.get(0));
         }
         steps.add(new Step.Tell(caption));
       } else if (line.startsWith(EXTENSION)) {
-        bug = bug(Words.of(file, number, EXTENSION.length() + 1, extension));
+        bug = bug(LineWords.of(file, number, EXTENSION.length() + 1, extension));
       } else {
-        Words words = Words.of(file, number, line);
+        LineWords words = LineWords.of(file, number, line);
         if (words.count() > 0) {
           Step step = step(words, topology);
           steps.add(step);
@@ -89,7 +89,7 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
     return new Script(steps, bug);
   }
 
-  private static Bug bug(Words line) throws ConfigurationException {
+  private static Bug bug(LineWords line) throws ConfigurationException {
     line.requireCount(2, 2, "{\"say\": \"TEXT\"}, {\"ask\": …} or break BUG");
     if (!line.get(0).text().equals("break")) {
       throw line.get(0).error("expected {\"say\": \"TEXT\"}, {\"ask\": …} or break BUG");
@@ -101,7 +101,7 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
     return Bug.parse(line.get(1).text());
   }
 
-  private static Step step(Words line, ScenarioTopology topology) throws ConfigurationException {
+  private static Step step(LineWords line, ScenarioTopology topology) throws ConfigurationException {
     return switch (line.get(0).text()) {
       case "send" -> {
         line.requireCount(4, 4, "send FROM TO AMOUNT");

@@ -1,7 +1,7 @@
 package cutline.simulation.scenario;
 
-import cutline.simulation.Minimiser;
-import cutline.simulation.Search;
+import cutline.simulation.PlanMinimizer;
+import cutline.simulation.SeedSearch;
 import cutline.simulation.SimulatedWorld;
 import cutline.simulation.bug.Bug;
 import cutline.simulation.plan.Fault;
@@ -10,15 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the seeds of a search into world files. {@code bug} is the planted bug, if any. */
-public record SearchWorlds(Search search, @Nullable Bug bug) {
+public record SearchWorlds(SeedSearch search, @Nullable Bug bug) {
 
   public WorldFile of(long seed) {
     return WorldFile.of(List.of(command(seed)), search.plan(seed), bug, null);
   }
 
-  public WorldFile smallest(Search.Finding found) {
+  public WorldFile smallest(SeedSearch.Finding found) {
     Plan whole = search.plan(found.seed());
-    Plan small = Minimiser.minimise(whole, search.mutation(), found.broken().law());
+    Plan small = PlanMinimizer.minimise(whole, search.mutation(), found.broken().law());
     return WorldFile.of(
         List.of(
             "Minimized to %d of %d planned operations:"

@@ -1,6 +1,6 @@
 package cutline.simulation.scenario;
 
-import cutline.simulation.Search;
+import cutline.simulation.SeedSearch;
 import cutline.simulation.bug.Bug;
 import cutline.simulation.plan.Fault;
 import java.util.Objects;
@@ -26,8 +26,8 @@ public record SimulationResult(
 
   record Violation(long seed, String invariant, String sentence) {}
 
-  public static String json(@Nullable Search search, @Nullable Bug bug, Search.Result result) {
-    Search.Finding first = result.first();
+  public static String json(@Nullable SeedSearch search, @Nullable Bug bug, SeedSearch.Result result) {
+    SeedSearch.Finding first = result.first();
     return JsonMapper.shared()
         .writeValueAsString(
             new SimulationResult(

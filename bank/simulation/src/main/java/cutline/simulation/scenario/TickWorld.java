@@ -44,7 +44,7 @@ final class TickWorld {
   private final Topology topology;
   private final Delays delays;
   private final @Nullable Bug bug;
-  private final Changes changes;
+  private final MessageChanges changes;
   private final Consumer<LocalEvent> observer;
   private final List<TickProcess> processes = new ArrayList<>();
   private final List<List<TickChannel>> outgoing = new ArrayList<>();
@@ -62,7 +62,7 @@ final class TickWorld {
       ScenarioTopology scenario,
       Delays delays,
       @Nullable Bug bug,
-      Changes changes,
+      MessageChanges changes,
       Consumer<LocalEvent> observer) {
     this.topology = scenario.topology();
     this.delays = delays;
@@ -175,11 +175,11 @@ final class TickWorld {
     }
     for (Outgoing sent : pending) {
       long due = now + delays.next();
-      Changes.Change change = changes.byMessage().get(sent.message().id());
-      if (change instanceof Changes.Change.Drop) {
+      MessageChanges.Change change = changes.byMessage().get(sent.message().id());
+      if (change instanceof MessageChanges.Change.Drop) {
         continue;
       }
-      if (change instanceof Changes.Change.Delay(int ticks)) {
+      if (change instanceof MessageChanges.Change.Delay(int ticks)) {
         due += ticks;
       }
       if (bug == Bug.MARKER_OVERTAKES_MONEY

@@ -8,13 +8,13 @@ import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.simulation.BrokenLaw;
 import cutline.simulation.EventTrace;
-import cutline.simulation.Mutation;
+import cutline.simulation.BugInjector;
 import cutline.simulation.SimulatedWorld;
 import cutline.simulation.bug.Bug;
 import cutline.simulation.plan.Millis;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
-import cutline.simulation.plan.Weather;
+import cutline.simulation.plan.NetworkFaults;
 import cutline.trace.Event;
 import cutline.trace.EventText;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ public record WorldFile(
     long seed,
     SortedMap<String, Long> processes,
     Map<ChannelOrder, SortedMap<String, List<String>>> channels,
-    Weather weather,
+    NetworkFaults weather,
     @Millis long end,
     List<Operation> operations,
     @Nullable Bug bug,
@@ -76,7 +76,7 @@ public record WorldFile(
         plan.seed(),
         plan.opening(),
         channels,
-        plan.weather(),
+        plan.networkFaults(),
         plan.end(),
         plan.operations(),
         bug,
@@ -98,8 +98,8 @@ public record WorldFile(
         end);
   }
 
-  public Mutation plant() {
-    return bug == null ? Mutation.NONE : bug.plant();
+  public BugInjector plant() {
+    return bug == null ? BugInjector.NONE : bug.plant();
   }
 
   public List<String> story() {

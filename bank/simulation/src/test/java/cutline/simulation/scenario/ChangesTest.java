@@ -12,12 +12,12 @@ class ChangesTest {
 
   private static final String TOPOLOGY = "2\nA 10\nB 10\nA B\nB A\n";
 
-  private static ScenarioRun run(Map<String, Changes.Change> changes)
+  private static ScenarioRun run(Map<String, MessageChanges.Change> changes)
       throws ConfigurationException {
     ScenarioTopology topology = ScenarioTopology.parse("t.top", TOPOLOGY);
     Script script = Script.parse("t.events", "send A B 4\nsnapshot A\nsend B A 3\n", topology);
     return ScenarioRun.changed(
-        "t", topology, script, Delays.parse("t.delays", "1 1 1 1"), null, new Changes(changes));
+        "t", topology, script, Delays.parse("t.delays", "1 1 1 1"), null, new MessageChanges(changes));
   }
 
   @Test
@@ -29,7 +29,7 @@ class ChangesTest {
 
   @Test
   void snapshotWaitsForDelayedMoney() throws ConfigurationException {
-    ScenarioRun run = run(Map.of("m1", new Changes.Change.Delay(20)));
+    ScenarioRun run = run(Map.of("m1", new MessageChanges.Change.Delay(20)));
     assertThat(run.outcome()).isNull();
     assertThat(run.isConsistent()).isTrue();
     assertThat(run.log().events().getLast().at()).isGreaterThan(20_000);
@@ -38,7 +38,7 @@ class ChangesTest {
   /** The marker counts the lost message, so the receiver knows that a message is missing. */
   @Test
   void snapshotWithLostMoneyIsGivenUp() throws ConfigurationException {
-    ScenarioRun run = run(Map.of("m1", new Changes.Change.Drop()));
+    ScenarioRun run = run(Map.of("m1", new MessageChanges.Change.Drop()));
     assertThat(run.outcome()).contains("the snapshot is abandoned");
     assertThat(run.verification().verdicts())
         .extracting(Verdict::status)
@@ -52,7 +52,7 @@ class ChangesTest {
 
   @Test
   void snapshotWithALostMarkerNeverCompletes() throws ConfigurationException {
-    ScenarioRun run = run(Map.of("m2", new Changes.Change.Drop()));
+    ScenarioRun run = run(Map.of("m2", new MessageChanges.Change.Drop()));
     assertThat(run.outcome()).contains("snapshot 0 can never complete");
     assertThat(run.verification().verdicts())
         .extracting(Verdict::status)

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.simulation.BrokenLaw;
-import cutline.simulation.Mutation;
-import cutline.simulation.Search;
+import cutline.simulation.BugInjector;
+import cutline.simulation.SeedSearch;
 import cutline.simulation.SimulatedWorld;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Operation;
@@ -35,7 +35,7 @@ class WorldFileTest {
 
   @Test
   void everyPlanCanBeReadBack() throws Exception {
-    Search search = new Search(Fault.parse("all"), null, () -> Mutation.NONE);
+    SeedSearch search = new SeedSearch(Fault.parse("all"), null, () -> BugInjector.NONE);
     for (long seed = 0; seed < 1_000; seed++) {
       Plan plan = search.plan(seed);
       WorldFile file = WorldFile.of(List.of("a seed"), plan, null, null);
@@ -52,7 +52,7 @@ class WorldFileTest {
     WorldFile file = WorldFile.read(path);
     assertThat(path).hasFileName(requireNonNull(file.bug()) + ".json");
     assertThat(broken(file, file.plan())).isNotNull().isEqualTo(file.broken());
-    assertThat(SimulatedWorld.run(file.plan(), Mutation.NONE, null).broken()).isNull();
+    assertThat(SimulatedWorld.run(file.plan(), BugInjector.NONE, null).broken()).isNull();
     boolean hasCrash = file.operations().stream().anyMatch(Operation.Crash.class::isInstance);
     assertThat(file.story().stream().anyMatch(line -> line.endsWith(" was killed.")))
         .isEqualTo(hasCrash);

@@ -3,8 +3,8 @@ package cutline.bench;
 import cutline.cli.Main;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.Platform;
-import cutline.cli.command.TlsChoice;
-import cutline.cli.command.TransportChoice;
+import cutline.cli.command.TlsOptions;
+import cutline.cli.command.TransportOptions;
 import cutline.cli.command.Usage;
 import cutline.cli.text.TextTable;
 import cutline.operations.RunningBanks;
@@ -126,8 +126,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object per figure (docs/formats.md).")
   private boolean json;
 
-  @Mixin private TransportChoice transportChoice = new TransportChoice();
-  @Mixin private TlsChoice tls = new TlsChoice();
+  @Mixin private TransportOptions transportOptions = new TransportOptions();
+  @Mixin private TlsOptions tls = new TlsOptions();
 
   public static void main(String[] args) {
     Main.runAndExit(new CommandLine(new BenchCommand()), args);
@@ -172,12 +172,12 @@ public final class BenchCommand implements Callable<Integer> {
     Setting setting =
         new Setting(
             name,
-            transportChoice.protocol(),
+            transportOptions.protocol(),
             tls,
             Duration.ofSeconds(seconds),
             warmUp,
             files,
-            new FigureOutput(System.out, json, transportChoice.protocol()));
+            new FigureOutput(System.out, json, transportOptions.protocol()));
     List<Benchmark> wanted =
         ALL.stream().filter(each -> each.names().stream().anyMatch(setting::wants)).toList();
     Usage.require(

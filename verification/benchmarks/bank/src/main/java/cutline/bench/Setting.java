@@ -1,6 +1,6 @@
 package cutline.bench;
 
-import cutline.cli.command.TlsChoice;
+import cutline.cli.command.TlsOptions;
 import cutline.operations.TransportProtocol;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import java.time.Duration;
 record Setting(
     String figure,
     TransportProtocol protocol,
-    TlsChoice tls,
+    TlsOptions tls,
     Duration each,
     int warmUp,
     Path directory,

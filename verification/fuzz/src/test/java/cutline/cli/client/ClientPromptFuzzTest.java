@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class ClientPromptFuzzTest implements ClientConsole {
+class ClientPromptFuzzTest implements ClientIo {
 
   private static final TrafficSettings TRAFFIC =
       TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 100, 1);

@@ -1,0 +1,202 @@
+package cutline.simulation;
+
+import cutline.core.Initiation;
+import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
+import cutline.runtime.RefusedException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Simulates a user who repeats each request until the process answers. */
+final class SimulatedUser {
+
+  /** A snapshot must be decided at most this long after its deadline. */
+  private static final long GRACE = Duration.ofSeconds(1).toNanos();
+
+  /**
+   * An initiator saves the elapsed time of its snapshots every 100 ms, so each crash can delay
+   * their deadlines by up to 100 ms.
+   */
+  private static final long FORGOTTEN_PER_DEATH = Duration.ofMillis(100).toNanos();
+
+  /** Enough time for all processes to reconnect and catch up after the last fault. */
+  private static final long RECOVERY_TIME = Duration.ofSeconds(6).toNanos();
+
+  /** If a snapshot is aborted by a restore, the reason starts with this text. */
+  private static final String BY_RESTORE = "a restore of snapshot ";
+
+  private static final class Request {
+    final String name;
+    final Duration timeout;
+    @Nullable SnapshotId id;
+    long askedAt;
+
+    /** The time that earlier incarnations of the process spent on this request, in nanoseconds. */
+    long waited;
+
+    int deaths;
+    boolean isAnswered;
+
+    Request(String name, Duration timeout) {
+      this.name = name;
+      this.timeout = timeout;
+    }
+  }
+
+  private final SimulatedWorld world;
+  private final SimulatedProcess process;
+  private final Map<String, Request> requests = new LinkedHashMap<>();
+  private int restores;
+
+  SimulatedUser(SimulatedWorld world, SimulatedProcess process) {
+    this.world = world;
+    this.process = process;
+  }
+
+  void initiate(long timeout) {
+    String name = "snapshot " + (requests.size() + 1) + " of " + process.name();
+    Request request = new Request(name, Duration.ofNanos(timeout));
+    requests.put(name, request);
+    ask(request);
+  }
+
+  /**
+   * Called when the process dies while sending. Other processes may have received decisions that
+   * this user hasn't heard of.
+   */
+  void toldOthersFirst(List<SnapshotId> undecided) {
+    for (Request request : requests.values()) {
+      if (request.id != null && !request.isAnswered && !undecided.contains(request.id)) {
+        world.decided(request.id);
+      }
+    }
+  }
+
+  /** Adds up the time spent on each request so far. Downtime doesn't count towards deadlines. */
+  void died() {
+    for (Request request : requests.values()) {
+      request.waited += process.localTime() - request.askedAt;
+      request.deaths++;
+    }
+  }
+
+  /** Repeats all unanswered requests, because a restarted process may have forgotten them. */
+  void repeat() {
+    for (Request request : requests.values()) {
+      if (!request.isAnswered) {
+        ask(request);
+      }
+    }
+  }
+
+  private void ask(Request request) {
+    if (!process.isUp()) {
+      return;
+    }
+    request.askedAt = process.localTime();
+    process.post(access -> {
+      switch (access.initiate(request.name, request.timeout)) {
+        case Initiation.Started started -> access.afterCommit(() -> started(request, started.id()));
+        case Initiation.Busy busy -> {
+          if (access.openSnapshots().isEmpty()
+              && access.restoring().isEmpty()
+              && !process.isOverloaded()) {
+            throw Law.SNAPSHOT_ENDS.broken(
+                "%s refuses to start a snapshot, although none is running: %s",
+                process.name(), busy.reason());
+          }
+          request.isAnswered = true;
+        }
+      }
+    });
+  }
+
+  private void started(Request request, SnapshotId id) {
+    for (Request other : requests.values()) {
+      if (other != request && id.equals(other.id)) {
+        throw Law.ID_UNIQUE.broken(
+            "%s used the id %s for two snapshots: %s and, after a restart, %s",
+            process.name(), id, other.name, request.name);
+      }
+    }
+    request.id = id;
+    world.started.add(id);
+  }
+
+  void decided(String name, SnapshotResult<TracedState, TracedTransfer> snapshot) {
+    Request request = requests.get(name);
+    if (request == null) {
+      throw Law.SNAPSHOT_ENDS.broken(
+          "%s decided '%s', which nobody requested", process.name(), name);
+    }
+    if (request.isAnswered) {
+      throw Law.SNAPSHOT_ENDS.broken("%s decided snapshot %s twice", process.name(), snapshot.id());
+    }
+    request.isAnswered = true;
+    world.decided(snapshot.id());
+    long took = request.waited + process.localTime() - request.askedAt;
+    long deadline = process.access().totalTimeout(request.timeout).toNanos();
+    if (took > deadline + GRACE + request.deaths * FORGOTTEN_PER_DEATH) {
+      throw Law.SNAPSHOT_ENDS.broken(
+          "snapshot %s took %d ms, but had to end within %d ms",
+          snapshot.id(), took / 1_000_000, deadline / 1_000_000);
+    }
+    judge(snapshot, took, deadline);
+  }
+
+  private void judge(
+      SnapshotResult<TracedState, TracedTransfer> snapshot, long took, long deadline) {
+    switch (snapshot.status()) {
+      case COMPLETE -> world.completed(snapshot);
+      case INCOMPLETE -> {
+        if (took < deadline) {
+          throw Law.SNAPSHOT_ENDS.broken(
+              "snapshot %s was decided as incomplete %d ms before its deadline: %s",
+              snapshot.id(), (deadline - took) / 1_000_000, snapshot.reason());
+        }
+        if (world.isCalmFor(RECOVERY_TIME) && !world.isCatchingUp) {
+          throw Law.SNAPSHOT_COMPLETES.broken(
+              "snapshot %s is incomplete, although nothing went wrong in the %d ms before its"
+                  + " deadline: %s",
+              snapshot.id(), RECOVERY_TIME / 1_000_000, snapshot.reason());
+        }
+      }
+      case ABORTED -> {
+        String reason = String.valueOf(snapshot.reason());
+        if (!reason.startsWith(BY_RESTORE) && !world.declined.contains(snapshot.id())) {
+          throw Law.NO_FALSE_ALARM.broken("snapshot %s was abandoned: %s", snapshot.id(), reason);
+        }
+      }
+    }
+  }
+
+  void restore(int back, long timeout) {
+    if (world.started.isEmpty() || !process.isUp()) {
+      return;
+    }
+    List<SnapshotId> started = List.copyOf(world.started);
+    SnapshotId id = started.get(Math.max(0, started.size() - 1 - back));
+    String request = "restore " + ++restores + " of " + process.name();
+    process.post(access -> {
+      world.oracle.mayBeRestored(id);
+      try {
+        access.restore(request, id, Duration.ofNanos(timeout));
+      } catch (RefusedException e) {
+        // A plan may ask for a restore at any time, so a refusal breaks no law.
+      }
+    });
+  }
+
+  void atRest() {
+    for (Request request : requests.values()) {
+      if (!request.isAnswered) {
+        throw Law.SNAPSHOT_ENDS.broken(
+            "everything has settled, but %s never decided %s%s",
+            process.name(), request.name, request.id == null ? "" : " (" + request.id + ")");
+      }
+    }
+  }
+}

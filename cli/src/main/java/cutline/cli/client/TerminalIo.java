@@ -1,0 +1,45 @@
+package cutline.cli.client;
+
+import cutline.cli.terminal.Prompt;
+import cutline.cli.terminal.Terminals;
+import cutline.operations.member.AsyncLog;
+import org.jspecify.annotations.Nullable;
+
+final class TerminalIo implements ClientIo {
+
+  private final Prompt prompt;
+  private final AsyncLog log;
+
+  TerminalIo(Prompt prompt) {
+    this.prompt = prompt;
+    // If standard error is redirected, as in `./client 1 2>log`, the log must not go to the
+    // terminal.
+    this.log = Terminals.isError() ? new AsyncLog(prompt::print) : AsyncLog.onStandardError();
+  }
+
+  @Override
+  public boolean isInteractive() {
+    return true;
+  }
+
+  @Override
+  public @Nullable String readLine() throws InterruptedException {
+    return prompt.readLine();
+  }
+
+  @Override
+  public void result(String lines) {
+    prompt.print(lines);
+  }
+
+  @Override
+  public void log(String line) {
+    log.line(line);
+  }
+
+  @Override
+  public void close() {
+    log.close();
+    prompt.close();
+  }
+}

@@ -1,0 +1,56 @@
+package cutline.cli.command;
+
+import cutline.operations.member.WarningLog;
+import cutline.runtime.Ticker;
+import java.util.function.Consumer;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogManager;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+
+/**
+ * Prints warnings and errors from libraries as plain lines. The JDK's default handler prints two
+ * lines for each message, and can block the thread that logs.
+ */
+public final class DependencyLog extends Handler {
+
+  /**
+   * Warns if the machine has no network card. It is a field because the JDK forgets a logger's
+   * level unless somebody holds on to the logger.
+   */
+  private static final Logger MAC_ADDRESS =
+      Logger.getLogger("io.netty.util.internal.MacAddressUtil");
+
+  private final WarningLog warnings;
+
+  private DependencyLog(Consumer<String> lines) {
+    this.warnings = new WarningLog(lines, Ticker.system());
+  }
+
+  public static void to(Consumer<String> lines) {
+    LogManager.getLogManager().reset();
+    MAC_ADDRESS.setLevel(Level.OFF);
+    Logger root = Logger.getLogger("");
+    root.setLevel(Level.WARNING);
+    root.addHandler(new DependencyLog(lines));
+  }
+
+  @Override
+  public void publish(LogRecord logged) {
+    String message = String.valueOf(new SimpleFormatter().formatMessage(logged));
+    Throwable thrown = logged.getThrown();
+    if (thrown == null || logged.getLevel().equals(Level.SEVERE)) {
+      warnings.line(message, thrown);
+    } else {
+      warnings.line("%s (%s)".formatted(message, thrown));
+    }
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public void close() {}
+}

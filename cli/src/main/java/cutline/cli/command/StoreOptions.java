@@ -1,0 +1,104 @@
+package cutline.cli.command;
+
+import cutline.operations.TransportProtocol;
+import cutline.rocksdb.RocksDbStore;
+import cutline.runtime.ChannelOrderException;
+import cutline.runtime.OtherProcessException;
+import cutline.runtime.Store;
+import cutline.runtime.memory.MemoryStore;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+public final class StoreOptions {
+
+  private static final String START_OVER =
+      "start a new bank: stop all members and run `rm -r cutline-data` (this deletes all"
+          + " balances and saved snapshots)";
+
+  enum Kind {
+    rocksdb,
+    memory
+  }
+
+  @Option(
+      names = "--store",
+      paramLabel = "rocksdb|memory",
+      defaultValue = "rocksdb",
+      description =
+          "Where to keep the state: in files that survive a crash, or in memory"
+              + " (default: ${DEFAULT-VALUE}).")
+  private Kind kind = Kind.rocksdb;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description =
+          "Directory for the state; several branches get a subdirectory each (default:"
+              + " cutline-data/NAME-PORT; for a client, cutline-data/client-ID).")
+  private @Nullable Path data;
+
+  /** Lets {@link #open} finish sooner, if the caller has other work to do first. */
+  public void prepare() {
+    if (kind == Kind.rocksdb) {
+      RocksDbStore.preload();
+    }
+  }
+
+  /**
+   * Opens the store of a process.
+   *
+   * @param name the name of the default directory, which is used if {@code --data} is missing
+   * @param branch the subdirectory of {@code --data} for this branch, or an empty string if only one
+   *     branch uses {@code --data}
+   * @param report receives a line for each problem that was found and repaired
+   */
+  public Store open(String name, String branch, Consumer<String> report) throws CommandException {
+    if (kind == Kind.memory) {
+      return new MemoryStore();
+    }
+    try {
+      return RocksDbStore.open(directory(name, branch), report);
+    } catch (Store.StoreException e) {
+      throw new CommandException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()));
+    }
+  }
+
+  public CommandException unusable(String name, String branch, Store.StoreException e) {
+    String where = kind == Kind.memory ? "memory" : directory(name, branch).toString();
+    String reason = e.getMessage() + "; ";
+    if (e instanceof ChannelOrderException other) {
+      TransportProtocol protocol = TransportProtocol.of(other.stored());
+      reason =
+          "it belongs to a bank that uses %s; use --transport %s, or "
+              .formatted(protocol, protocol.word());
+    } else if (e instanceof OtherProcessException && data == null) {
+      reason = "it belongs to a bank with other members or opening balances; use its settings, or ";
+    }
+    // After damage, the saved snapshots may be all that is left.
+    boolean isIntact = e instanceof ChannelOrderException || e instanceof OtherProcessException;
+    String advice = isIntact && data == null ? START_OVER : "choose another directory with --data";
+    return new CommandException(ExitCode.CONFIGURATION, where + ": " + reason + advice);
+  }
+
+  private Path directory(String name, String branch) {
+    if (data == null) {
+      return Path.of("cutline-data", FileNames.of(name));
+    }
+    return branch.isEmpty() ? data : data.resolve(FileNames.of(branch));
+  }
+
+  /**
+   * Returns the thread on which a member should run. If commits wait for the disk, this is a
+   * separate thread, so that the network's thread can receive messages during a commit.
+   */
+  public ScheduledExecutorService executor(ScheduledExecutorService network) {
+    return kind == Kind.memory
+        ? network
+        : Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("process").daemon().factory());
+  }
+}

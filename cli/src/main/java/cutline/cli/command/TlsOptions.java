@@ -1,0 +1,57 @@
+package cutline.cli.command;
+
+import cutline.bank.config.ConfigurationException;
+import cutline.netty.Credentials;
+import cutline.operations.TransportProtocol;
+import cutline.operations.UnavailableException;
+import cutline.runtime.Identity;
+import cutline.runtime.Network;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+public final class TlsOptions {
+
+  @Option(
+      names = "--tls",
+      paramLabel = "DIR",
+      description =
+          "Encrypt and authenticate all connections with the certificate in DIR"
+              + " (see ./cutline certificates).")
+  private @Nullable Path directory;
+
+  public void set(Path chosen) {
+    directory = chosen;
+  }
+
+  public @Nullable Path directory() {
+    return directory;
+  }
+
+  public boolean isGiven() {
+    return directory != null;
+  }
+
+  public Network open(TransportProtocol protocol) throws ConfigurationException, UnavailableException {
+    return protocol.open(directory);
+  }
+
+  /** Refuses another member's certificate now, because every peer would refuse it later. */
+  public void requireOwner(List<String> names) throws ConfigurationException {
+    if (directory == null) {
+      return;
+    }
+    try {
+      Identity owner = new Credentials(directory).owner();
+      if (!owner.names().containsAll(names)) {
+        throw new ConfigurationException(
+            "%s has a certificate for %s, but not for %s; choose another directory with --tls"
+                .formatted(directory, owner, String.join(",", names)));
+      }
+    } catch (IOException e) {
+      throw new ConfigurationException(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package cutline.cli.controller;
+
+import cutline.bank.BankDefinition;
+import cutline.bank.Controller;
+import cutline.bank.ControllerException;
+import cutline.bank.ControllerListener;
+import cutline.bank.ControllerSettings;
+import cutline.bank.SnapshotProgress;
+import cutline.bank.config.ConfigurationException;
+import cutline.bank.config.Member;
+import cutline.bank.domain.BankSnapshot;
+import cutline.cli.command.CommandException;
+import cutline.cli.command.HostPort;
+import cutline.cli.command.Interrupts;
+import cutline.cli.snapshots.SnapshotTally;
+import cutline.cli.terminal.ProgressBar;
+import cutline.cli.terminal.Terminals;
+import cutline.cli.text.SnapshotText;
+import cutline.operations.TransportProtocol;
+import cutline.operations.RunningBanks;
+import cutline.operations.UnavailableException;
+import cutline.runtime.Network;
+import cutline.runtime.Ticker;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+public final class ControllerRunner implements ControllerListener {
+
+  /** What a command does with the bank besides printing its snapshots. */
+  public interface Listener {
+
+    /** Called before the first snapshot. Only now is the bank's id known. */
+    default void started(BankDefinition bank)
+        throws CommandException, ConfigurationException, UnavailableException {}
+
+    void snapshot(BankSnapshot snapshot);
+  }
+
+  private final PrintStream out;
+  private final PrintStream err;
+  private final boolean json;
+  private final @Nullable RunningBanks banks;
+  private final Listener listener;
+  private final Thread command = Thread.currentThread();
+
+  private final boolean isTerminal;
+  private ProgressBar progress;
+  private int members;
+  private List<String> lastWaiting = List.of();
+  private final SnapshotTally tally = new SnapshotTally();
+
+  public ControllerRunner(
+      PrintStream out,
+      PrintStream err,
+      boolean json,
+      @Nullable RunningBanks banks,
+      Listener listener) {
+    this.out = out;
+    this.err = err;
+    this.json = json;
+    this.banks = banks;
+    this.listener = listener;
+    this.isTerminal = Terminals.isError();
+    this.progress = newProgress();
+  }
+
+  private ProgressBar newProgress() {
+    return new ProgressBar(err, isTerminal, Ticker.system());
+  }
+
+  public int run(
+      BankDefinition bank, @Nullable Path tls, ControllerSettings options, Interrupts interrupts)
+      throws CommandException, ControllerException, ConfigurationException, UnavailableException {
+    boolean interrupted = false;
+    members = bank.members().size();
+    try (Network network = TransportProtocol.of(bank.order()).open(tls);
+        Controller controller =
+            new Controller(
+                bank,
+                options,
+                network.transport(bank.address().sockets()),
+                Ticker.system(),
+                Clock.systemUTC(),
+                new SecureRandom().nextLong(),
+                this)) {
+      BankDefinition running = controller.initBranches();
+      listener.started(running);
+      controller.takeSnapshots(running);
+    } catch (InterruptedException e) {
+      interrupted = !out.checkError();
+    } finally {
+      progress.close();
+      if (banks != null) {
+        banks.remove();
+      }
+    }
+    if (!tally.isEmpty()) {
+      err.println(tally.summary());
+    }
+    return interrupted ? tally.exitCode(interrupts.exitCode()) : tally.exitCode();
+  }
+
+  @Override
+  public void waiting(List<String> branches) {
+    if (isTerminal) {
+      progress.show("branches", branches, members - branches.size(), members);
+    } else if (!branches.isEmpty() && !branches.equals(lastWaiting)) {
+      lastWaiting = branches;
+      err.printf("waiting for %s%n", String.join(", ", branches));
+      err.flush();
+    }
+  }
+
+  @Override
+  public void moved(Member branch) {
+    progress.close();
+    err.printf(
+        "The branches now look for %s at %s%n",
+        branch.name(), HostPort.text(branch.host(), branch.port()));
+  }
+
+  @Override
+  public void running(BankDefinition bank, boolean attached) {
+    progress.close();
+    int branches = bank.members().size();
+    long share = bank.total() / branches;
+    long remainder = bank.total() % branches;
+    err.printf(
+        "%d branch%s connected · %s%s%n",
+        branches,
+        branches == 1 ? "" : "es",
+        !bank.origin().isEmpty()
+            ? "from snapshot " + bank.origin()
+            : "$%,d each%s"
+                .formatted(
+                    share,
+                    remainder == 0
+                        ? ""
+                        : ", $1 more for the first" + (remainder == 1 ? "" : " " + remainder)),
+        attached
+            ? " at the start · this bank was already running, and keeps its earlier settings"
+            : "");
+    err.flush();
+    if (banks != null) {
+      banks.add(bank.address(), err::println);
+      err.flush();
+    }
+  }
+
+  @Override
+  public @Nullable SnapshotProgress taking() {
+    if (!isTerminal) {
+      return null;
+    }
+    ProgressBar markers = newProgress();
+    progress = markers;
+    return (_, arrived, all, away) -> markers.show("markers", away, arrived, all);
+  }
+
+  @Override
+  public void notRetrieved(BankSnapshot snapshot, List<String> branches) {
+    progress.close();
+    err.printf(
+        "Snapshot %s: no part was returned by %s, so the copy that %s collected is used%n",
+        snapshot.snapshot().id(), String.join(", ", branches), snapshot.snapshot().initiator());
+    err.flush();
+  }
+
+  @Override
+  public void snapshot(BankSnapshot snapshot) {
+    progress.close();
+    tally.add(snapshot);
+    listener.snapshot(snapshot);
+    if (json && snapshot.isInconsistent()) {
+      err.printf("Snapshot %s: %s%n", snapshot.snapshot().id(), snapshot.violation().orElseThrow());
+    }
+    out.println(SnapshotText.of(snapshot, json));
+    if (out.checkError()) {
+      // Stop taking snapshots, because their results can't be printed. The program reports the
+      // reason when it ends.
+      command.interrupt();
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package cutline.cli.text;
+
+import cutline.bank.BankAddress;
+import cutline.operations.TransportProtocol;
+import java.time.Duration;
+import java.util.Locale;
+
+public final class Formats {
+
+  private Formats() {}
+
+  public static String number(Number number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
+
+  public static String bankTitle(int branches, long total, long seed, TransportProtocol protocol) {
+    return "Bank of %d branch%s · total $%,d · seed %d%s"
+        .formatted(
+            branches,
+            branches == 1 ? "" : "es",
+            total,
+            seed,
+            protocol == TransportProtocol.TCP ? "" : " · over " + protocol);
+  }
+
+  public static String took(Duration took) {
+    double millis = took.toNanos() / 1e6;
+    return millis >= 1_000
+        ? String.format(Locale.ROOT, "%.1f s", millis / 1_000)
+        : String.format(Locale.ROOT, "%.1f ms", millis);
+  }
+
+  public static String members(BankAddress bank) {
+    int members = bank.members().size();
+    return members + (members == 1 ? " member" : " members");
+  }
+}

@@ -1,0 +1,76 @@
+package cutline.cli.web;
+
+import cutline.bank.config.ConfigurationException;
+import cutline.cli.command.CommandException;
+import cutline.cli.command.Interrupts;
+import cutline.console.WebPage;
+import java.util.Stack;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
+
+public final class WebOptions {
+
+  private static final String DEFAULT = ":8080";
+
+  @Option(
+      names = "--web",
+      arity = "0..1",
+      paramLabel = "[ADDRESS]:PORT",
+      parameterConsumer = Value.class,
+      description = "Serve the console (default address: 127.0.0.1:8080).")
+  private WebAddress address = WebAddress.OFF;
+
+  @Option(names = "--open", description = "Open the console in your browser.")
+  private boolean open;
+
+  /**
+   * Takes the next word as the value of {@code --web} only if the word is {@code off} or looks like
+   * an address, because the value is optional.
+   */
+  static final class Value implements IParameterConsumer {
+
+    @Override
+    public void consumeParameters(Stack<String> words, ArgSpec option, CommandSpec command) {
+      boolean isValue = !words.isEmpty() && words.peek().matches("off|.*:[0-9]{1,5}");
+      try {
+        option.setValue(WebAddress.parse(isValue ? words.pop() : DEFAULT));
+      } catch (TypeConversionException e) {
+        throw new ParameterException(
+            command.commandLine(), "Invalid value for option '--web': " + e.getMessage(), e);
+      }
+    }
+  }
+
+  public WebAddress address() {
+    return address;
+  }
+
+  public void tell(WebPage page, Consumer<String> told) {
+    page.lines().forEach(told);
+    if (open) {
+      page.open();
+    }
+  }
+
+  public void serve(WebPage.Maker maker) throws CommandException, ConfigurationException {
+    if (!address.isWanted()) {
+      return;
+    }
+    var _ = new Interrupts();
+    try (WebPage page = address.serve(maker)) {
+      if (page != null) {
+        tell(page, System.err::println);
+        System.err.println("Press Ctrl-C to stop.");
+        new CountDownLatch(1).await();
+      }
+    } catch (InterruptedException e) {
+      // Ctrl-C is the normal way to stop.
+    }
+  }
+}
