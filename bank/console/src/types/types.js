@@ -132,7 +132,7 @@
  * @property {string|null} snapshot
  * @property {number|null} sent
  * @property {number|null} received
- * @property {number|null} caused the `record` event that the payment caused, if any
+ * @property {number|null} caused the `record` event that the transfer caused, if any
  * @property {string[]} forward
  * @property {string[]} backward
  *

@@ -172,7 +172,7 @@ class UsingDocIT {
         .replaceAll("# m?s\\b", "# s")
         .replace("transfers", "transfer")
         .replaceAll("\\b[A-D]\\b", "X")
-        .replaceAll("\\$# from X to X( \\(# payments.*\\))?|…", "")
+        .replaceAll("\\$# from X to X( \\(# transfers.*\\))?|…", "")
         .replaceAll("\\s+", " ")
         .strip();
   }

@@ -128,7 +128,7 @@ class LawsTest {
     return new TracedBranch(0, new Bank(Bank.Mode.CONTROLLER, opening, 1), oracle);
   }
 
-  private static Operation.Pay payment(Operation.Manner manner) {
+  private static Operation.Pay transfer(Operation.Manner manner) {
     return new Operation.Pay(0, "A", "B", 10, manner);
   }
 
@@ -137,7 +137,7 @@ class LawsTest {
     TracedState before = branch.capture();
     for (int time = 0; time < 2; time++) {
       assertThatThrownBy(
-              () -> branch.pay(payment(Operation.Manner.ACTION_THROWS), new SilentSender()))
+              () -> branch.pay(transfer(Operation.Manner.ACTION_THROWS), new SilentSender()))
           .isInstanceOf(TracedBranch.Thrown.class);
       assertBroken(
           Law.CALL_WHOLE,
@@ -155,7 +155,7 @@ class LawsTest {
     assertBroken(
         Law.MONEY_CONSERVED,
         wrong.formatted(91, 90),
-        () -> branch.pay(payment(Operation.Manner.PLAIN), new SilentSender()));
+        () -> branch.pay(transfer(Operation.Manner.PLAIN), new SilentSender()));
     TracedTransfer message = oracle.sending(1, 0, new Transfer(5), Operation.Manner.PLAIN);
     oracle.sent(message);
     assertBroken(

@@ -98,8 +98,8 @@ public sealed interface EventDetails {
   /**
    * The process makes its cut by recording its state.
    *
-   * @param cause the payment whose arrival made the process do so, because the sender had already
-   *     made its cut. The process receives the payment in a later event
+   * @param cause the transfer whose arrival made the process do so, because the sender had already
+   *     made its cut. The process receives the transfer in a later event
    */
   record RecordState(String snapshot, @Nullable Long balance, @JsonUnwrapped @Nullable Cause cause)
       implements OfSnapshot {

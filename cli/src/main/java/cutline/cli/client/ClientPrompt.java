@@ -223,10 +223,10 @@ final class ClientPrompt {
     io.result("Client %s has resumed automatic transfers.".formatted(process.name()));
   }
 
-  @Command(description = "set how long payments take, for example: delay 0s..2s")
+  @Command(description = "set how long transfers take, for example: delay 0s..2s")
   void delay(@Parameters(index = "0", paramLabel = "TIME") DurationRange delay) {
     process.changeTraffic(traffic -> traffic.with(delay)).join();
-    io.result("Payments now take %s.".formatted(text(delay)));
+    io.result("Transfers now take %s.".formatted(text(delay)));
   }
 
   @Command(description = "show this list")

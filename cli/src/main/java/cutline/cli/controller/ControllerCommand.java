@@ -88,7 +88,7 @@ public final class ControllerCommand implements Callable<Integer> {
       names = "--delay",
       paramLabel = "TIME..TIME",
       defaultValue = "0ms..500ms",
-      description = "How long a payment takes (default: ${DEFAULT-VALUE}).")
+      description = "How long a transfer takes (default: ${DEFAULT-VALUE}).")
   private DurationRange delay = DurationRange.NONE;
 
   @Option(

@@ -87,7 +87,7 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--delay",
       paramLabel = "TIME..TIME",
       defaultValue = "500ms..1500ms",
-      description = "How long a payment takes (default: ${DEFAULT-VALUE}).")
+      description = "How long a transfer takes (default: ${DEFAULT-VALUE}).")
   private DurationRange delay = DurationRange.NONE;
 
   @Option(

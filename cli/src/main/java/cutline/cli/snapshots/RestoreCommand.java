@@ -33,7 +33,7 @@ final class RestoreCommand extends RunningBankCommand {
 
   /**
    * How much longer than the timeout to wait for an answer. The members may exceed the timeout by
-   * up to three payment delays, but this command doesn't know how long payments take.
+   * up to three transfer delays, but this command doesn't know how long transfers take.
    */
   private static final Duration GRACE = Duration.ofMinutes(1);
 

@@ -116,10 +116,10 @@ public final class SnapshotText {
       return sum;
     }
     if (transfers.size() > MAX_AMOUNTS) {
-      return "%s (%,d payments)".formatted(sum, transfers.size());
+      return "%s (%,d transfers)".formatted(sum, transfers.size());
     }
     List<String> amounts = transfers.stream().map(each -> dollars(each.amount())).toList();
-    return "%s (%d payments: %s)".formatted(sum, amounts.size(), String.join(", ", amounts));
+    return "%s (%d transfers: %s)".formatted(sum, amounts.size(), String.join(", ", amounts));
   }
 
   private static String dollars(Number amount) {

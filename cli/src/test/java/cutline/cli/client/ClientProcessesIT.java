@@ -96,7 +96,7 @@ class ClientProcessesIT {
   }
 
   @Test
-  void aDelayedPaymentIsCaughtInFlight() throws Exception {
+  void aDelayedTransferIsCaughtInFlight() throws Exception {
     Program first = three("\"interval\": \"1h\"").getFirst();
     first.type("transfer 3 $40", "snapshot").awaitOut("Total: .*");
     assertThat(first.out())

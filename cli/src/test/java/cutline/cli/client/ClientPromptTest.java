@@ -48,8 +48,8 @@ class ClientPromptTest {
         "transfer 2 40    | $40 is in flight to Client 2",
         "pause            | Client 1 has paused automatic transfers.",
         "resume           | Client 1 has resumed automatic transfers.",
-        "delay 2s         | Payments now take 2s.",
-        "delay 0s..2s     | Payments now take 0s..2s."
+        "delay 2s         | Transfers now take 2s.",
+        "delay 0s..2s     | Transfers now take 0s..2s."
       })
   void answersCommands(String line, String answer) throws Exception {
     assertThat(answers(line)).containsExactly(answer);

@@ -137,7 +137,7 @@ class OnTheWireIT {
   }
 
   @Test
-  void eachPartMatchesThePaymentsBeforeTheMarkers() {
+  void eachPartMatchesTheTransfersBeforeTheMarkers() {
     long inFlight = 0;
     for (Seen answer : where(each -> reply(each).hasReturnSnapshot())) {
       String id = reply(answer).getReturnSnapshot().getSnapshot();

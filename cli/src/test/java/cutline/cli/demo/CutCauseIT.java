@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Except for the initiator, a process records its state because a message has reached it: the first
- * marker or, if messages can overtake each other, a payment sent after its sender's cut. This test
+ * marker or, if messages can overtake each other, a transfer sent after its sender's cut. This test
  * checks that logs and pictures show this message first.
  */
 @Tag("long")
@@ -59,7 +59,7 @@ class CutCauseIT {
 
   private static final int SNAPSHOTS = 5;
 
-  private int causedByPayment;
+  private int causedByTransfer;
 
   /** Checks all cuts in a log, and returns how many recorded states were caused by a message. */
   private int check(EventLog log, boolean isSimulated) {
@@ -87,7 +87,7 @@ class CutCauseIT {
           assertThat(sent.at()).isLessThanOrEqualTo(event.at());
           int sender = log.processes().number(cause.from());
           assertThat(event.clock().of(sender)).isGreaterThanOrEqualTo(sent.clock().of(sender));
-          causedByPayment += cause.amount() == null ? 0 : 1;
+          causedByTransfer += cause.amount() == null ? 0 : 1;
           checked++;
         }
       }
@@ -100,10 +100,10 @@ class CutCauseIT {
   }
 
   private static boolean isCause(Arrow message, String snapshot, Event record) {
-    EventDetails.Cause payment = record.details().cause();
+    EventDetails.Cause transfer = record.details().cause();
     Long received = message.received();
-    return payment != null
-        ? payment.equals(new EventDetails.Cause(message.from(), message.message()))
+    return transfer != null
+        ? transfer.equals(new EventDetails.Cause(message.from(), message.message()))
         : snapshot.equals(message.snapshot()) && received != null && received < record.seq();
   }
 
@@ -135,7 +135,7 @@ class CutCauseIT {
       checked += check(trace.log(), false);
     }
     assertThat(checked).isGreaterThan(50);
-    assertThat(causedByPayment > 0).isEqualTo(channels != ChannelMode.FIFO);
+    assertThat(causedByTransfer > 0).isEqualTo(channels != ChannelMode.FIFO);
   }
 
   @ParameterizedTest

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProgressIT {
 
   /**
-   * Channels are FIFO, so slow payments also delay the markers behind them, and snapshots take
+   * Channels are FIFO, so slow transfers also delay the markers behind them, and snapshots take
    * seconds.
    */
   private static final TrafficSettings SLOW =

@@ -33,7 +33,7 @@ class SnapshotTextTest {
             """
             Snapshot A.1.7 from A took 4.9 ms and 12 markers
               balances   $3,612  A has $812, B has $1,043, C has $967, D has $790
-              in flight    $388  $120 from A to B (2 payments: $100, $20)
+              in flight    $388  $120 from A to B (2 transfers: $100, $20)
                                  $38 from C to A
                                  $230 from D to C
               total      $4,000  ✓ exact
@@ -93,8 +93,8 @@ class SnapshotTextTest {
                                       branch-20 has $1,000,020, branch-21 has $1,000,021
                                       branch-22 has $1,000,022, branch-23 has $1,000,023
                                       branch-24 has $1,000,024, branch-25 has $1,000,025
-              in flight  $10,000,015  $6 from branch-10 to branch-25 (3 payments: $1, $2, $3)
-                                      $10 from branch-11 to branch-12 (4 payments)
+              in flight  $10,000,015  $6 from branch-10 to branch-25 (3 transfers: $1, $2, $3)
+                                      $10 from branch-11 to branch-12 (4 transfers)
                                       $9,999,999 from branch-25 to branch-10
               total      $26,000,295  ✓ exact
             """);

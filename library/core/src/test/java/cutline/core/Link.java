@@ -10,10 +10,10 @@ import java.util.List;
 final class Link {
 
   /**
-   * A payment.
+   * A transfer.
    *
-   * @param number the payment's position on its channel, from 1
-   * @param clock the sender's vector clock when the payment was sent
+   * @param number the transfer's position on its channel, from 1
+   * @param clock the sender's vector clock when the transfer was sent
    */
   record Money(int number, int amount, VectorClock clock) {
     @Override

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-final class Account implements Application<Account.State, Account.Payment> {
+final class Account implements Application<Account.State, Account.Transfer> {
 
   static final long SHARE = 1_000;
 
-  record Payment(long number, long amount) {}
+  record Transfer(long number, long amount) {}
 
   record State(long balance, SortedMap<String, Long> sent, SortedMap<String, Long> received) {
     long sent(String to) {
@@ -36,24 +36,24 @@ final class Account implements Application<Account.State, Account.Payment> {
   }
 
   @Override
-  public void deliver(String from, Payment payment, Sender<Payment> sender) {
-    if (payment.number() != state.received(from) + 1) {
-      throw new AssertionError(payment + " from " + from + " after " + state);
+  public void deliver(String from, Transfer transfer, Sender<Transfer> sender) {
+    if (transfer.number() != state.received(from) + 1) {
+      throw new AssertionError(transfer + " from " + from + " after " + state);
     }
     state =
         new State(
-            state.balance() + payment.amount(),
+            state.balance() + transfer.amount(),
             state.sent(),
-            with(state.received(), from, payment.number()));
+            with(state.received(), from, transfer.number()));
   }
 
-  void pay(String to, long amount, Sender<Payment> sender) {
-    Payment payment = new Payment(state.sent(to) + 1, amount);
+  void pay(String to, long amount, Sender<Transfer> sender) {
+    Transfer transfer = new Transfer(state.sent(to) + 1, amount);
     if (amount <= state.balance()) {
-      sender.send(to, payment);
+      sender.send(to, transfer);
       state =
           new State(
-              state.balance() - amount, with(state.sent(), to, payment.number()), state.received());
+              state.balance() - amount, with(state.sent(), to, transfer.number()), state.received());
     }
   }
 
@@ -67,17 +67,17 @@ final class Account implements Application<Account.State, Account.Payment> {
     state = restored;
   }
 
-  static final class Codec implements MessageCodec<State, Payment> {
+  static final class Codec implements MessageCodec<State, Transfer> {
 
     @Override
-    public byte[] encodeMessage(Payment payment) {
-      return (payment.number() + " " + payment.amount()).getBytes(UTF_8);
+    public byte[] encodeMessage(Transfer transfer) {
+      return (transfer.number() + " " + transfer.amount()).getBytes(UTF_8);
     }
 
     @Override
-    public Payment decodeMessage(byte[] bytes) {
+    public Transfer decodeMessage(byte[] bytes) {
       List<String> words = words(bytes);
-      return new Payment(Long.parseLong(words.get(0)), Long.parseLong(words.get(1)));
+      return new Transfer(Long.parseLong(words.get(0)), Long.parseLong(words.get(1)));
     }
 
     @Override

@@ -6,7 +6,7 @@ import cutline.core.Channel;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
-import cutline.rocksdb.Account.Payment;
+import cutline.rocksdb.Account.Transfer;
 import cutline.rocksdb.Account.State;
 import cutline.rocksdb.CrashingStore.Crash;
 import cutline.runtime.DecidedSnapshot;
@@ -42,7 +42,7 @@ final class DiskSystem implements AutoCloseable {
   private final MemoryNetwork network = new MemoryNetwork();
   private final Map<String, Host> hosts = new LinkedHashMap<>();
   private final Map<String, String> requests = new LinkedHashMap<>();
-  private final Map<String, SnapshotResult<State, Payment>> decided = new LinkedHashMap<>();
+  private final Map<String, SnapshotResult<State, Transfer>> decided = new LinkedHashMap<>();
   private long now;
   private int crashes;
 
@@ -106,7 +106,7 @@ final class DiskSystem implements AutoCloseable {
   }
 
   /**
-   * Checks that no payment is lost or duplicated, and that all requested snapshots are complete and
+   * Checks that no transfer is lost or duplicated, and that all requested snapshots are complete and
    * exact.
    *
    * @return the number of snapshots with money in flight
@@ -117,7 +117,7 @@ final class DiskSystem implements AutoCloseable {
     audit(states, new TreeMap<>());
     assertThat(decided.keySet()).containsAll(requests.keySet());
     int inFlight = 0;
-    for (SnapshotResult<State, Payment> snapshot : decided.values()) {
+    for (SnapshotResult<State, Transfer> snapshot : decided.values()) {
       assertThat(snapshot.isComplete()).as("%s: %s", snapshot.id(), snapshot.reason()).isTrue();
       audit(snapshot.states(), snapshot.channels());
       inFlight += snapshot.channels().isEmpty() ? 0 : 1;
@@ -130,23 +130,23 @@ final class DiskSystem implements AutoCloseable {
   }
 
   /**
-   * Checks that each channel contains exactly the payments that were sent but not yet received, in
+   * Checks that each channel contains exactly the transfers that were sent but not yet received, in
    * order.
    */
   private static void audit(
-      SortedMap<String, State> states, SortedMap<Channel, List<Payment>> inFlight) {
+      SortedMap<String, State> states, SortedMap<Channel, List<Transfer>> inFlight) {
     long sum = states.values().stream().mapToLong(State::balance).sum();
     for (Channel channel : TOPOLOGY.channels().keySet()) {
-      List<Payment> payments = inFlight.getOrDefault(channel, List.of());
+      List<Transfer> transfers = inFlight.getOrDefault(channel, List.of());
       State from = Objects.requireNonNull(states.get(channel.from()));
       State to = Objects.requireNonNull(states.get(channel.to()));
-      assertThat(payments.stream().map(Payment::number))
+      assertThat(transfers.stream().map(Transfer::number))
           .as("numbers in flight on %s", channel)
           .containsExactlyElementsOf(
               LongStream.rangeClosed(to.received(channel.from()) + 1, from.sent(channel.to()))
                   .boxed()
                   .toList());
-      sum += payments.stream().mapToLong(Payment::amount).sum();
+      sum += transfers.stream().mapToLong(Transfer::amount).sum();
     }
     assertThat(sum).isEqualTo(Account.SHARE * TOPOLOGY.size());
   }
@@ -156,11 +156,11 @@ final class DiskSystem implements AutoCloseable {
     hosts.values().forEach(host -> host.store.close());
   }
 
-  final class Host implements NodeListener<State, Payment> {
+  final class Host implements NodeListener<State, Transfer> {
     final String name;
     Account account = new Account();
     CrashingStore store;
-    private Node<State, Payment> node;
+    private Node<State, Transfer> node;
 
     Host(String name) throws StoreException {
       this.name = name;
@@ -173,7 +173,7 @@ final class DiskSystem implements AutoCloseable {
       return new CrashingStore(directory.resolve(name), random);
     }
 
-    private Node<State, Payment> node() throws StoreException {
+    private Node<State, Transfer> node() throws StoreException {
       NodeConfig config = NodeConfig.of("bank", name, TOPOLOGY, random::nextLong);
       return new Node<>(
           config, account, new Account.Codec(), store, network.transport(name), this, now);
@@ -213,7 +213,7 @@ final class DiskSystem implements AutoCloseable {
     }
 
     @Override
-    public void decided(String request, DecidedSnapshot<State, Payment> result) {
+    public void decided(String request, DecidedSnapshot<State, Transfer> result) {
       decided.put(request, result.snapshot());
     }
 

@@ -69,7 +69,7 @@ public final class ChaosCommand implements Callable<Integer> {
       names = "--delay",
       paramLabel = "TIME..TIME",
       defaultValue = "0ms..50ms",
-      description = "How long a payment takes (default: ${DEFAULT-VALUE}).")
+      description = "How long a transfer takes (default: ${DEFAULT-VALUE}).")
   private DurationRange delay = DurationRange.NONE;
 
   @Option(names = "--json", description = "Print the result as one JSON object (docs/formats.md).")

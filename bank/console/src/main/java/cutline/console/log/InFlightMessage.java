@@ -3,7 +3,7 @@ package cutline.console.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A payment or a marker in flight. {@code sent} is the number of the event that sent the message. A
+ * A transfer or a marker in flight. {@code sent} is the number of the event that sent the message. A
  * marker has the amount 0 and a {@code snapshot}.
  */
 record InFlightMessage(

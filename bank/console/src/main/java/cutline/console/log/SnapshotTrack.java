@@ -37,7 +37,7 @@ public final class SnapshotTrack {
 
   /**
    * A channel whose recording has ended. {@code count} and {@code sum} are the number and the total
-   * of the payments that were in flight.
+   * of the transfers that were in flight.
    */
   public record ClosedChannel(String from, long at, long count, long sum, @JsonIgnore long seq) {}
 

@@ -12,7 +12,7 @@ import { outcome, summary } from "./snapshots-screen.js";
 /** @typedef {import("./app.js").App} App */
 
 const COMMANDS = [
-  ["pause", "Pause payments", "P"],
+  ["pause", "Pause transfers", "P"],
   ["naive", "Naive sum", "N"],
   ["kill", "Kill", "K"],
   ["restart", "Restart", "R"],
@@ -22,7 +22,7 @@ class BankScreen extends HTMLElement {
   #stage = /** @type {import("./bank-stage.js").BankStage} */ (h(/** @type {any} */ ("bank-stage")));
   #events = /** @type {import("./event-list.js").EventList} */ (h(/** @type {any} */ ("event-list")));
   #table = /** @type {import("./state-table.js").StateTable} */ (h(/** @type {any} */ ("state-table")));
-  #paused = h("p", { class: "paused", role: "status" }, "‖ Payments are paused");
+  #paused = h("p", { class: "paused", role: "status" }, "‖ Transfers are paused");
   #commands = h("div", { class: "commands", role: "group", "aria-label": "Commands" });
   #last = h("div", { class: "last", role: "status" });
   /** @type {App|null} */
@@ -131,7 +131,7 @@ class BankScreen extends HTMLElement {
     this.#paused.hidden = !paused;
     this.render();
     if (this.#pause) {
-      this.#pause.data = paused ? "Resume payments" : "Pause payments";
+      this.#pause.data = paused ? "Resume transfers" : "Pause transfers";
     }
   }
 }

@@ -334,7 +334,7 @@ export class BankStage extends HTMLElement {
     return { group, text };
   }
 
-  /** Draws markers, labeled with their snapshots, and the amounts of payments. @param {CutState} state @param {Layout} layout */
+  /** Draws markers, labeled with their snapshots, and the amounts of transfers. @param {CutState} state @param {Layout} layout */
   #drawTokens(state, layout) {
     let used = 0;
     const amounts = this.drawn <= MAX_AMOUNTS;

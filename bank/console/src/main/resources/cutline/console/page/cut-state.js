@@ -17,7 +17,7 @@
  * @property {string} from
  * @property {string} to
  * @property {Flight[]} queue money and markers, in the order sent
- * @property {number} count number of payments in flight
+ * @property {number} count number of transfers in flight
  * @property {number} sum their total
  * @property {number} pace average time that a message takes, in microseconds; a guess until a message has arrived
  *

@@ -119,7 +119,7 @@ const actions = [
   },
   { key: "K", name: "Kill a branch", group: "Bank", act: () => command("kill"), possible: live("kill") },
   { key: "R", name: "Restart a branch", group: "Bank", act: () => command("restart"), possible: live("restart") },
-  { key: "P", name: "Pause or resume payments", group: "Bank", act: () => command("pause"), possible: live("pause") },
+  { key: "P", name: "Pause or resume transfers", group: "Bank", act: () => command("pause"), possible: live("pause") },
   { key: "Space", name: "Play or pause the view", group: "Playback", act: () => timeline.toggle() },
   { key: "→", name: "Step forward (also Page Down)", group: "Playback", act: () => timeline.step() },
   { key: "←", name: "Step back (also Page Up)", group: "Playback", act: () => timeline.back() },

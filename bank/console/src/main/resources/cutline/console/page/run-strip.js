@@ -195,7 +195,7 @@ export class RunStrip extends HTMLElement {
   }
 }
 
-/** Pairs each payment's send and receive events, either of which may be missing. @param {TraceEvent[]} events */
+/** Pairs each transfer's send and receive events, either of which may be missing. @param {TraceEvent[]} events */
 function messages(events) {
   /** @type {Map<string, Money>} */
   const found = new Map();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotNarrator {
 
   private static final int MAX_CHANNELS = 8;
-  private static final int MAX_PAYMENTS = 10;
+  private static final int MAX_TRANSFERS = 10;
   private static final int MAX_STORIES = 2 * Limits.DEFAULT.maxSnapshots();
 
   private final String member;
@@ -89,7 +89,7 @@ final class SnapshotNarrator {
     private boolean isShown;
     private final Set<String> markers = new HashSet<>();
     private int channels;
-    private int payments;
+    private int transfers;
 
     Story(SnapshotId id, boolean isShown) {
       this.id = id;
@@ -101,7 +101,7 @@ final class SnapshotNarrator {
         say("started the snapshot");
       } else if (cause != null) {
         say(
-            "learned of the snapshot from a payment that overtook %s's marker"
+            "learned of the snapshot from a transfer that overtook %s's marker"
                 .formatted(title.apply(cause.from())));
       }
       say("recorded its balance: $%,d".formatted(state.balance()));
@@ -135,15 +135,15 @@ final class SnapshotNarrator {
     }
 
     void caught(String from, Transfer transfer) {
-      if (++payments <= MAX_PAYMENTS) {
+      if (++transfers <= MAX_TRANSFERS) {
         say(
             "caught that $%,d in flight: %s sent it before its marker%s"
                 .formatted(
                     transfer.amount(),
                     title.apply(from),
                     markers.contains(from) ? ", which overtook it" : ""));
-      } else if (payments == MAX_PAYMENTS + 1) {
-        say("caught more payments in flight, which aren't shown");
+      } else if (transfers == MAX_TRANSFERS + 1) {
+        say("caught more transfers in flight, which aren't shown");
       }
     }
 

@@ -23,7 +23,7 @@ class SnapshotNarratorTest {
         "B", peers, name -> name, lines::add, new NarrationLimit(lines::add, () -> now));
   }
 
-  /** Plays a snapshot in which each channel but the initiator's holds one payment of $5. */
+  /** Plays a snapshot in which each channel but the initiator's holds one transfer of $5. */
   private static void play(SnapshotNarrator narrator, int number, List<String> peers) {
     SnapshotId id = new SnapshotId(peers.getFirst(), 1, number);
     var part =

@@ -37,7 +37,7 @@ public enum Fault {
   ABSENCE,
   /** An old copy of a process's directory is started, perhaps while the original is running. */
   COPY,
-  /** Payments multiply as they go around a cycle of tiny channels, and some deliveries fail. */
+  /** Transfers multiply as they go around a cycle of tiny channels, and some deliveries fail. */
   BACKLOG;
 
   public static Set<Fault> parse(String text) {

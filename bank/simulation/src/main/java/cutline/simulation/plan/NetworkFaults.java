@@ -4,7 +4,7 @@ package cutline.simulation.plan;
  * The random network faults. {@code late}, {@code reordered}, {@code duplicated} and {@code lost}
  * are fractions of all frames, from 0 to 1.
  *
- * @param moneyDelay the maximum delay that a sender adds to each payment, in nanoseconds
+ * @param moneyDelay the maximum delay that a sender adds to each transfer, in nanoseconds
  */
 public record NetworkFaults(
     @Millis long moneyDelay, double late, double reordered, double duplicated, double lost) {

@@ -31,15 +31,15 @@ public sealed interface Operation {
     TICK_THROWS,
     /** The receiver throws an exception at each delivery, until the faults are over. */
     DELIVERY_THROWS,
-    /** The sender's codec throws an exception, so the payment is not made. */
+    /** The sender's codec throws an exception, so the transfer is not made. */
     CODEC_THROWS,
-    /** The message is too large, so the payment is not made. */
+    /** The message is too large, so the transfer is not made. */
     TOO_LARGE,
-    /** The receiver splits the money into two such payments, until each has $1. */
+    /** The receiver splits the money into two such transfers, until each has $1. */
     SPLIT
   }
 
-  /** A payment, which is skipped if the sender's balance is too low. */
+  /** A transfer, which is skipped if the sender's balance is too low. */
   record Pay(@Millis long at, String process, String to, long amount, Manner manner)
       implements Operation {
 

@@ -38,7 +38,7 @@ public final class Planner {
    */
   private static final int MISSED_SNAPSHOTS = 600;
 
-  private static final List<Operation.Manner> SINGLE_PAYMENTS =
+  private static final List<Operation.Manner> SINGLE_TRANSFERS =
       List.copyOf(EnumSet.complementOf(EnumSet.of(Operation.Manner.SPLIT)));
 
   private final SplittableRandom random;
@@ -63,7 +63,7 @@ public final class Planner {
 
   private Plan plan(long seed) {
     planSnapshots();
-    planPayments();
+    planTransfers();
     planCrashes();
     planPartitions();
     planTime();
@@ -142,7 +142,7 @@ public final class Planner {
     operations.add(initiate);
   }
 
-  private void planPayments() {
+  private void planTransfers() {
     int count = 12 + random.nextInt(24);
     boolean isPlain = !isChosen(Fault.APPLICATION);
     for (int i = 0; i < count; i++) {
@@ -158,7 +158,7 @@ public final class Planner {
               : anyOf(snapshots).at() + random.nextLong(-MILLISECOND / 2, MILLISECOND);
       int to = receivers[random.nextInt(receivers.length)];
       Operation.Manner manner =
-          isPlain || random.nextInt(4) > 0 ? Operation.Manner.PLAIN : anyOf(SINGLE_PAYMENTS);
+          isPlain || random.nextInt(4) > 0 ? Operation.Manner.PLAIN : anyOf(SINGLE_TRANSFERS);
       operations.add(
           new Operation.Pay(
               Math.max(0, at), name(from), name(to), 1 + random.nextLong(MAX_AMOUNT), manner));

@@ -46,7 +46,7 @@ final class TickProcess implements Effects<Tokens> {
   private final List<String> recorded = new ArrayList<>();
   private final List<EventDetails> following = new ArrayList<>();
 
-  /** The payment that is arriving, or {@code null} if there is none. */
+  /** The transfer that is arriving, or {@code null} if there is none. */
   private EventDetails.@Nullable Cause cause;
 
   private List<SnapshotId> marks = List.of();
@@ -97,7 +97,7 @@ final class TickProcess implements Effects<Tokens> {
     following.clear();
   }
 
-  /** Logs an event, but not before the receipt of the payment that caused it. */
+  /** Logs an event, but not before the receipt of the transfer that caused it. */
   private void observeAfterReceipt(EventDetails details) {
     if (cause == null) {
       observe(details);

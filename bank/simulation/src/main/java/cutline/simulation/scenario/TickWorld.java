@@ -34,7 +34,7 @@ final class TickWorld {
   /** The length of a tick in the event log, in microseconds. */
   static final long MICROS = 1_000;
 
-  /** With {@link Bug#NO_DEDUPLICATION}, how many ticks later each payment arrives again. */
+  /** With {@link Bug#NO_DEDUPLICATION}, how many ticks later each transfer arrives again. */
   private static final int RESEND_DELAY = 2;
 
   private static final int MAX_MESSAGES = 100_000;

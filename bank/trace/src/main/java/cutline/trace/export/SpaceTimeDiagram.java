@@ -48,7 +48,7 @@ public record SpaceTimeDiagram(
    * @param received the {@link Event#seq} of the event in which the message was received, or {@code
    *     null} if this event is not drawn
    * @param caused the {@link Event#seq} of the event in which the receiver recorded its state
-   *     because this payment had arrived, or {@code null} if there is none. The arrow ends there,
+   *     because this transfer had arrived, or {@code null} if there is none. The arrow ends there,
    *     unless a cut is drawn as a straight line
    * @param forward the snapshots at whose cuts the message was in flight
    * @param backward the snapshots that the message proves inconsistent
@@ -110,7 +110,7 @@ public record SpaceTimeDiagram(
     for (Event event : part) {
       if (event.details() instanceof EventDetails.RecordState(String _, Long _, EventDetails.Cause cause)
           && cause != null) {
-        // A payment can cause several cuts. Its arrow ends at the first of them.
+        // A transfer can cause several cuts. Its arrow ends at the first of them.
         caused.putIfAbsent(
             Columns.key(cause.from(), event.process(), cause.message()), event.seq());
       }

@@ -34,7 +34,7 @@ class ExportTest {
   private static final String HOSTILE = "<b>\"&;#]]>";
 
   /**
-   * Returns a log with an inconsistent cut and a process whose name is full of markup. A payment
+   * Returns a log with an inconsistent cut and a process whose name is full of markup. A transfer
    * that overtakes the marker makes B record its state.
    */
   private static EventLog log() {
@@ -118,16 +118,16 @@ class ExportTest {
         .containsPattern("class=\"marker\".*A→B marker \\(x1\\)");
   }
 
-  /** If a payment overtakes the markers of two snapshots, its arrow ends at the first cut. */
+  /** If a transfer overtakes the markers of two snapshots, its arrow ends at the first cut. */
   @Test
-  void aPaymentCanCauseTwoCuts() {
+  void aTransferCanCauseTwoCuts() {
     Histories history = new Histories().with("A", 100).with("B", 100);
     history.record("A", "0").record("A", "1");
-    EventDetails.Cause payment = new EventDetails.Cause("A", history.send("A", "B", 5));
+    EventDetails.Cause transfer = new EventDetails.Cause("A", history.send("A", "B", 5));
     history
-        .then("B", new EventDetails.RecordState("0", 100L, payment))
-        .then("B", new EventDetails.RecordState("1", 100L, payment))
-        .receive("A", "B", payment.message(), 5);
+        .then("B", new EventDetails.RecordState("0", 100L, transfer))
+        .then("B", new EventDetails.RecordState("1", 100L, transfer))
+        .receive("A", "B", transfer.message(), 5);
     EventLog log = Histories.log(List.of("A", "B"), 200L, history.events());
     assertThat(SpaceTimeDiagram.of(log, 1, 6, null, false).messages())
         .extracting(SpaceTimeDiagram.Arrow::caused)

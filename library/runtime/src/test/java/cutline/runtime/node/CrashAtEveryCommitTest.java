@@ -121,17 +121,17 @@ class CrashAtEveryCommitTest {
   private int keyedHistory(Consumer<FragileStore> fate) throws Exception {
     World world =
         new World(2, World.complete("A", "B", "C"), new PurseCodec(0), RECEIPTS, config -> config);
-    Mix payments = new Mix(500, 0, 0, 0, 0);
+    Mix transfers = new Mix(500, 0, 0, 0, 0);
     fate.accept(world.host("B").store);
-    world.run(60, payments).settle().run(20, payments);
+    world.run(60, transfers).settle().run(20, transfers);
     world.host("B").pay("A", 1, 0);
     world.request("A", "first");
-    SnapshotResult<State, Coins> snapshot = world.run(60, payments).settle().audit().getFirst();
+    SnapshotResult<State, Coins> snapshot = world.run(60, transfers).settle().audit().getFirst();
     snapshots.add(snapshot);
     SnapshotId id = Objects.requireNonNull(snapshot.id());
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
     world.host("A").post(access -> access.fetchKeyedState(id, World.LONG, fetched));
-    world.run(60, payments).settle();
+    world.run(60, transfers).settle();
     assertThat(fetched).isCompleted();
     for (String name : List.of("A", "B", "C")) {
       assertThat(KeyedEntries.parseFrom(fetched.resultNow().get(name)).getEntriesList())

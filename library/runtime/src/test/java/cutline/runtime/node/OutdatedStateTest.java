@@ -47,11 +47,11 @@ class OutdatedStateTest extends HandshakeFixture {
   }
 
   /**
-   * If a process that was started from an old copy of its state made payments, it would spend the
+   * If a process that was started from an old copy of its state made transfers, it would spend the
    * same money twice.
    */
   @Test
-  void aContradictedProcessMakesNoPayments() {
+  void aContradictedProcessMakesNoTransfers() {
     PlayedPeer c = PlayedPeer.connected(b, "C");
     for (Hello.Builder hello :
         List.of(greetingOfA().setReceived(1), greetingOfA().setAcknowledged(1))) {
@@ -77,7 +77,7 @@ class OutdatedStateTest extends HandshakeFixture {
   }
 
   @Test
-  void anOutdatedProcessMakesNoPayments() {
+  void anOutdatedProcessMakesNoTransfers() {
     PlayedPeer a = agreed(greetingOfA());
     PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
     assertThat(a.isClosed()).isTrue();
@@ -92,7 +92,7 @@ class OutdatedStateTest extends HandshakeFixture {
    * started from an old copy of its state.
    */
   @Test
-  void noPaymentsAreMadeBeforeAllPeersAreAsked() throws Exception {
+  void noTransfersAreMadeBeforeAllPeersAreAsked() throws Exception {
     NodeUnderTest old = NodeUnderTest.distrustful("A");
     old.pay("B", 5);
     PlayedPeer b = PlayedPeer.connected(old, "B");
@@ -103,7 +103,7 @@ class OutdatedStateTest extends HandshakeFixture {
   }
 
   @Test
-  void anUnreachablePeerDelaysPaymentsOnlyBriefly() {
+  void anUnreachablePeerDelaysTransfersOnlyBriefly() {
     NodeUnderTest late = NodeUnderTest.distrustful("B");
     late.pay("C", 5);
     PlayedPeer c = PlayedPeer.connected(late, "C");

@@ -83,7 +83,7 @@ final class World {
       };
 
   /**
-   * The probabilities of payments, requests and faults in one turn of {@link #run}, in thousandths.
+   * The probabilities of transfers, requests and faults in one turn of {@link #run}, in thousandths.
    * {@code padding} is the maximum number of extra bytes in a message.
    */
   record Mix(int pay, int snapshot, int restore, int cut, int crash, int padding) {

@@ -61,7 +61,7 @@ public enum Mistake {
         this, part.branch, part.snapshot, sentence.formatted(part.branch, transfer.description()));
   }
 
-  boolean namesPayment() {
+  boolean namesTransfer() {
     return !sentence.isEmpty();
   }
 
@@ -87,7 +87,7 @@ public enum Mistake {
   boolean explains(Mistake other) {
 
     return switch (other) {
-      case WRONG_SUM -> namesPayment() || this == MONEY_LOST || this == MARKER_OVERTAKES;
+      case WRONG_SUM -> namesTransfer() || this == MONEY_LOST || this == MARKER_OVERTAKES;
       case MONEY_LOST -> this == BALANCE_CHANGED || this == OVERWRITTEN;
       case RETURNED_EARLY -> this == TOO_SLOW;
       case SENT_AFTER_MARKER -> this == BALANCE_CHANGED;

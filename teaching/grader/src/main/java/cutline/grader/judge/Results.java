@@ -37,10 +37,10 @@ public final class Results {
     if (first != null
         && result.doubt().isEmpty()
         && result.mistakes().size() <= first.mistakes().size()) {
-      // No disturbance explains a race between a branch's payment and its own marker.
+      // No disturbance explains a race between a branch's transfer and its own marker.
       first.faults.stream()
           .filter(each ->
-              each.mistake().namesPayment() && each.mistake().property() == Property.MARKERS)
+              each.mistake().namesTransfer() && each.mistake().property() == Property.MARKERS)
           .forEach(each ->
               result.faults.add(new Fault(each.mistake(), each.program(), null, each.sentence())));
       results.put(result.round, result);

@@ -151,12 +151,12 @@ class AuditTest {
         });
   }
 
-  /** There would be 10^9 combinations of payments that the branch may have lost. */
+  /** There would be 10^9 combinations of transfers that the branch may have lost. */
   @Test
   @Timeout(60)
   void aMeaninglessBalanceNeedsNoLongSearch() {
     Script large = new Script("A", "B", "C", "D");
-    for (int payment = 0; payment < 1_000; payment++) {
+    for (int transfer = 0; transfer < 1_000; transfer++) {
       for (String sender : List.of("B", "C", "D")) {
         large.arrive(large.pay(sender, "A", 2));
       }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that no input from a peer can crash a branch, break an invariant or damage its saved
  * state. The fuzzer's input is a sequence of frames, each preceded by its length in one or two
  * bytes. If the length is 0, the next byte makes the branch itself do something, such as send a
- * payment.
+ * transfer.
  */
 class NodeFuzzTest {
 
