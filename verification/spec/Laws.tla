@@ -6,7 +6,7 @@
 (***************************************************************************)
 EXTENDS Cutline
 
-Total == N * Deal
+Total == N * Share
 
 Channels == {c \in P \X P : c[1] # c[2]}
 

@@ -11,7 +11,7 @@ EXTENDS Integers, Sequences, FiniteSets
 
 CONSTANTS
   N,           \* the number of processes, all connected
-  Deal,        \* the initial balance of each process
+  Share,       \* the initial balance of each process
   Initiators,  \* the processes that take snapshots
   Snapshots,   \* the maximum number of snapshots per initiator
   Fifo,        \* whether the channels are FIFO (Chandy-Lamport) or not (Lai-Yang)
@@ -66,7 +66,7 @@ Statuses == {"COMPLETE", "INCOMPLETE", "ABORTED"}
 (* snapshots it has given up. `reports` holds the reports that an initiator    *)
 (* has received.                                                               *)
 Fresh ==
-  [ balance  |-> Deal,
+  [ balance  |-> Share,
     sent     |-> [j \in P |-> 0],
     applied  |-> [j \in P |-> <<>>],
     log      |-> [j \in P |-> <<>>],

@@ -118,11 +118,11 @@ class HostileConnectionsTest {
         greeted(frame.setHello(hello.toBuilder().setFrom("X"))),
         greeted(frame.setHello(hello.toBuilder().setFrom("B2").setTo("B0"))),
         greeted(frame.setHello(hello.toBuilder().setFrom("\u001b[2J\n".repeat(5_000)))),
-        greeted(frame.setClient(ByteString.copyFrom(noise))),
-        greeted(frame.setClient(Request.getDefaultInstance().toByteString())),
-        greeted(frame.setClient(initBranch(bank))),
-        greeted(frame.setClient(initSnapshot("x".repeat(64_000)))),
-        greeted(frame.setClient(initSnapshot("hostile"))));
+        greeted(frame.setControl(ByteString.copyFrom(noise))),
+        greeted(frame.setControl(Request.getDefaultInstance().toByteString())),
+        greeted(frame.setControl(initBranch(bank))),
+        greeted(frame.setControl(initSnapshot("x".repeat(64_000)))),
+        greeted(frame.setControl(initSnapshot("hostile"))));
   }
 
   private static ByteString initBranch(BankDefinition bank) {

@@ -68,12 +68,12 @@ final class BankMessages {
     return request;
   }
 
-  static void send(ControlConnection client, Reply reply) {
-    send(client, List.of(reply));
+  static void send(ControlConnection connection, Reply reply) {
+    send(connection, List.of(reply));
   }
 
-  static void send(ControlConnection client, List<Reply> replies) {
-    client.send(replies.stream().map(Reply::toByteArray).toList());
+  static void send(ControlConnection connection, List<Reply> replies) {
+    connection.send(replies.stream().map(Reply::toByteArray).toList());
   }
 
   static Reply reply(byte[] bytes) throws MalformedException {
@@ -234,10 +234,10 @@ final class BankMessages {
       message.setReason(Untrusted.line(reason)); // It must fit into a frame beside a part.
     }
     List<byte[]> parts = Fragments.split(whole.build().toByteArray());
-    message.setParts(parts.size());
+    message.setFragments(parts.size());
     List<Reply> replies = new ArrayList<>();
     for (byte[] part : parts) {
-      message.setPart(replies.size()).setData(UnsafeByteOperations.unsafeWrap(part));
+      message.setFragment(replies.size()).setData(UnsafeByteOperations.unsafeWrap(part));
       replies.add(Reply.newBuilder().setSnapshotDecided(message).build());
     }
     return replies;
@@ -322,10 +322,10 @@ final class BankMessages {
                 Incoming.newBuilder().setFrom(from).addAllAmounts(amounts(transfers))));
     List<byte[]> parts = Fragments.split(snapshot.build().toByteArray());
     ReturnSnapshot.Builder message =
-        ReturnSnapshot.newBuilder().setSnapshot(part.id().toString()).setParts(parts.size());
+        ReturnSnapshot.newBuilder().setSnapshot(part.id().toString()).setFragments(parts.size());
     List<Reply> replies = new ArrayList<>();
     for (byte[] each : parts) {
-      message.setPart(replies.size()).setData(UnsafeByteOperations.unsafeWrap(each));
+      message.setFragment(replies.size()).setData(UnsafeByteOperations.unsafeWrap(each));
       replies.add(Reply.newBuilder().setReturnSnapshot(message).build());
     }
     return replies;

@@ -101,18 +101,18 @@ public final class Branch implements AutoCloseable {
   private final class Requests implements Permissions.Requests {
 
     @Override
-    public void answer(ControlConnection client, Request request) throws MalformedException {
+    public void answer(ControlConnection connection, Request request) throws MalformedException {
       MemberNode branch = running();
       if (request.hasInitBranch()) {
-        init(client, request.getInitBranch());
+        init(connection, request.getInitBranch());
       } else if (branch != null) {
-        requests(branch).answer(client, request);
+        requests(branch).answer(connection, request);
       } else if (request.hasInquiry()) {
         Status.Builder fresh = Status.newBuilder().setName(name).setPhase(Status.Phase.FRESH);
-        BankMessages.send(client, Reply.newBuilder().setStatus(fresh).build());
+        BankMessages.send(connection, Reply.newBuilder().setStatus(fresh).build());
       } else {
         refuse(
-            client,
+            connection,
             Refused.Code.NOT_READY,
             name + " is not part of a bank yet",
             Permissions.subject(request));
@@ -120,26 +120,26 @@ public final class Branch implements AutoCloseable {
     }
 
     @Override
-    public void closed(ControlConnection client) {
+    public void closed(ControlConnection connection) {
       MemberNode branch = running();
       if (branch != null) {
-        branch.observers().closed(client);
+        branch.observers().closed(connection);
       }
     }
   }
 
-  private static void refuse(ControlConnection client, Refused.Code code, String reason, String subject) {
-    BankMessages.send(client, BankMessages.refused(code, reason, subject));
+  private static void refuse(ControlConnection connection, Refused.Code code, String reason, String subject) {
+    BankMessages.send(connection, BankMessages.refused(code, reason, subject));
   }
 
   private RequestHandler requests(MemberNode branch) {
     return new RequestHandler(branch, access -> save(access, branch));
   }
 
-  private void init(ControlConnection client, InitBranch request) throws MalformedException {
+  private void init(ControlConnection connection, InitBranch request) throws MalformedException {
     if (!request.getYou().equals(name)) {
       String reason = "this is branch %s, not %s".formatted(name, request.getYou());
-      refuse(client, Refused.Code.OTHER_NAME, reason, "");
+      refuse(connection, Refused.Code.OTHER_NAME, reason, "");
       return;
     }
     MemberNode branch;
@@ -150,33 +150,33 @@ public final class Branch implements AutoCloseable {
         String reason =
             "its channels use a different message order from the rest of the bank; start all"
                 + " branches, and the controller, with the same --transport";
-        refuse(client, Refused.Code.OTHER_BANK, reason, "");
+        refuse(connection, Refused.Code.OTHER_BANK, reason, "");
         return;
       }
       if (!isRunning() && isForbidden(bank)) {
         String reason =
             "%s may only join bank %s, not %s: for a new bank, start it without ./branch --bank-id"
                 .formatted(name, only, bank.id());
-        refuse(client, Refused.Code.OTHER_BANK, reason, "");
+        refuse(connection, Refused.Code.OTHER_BANK, reason, "");
         return;
       }
       branch = runningAsIn(bank);
     } catch (MalformedException | Store.StoreException e) {
-      refuse(client, Refused.Code.INVALID, String.valueOf(e.getMessage()), "");
+      refuse(connection, Refused.Code.INVALID, String.valueOf(e.getMessage()), "");
       return;
     }
     Optional<String> difference = branch.bank().difference(bank);
     if (difference.isPresent()) {
-      refuse(client, Refused.Code.OTHER_BANK, BankMessages.otherBank(difference.get(), bank), "");
+      refuse(connection, Refused.Code.OTHER_BANK, BankMessages.otherBank(difference.get(), bank), "");
       return;
     }
     if (branch.bank().id().equals(bank.id())) {
-      client.ask(
+      connection.ask(
           branch.node::post,
           request.getSerializedSize(),
           access -> updateAddresses(access, branch, bank));
     }
-    requests(branch).answerStatus(client);
+    requests(branch).answerStatus(connection);
   }
 
   private void updateAddresses(

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventSubscriptions {
 
-  static final int MAX_CLIENTS = 4;
+  static final int MAX_SUBSCRIPTIONS = 4;
   static final int MAX_PER_IDENTITY = 2;
 
   private final MemberNode process;
@@ -44,42 +44,42 @@ final class EventSubscriptions {
     this.clock = clock;
   }
 
-  void asked(ControlConnection client) throws MalformedException {
-    Subscription subscription = enter(client);
+  void asked(ControlConnection connection) throws MalformedException {
+    Subscription subscription = enter(connection);
     if (subscription == null) {
       String reason =
           "%d clients are already observing %s (the maximum)"
               .formatted(subscriptions.size(), process.name());
-      BankMessages.send(client, BankMessages.refused(Refused.Code.BUSY, reason, ""));
+      BankMessages.send(connection, BankMessages.refused(Refused.Code.BUSY, reason, ""));
     } else if (subscription.isStarted()) {
-      BankMessages.send(client, subscription.take());
+      BankMessages.send(connection, subscription.take());
     } else {
-      client.ask(process.node::post, 0, access -> begin(access, client, subscription));
+      connection.ask(process.node::post, 0, access -> begin(access, connection, subscription));
     }
   }
 
-  private synchronized @Nullable Subscription enter(ControlConnection client) {
-    Subscription subscription = subscriptions.get(client);
-    Identity identity = client.identity();
+  private synchronized @Nullable Subscription enter(ControlConnection connection) {
+    Subscription subscription = subscriptions.get(connection);
+    Identity identity = connection.identity();
     long same =
         subscriptions.keySet().stream()
             .filter(each -> identity != null && identity.equals(each.identity()))
             .count();
-    if (subscription == null && subscriptions.size() < MAX_CLIENTS && same < MAX_PER_IDENTITY) {
+    if (subscription == null && subscriptions.size() < MAX_SUBSCRIPTIONS && same < MAX_PER_IDENTITY) {
       subscription = new Subscription();
-      subscriptions.put(client, subscription);
+      subscriptions.put(connection, subscription);
     }
     return subscription;
   }
 
-  void closed(ControlConnection client) {
-    subscriptions.remove(client);
+  void closed(ControlConnection connection) {
+    subscriptions.remove(connection);
   }
 
   // Only the node's thread may call the following methods.
 
   private void begin(
-      NodeAccess<BranchState, Transfer> access, ControlConnection client, Subscription subscription) {
+      NodeAccess<BranchState, Transfer> access, ControlConnection connection, Subscription subscription) {
     ObservationStart start =
         ObservationStart.newBuilder()
             .setBalance(process.branch.balance())
@@ -89,7 +89,7 @@ final class EventSubscriptions {
             .build();
     subscription.prepare();
     access.observe(event -> event(access, event));
-    access.afterCommit(() -> BankMessages.send(client, subscription.start(start)));
+    access.afterCommit(() -> BankMessages.send(connection, subscription.start(start)));
   }
 
   private void event(

@@ -18,9 +18,9 @@ final class Permissions implements ControlConnection.Handler {
 
   interface Requests {
 
-    void answer(ControlConnection client, Request request) throws MalformedException;
+    void answer(ControlConnection connection, Request request) throws MalformedException;
 
-    void closed(ControlConnection client);
+    void closed(ControlConnection connection);
   }
 
   /**
@@ -44,26 +44,26 @@ final class Permissions implements ControlConnection.Handler {
   }
 
   @Override
-  public void received(ControlConnection client, byte[] message) throws MalformedException {
-    Request request = read(client, message);
+  public void received(ControlConnection connection, byte[] message) throws MalformedException {
+    Request request = read(connection, message);
     if (request != null) {
-      requests.answer(client, request);
+      requests.answer(connection, request);
     }
   }
 
   @Override
-  public void closed(ControlConnection client) {
-    requests.closed(client);
+  public void closed(ControlConnection connection) {
+    requests.closed(connection);
   }
 
-  private @Nullable Request read(ControlConnection client, byte[] message) throws MalformedException {
+  private @Nullable Request read(ControlConnection connection, byte[] message) throws MalformedException {
     Request request = BankMessages.request(message);
-    Identity identity = client.identity();
+    Identity identity = connection.identity();
     Role needed = role(request);
     if (identity == null || needed == Role.VIEW) {
       return request;
     }
-    String who = "%s (%s)".formatted(identity, client.remote());
+    String who = "%s (%s)".formatted(identity, connection.remote());
     if (needed.isHeldBy(identity)) {
       write(identity, needed, who, words(request));
       return request;
@@ -74,7 +74,7 @@ final class Permissions implements ControlConnection.Handler {
             Warning.Kind.REFUSED,
             "%s refused %s, who asked to %s: %s".formatted(process, who, words(request), reason)));
     BankMessages.send(
-        client, BankMessages.refused(Refused.Code.NOT_PERMITTED, reason, subject(request)));
+        connection, BankMessages.refused(Refused.Code.NOT_PERMITTED, reason, subject(request)));
     return null;
   }
 

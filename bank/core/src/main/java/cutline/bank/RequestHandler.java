@@ -35,59 +35,59 @@ final class RequestHandler implements Permissions.Requests {
   }
 
   @Override
-  public void closed(ControlConnection client) {
-    process.observers().closed(client);
+  public void closed(ControlConnection connection) {
+    process.observers().closed(connection);
   }
 
   @Override
-  public void answer(ControlConnection client, Request request) throws MalformedException {
+  public void answer(ControlConnection connection, Request request) throws MalformedException {
     if (request.hasObserve()) {
-      process.observers().asked(client);
+      process.observers().asked(connection);
       return;
     }
-    client.ask(
-        process.node::post, request.getSerializedSize(), access -> handle(access, client, request));
+    connection.ask(
+        process.node::post, request.getSerializedSize(), access -> handle(access, connection, request));
   }
 
-  void answerStatus(ControlConnection client) throws MalformedException {
-    answer(client, Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build());
+  void answerStatus(ControlConnection connection) throws MalformedException {
+    answer(connection, Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build());
   }
 
-  private void handle(NodeAccess<BranchState, Transfer> access, ControlConnection client, Request request) {
+  private void handle(NodeAccess<BranchState, Transfer> access, ControlConnection connection, Request request) {
     switch (request.getKindCase()) {
       case START -> {
         process.startTransfers();
         started.accept(access);
-        reply(access, client, BankMessages.status(process, access, Inquiry.getDefaultInstance()));
+        reply(access, connection, BankMessages.status(process, access, Inquiry.getDefaultInstance()));
       }
       case PAUSE -> {
         process.branch.pause(request.getPause().getPaused());
-        reply(access, client, BankMessages.status(process, access, Inquiry.getDefaultInstance()));
+        reply(access, connection, BankMessages.status(process, access, Inquiry.getDefaultInstance()));
       }
-      case INIT_SNAPSHOT -> initiate(access, client, request.getInitSnapshot());
+      case INIT_SNAPSHOT -> initiate(access, connection, request.getInitSnapshot());
       case RETRIEVE_SNAPSHOT ->
-          retrieve(access, client, request.getRetrieveSnapshot().getSnapshot());
-      case RESTORE_SNAPSHOT -> restore(access, client, request.getRestoreSnapshot());
+          retrieve(access, connection, request.getRetrieveSnapshot().getSnapshot());
+      case RESTORE_SNAPSHOT -> restore(access, connection, request.getRestoreSnapshot());
       case INIT_BRANCH -> {
         String reason = BankMessages.holds(process.bank().total()) + " and needs no controller";
-        reply(access, client, BankMessages.refused(Refused.Code.OTHER_BANK, reason, ""));
+        reply(access, connection, BankMessages.refused(Refused.Code.OTHER_BANK, reason, ""));
       }
       case OBSERVE -> throw new IllegalStateException("Observers must answer this request");
       case INQUIRY, KIND_NOT_SET ->
-          reply(access, client, BankMessages.status(process, access, request.getInquiry()));
+          reply(access, connection, BankMessages.status(process, access, request.getInquiry()));
     }
   }
 
   private void initiate(
-      NodeAccess<BranchState, Transfer> access, ControlConnection client, InitSnapshot request) {
+      NodeAccess<BranchState, Transfer> access, ControlConnection connection, InitSnapshot request) {
     String requestId = request.getRequest();
     Duration timeout = Duration.ofNanos(request.getTimeoutNanos());
-    if (refuses(access, client, requestId, timeout)) {
+    if (refuses(access, connection, requestId, timeout)) {
       return;
     }
     if (!request.getBank().isEmpty() && !request.getBank().equals(process.bank().id())) {
       String reason = process.name() + " belongs to another bank now: start this program again";
-      reply(access, client, BankMessages.refused(Refused.Code.OTHER_BANK, reason, requestId));
+      reply(access, connection, BankMessages.refused(Refused.Code.OTHER_BANK, reason, requestId));
       return;
     }
     Initiation initiation =
@@ -95,7 +95,7 @@ final class RequestHandler implements Permissions.Requests {
             access,
             requestId,
             timeout,
-            decided -> BankMessages.send(client, BankMessages.decided(requestId, decided)));
+            decided -> BankMessages.send(connection, BankMessages.decided(requestId, decided)));
     if (request.getCancel()) {
       access.cancel(requestId);
     }
@@ -114,23 +114,23 @@ final class RequestHandler implements Permissions.Requests {
         // connection.
         access.afterCommit(() -> {
           if (process.isUndecided(requestId)) {
-            BankMessages.send(client, reply);
+            BankMessages.send(connection, reply);
           }
         });
       }
       case Initiation.Busy busy ->
-          reply(access, client, BankMessages.refused(Refused.Code.BUSY, busy.reason(), requestId));
+          reply(access, connection, BankMessages.refused(Refused.Code.BUSY, busy.reason(), requestId));
     }
   }
 
   private boolean refuses(
-      NodeAccess<BranchState, Transfer> access, ControlConnection client, String requestId, Duration timeout) {
+      NodeAccess<BranchState, Transfer> access, ControlConnection connection, String requestId, Duration timeout) {
     String neverSeen = process.neverSeen(access);
     if (requestId.isEmpty() || timeout.isNegative() || timeout.compareTo(MAX_TIMEOUT) > 0) {
       String reason = "the request needs an id and a timeout of at most a day";
-      reply(access, client, BankMessages.refused(Refused.Code.INVALID, reason, requestId));
+      reply(access, connection, BankMessages.refused(Refused.Code.INVALID, reason, requestId));
     } else if (neverSeen != null) {
-      reply(access, client, BankMessages.refused(Refused.Code.NOT_READY, neverSeen, requestId));
+      reply(access, connection, BankMessages.refused(Refused.Code.NOT_READY, neverSeen, requestId));
     } else {
       return false;
     }
@@ -138,10 +138,10 @@ final class RequestHandler implements Permissions.Requests {
   }
 
   private void restore(
-      NodeAccess<BranchState, Transfer> access, ControlConnection client, RestoreSnapshot request) {
+      NodeAccess<BranchState, Transfer> access, ControlConnection connection, RestoreSnapshot request) {
     String requestId = request.getRequest();
     Duration timeout = Duration.ofNanos(request.getTimeoutNanos());
-    if (refuses(access, client, requestId, timeout)) {
+    if (refuses(access, connection, requestId, timeout)) {
       return;
     }
     SnapshotId snapshot;
@@ -149,7 +149,7 @@ final class RequestHandler implements Permissions.Requests {
       snapshot = BankMessages.snapshotId(request.getSnapshot());
     } catch (MalformedException e) {
       String reason = String.valueOf(e.getMessage());
-      reply(access, client, BankMessages.refused(Refused.Code.INVALID, reason, requestId));
+      reply(access, connection, BankMessages.refused(Refused.Code.INVALID, reason, requestId));
       return;
     }
     process.restore(
@@ -159,10 +159,10 @@ final class RequestHandler implements Permissions.Requests {
         request.hasTag() ? OptionalInt.of(request.getTag()) : OptionalInt.empty(),
         timeout,
         failure ->
-            BankMessages.send(client, BankMessages.restoreEnded(requestId, snapshot, failure)));
+            BankMessages.send(connection, BankMessages.restoreEnded(requestId, snapshot, failure)));
   }
 
-  private void retrieve(NodeAccess<BranchState, Transfer> access, ControlConnection client, String snapshot) {
+  private void retrieve(NodeAccess<BranchState, Transfer> access, ControlConnection connection, String snapshot) {
     Optional<LocalSnapshot<BranchState, Transfer>> part;
     try {
       part = access.part(SnapshotId.parse(snapshot));
@@ -173,18 +173,18 @@ final class RequestHandler implements Permissions.Requests {
       String reason =
           "%s has not finished its part of snapshot %s, no longer has it, or can't decode it"
               .formatted(process.name(), snapshot);
-      reply(access, client, BankMessages.refused(Refused.Code.NO_SUCH_SNAPSHOT, reason, snapshot));
+      reply(access, connection, BankMessages.refused(Refused.Code.NO_SUCH_SNAPSHOT, reason, snapshot));
     } else {
       List<Reply> replies = BankMessages.returnSnapshot(part.get());
       SnapshotId id = part.get().id();
       access.afterCommit(() -> {
-        BankMessages.send(client, replies);
+        BankMessages.send(connection, replies);
         process.log().retrieved(id);
       });
     }
   }
 
-  private void reply(NodeAccess<BranchState, Transfer> access, ControlConnection client, Reply reply) {
-    access.afterCommit(() -> BankMessages.send(client, reply));
+  private void reply(NodeAccess<BranchState, Transfer> access, ControlConnection connection, Reply reply) {
+    access.afterCommit(() -> BankMessages.send(connection, reply));
   }
 }

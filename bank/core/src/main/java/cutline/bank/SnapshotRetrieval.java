@@ -81,7 +81,7 @@ final class SnapshotRetrieval {
       byte[] whole =
           arriving
               .computeIfAbsent(branch, _ -> new Fragments())
-              .add(piece.getPart(), piece.getParts(), piece.getData().toByteArray());
+              .add(piece.getFragment(), piece.getFragments(), piece.getData().toByteArray());
       if (whole == null) {
         return false;
       }

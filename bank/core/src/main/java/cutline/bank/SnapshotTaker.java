@@ -73,7 +73,7 @@ final class SnapshotTaker {
     @Nullable SnapshotId id;
     @Nullable Duration maxWait;
 
-    Fragments parts = new Fragments();
+    Fragments fragments = new Fragments();
 
     @Nullable SnapshotResult<BranchState, Transfer> snapshot;
     Duration took = Duration.ZERO;
@@ -170,10 +170,10 @@ final class SnapshotTaker {
       SnapshotId id = BankMessages.snapshotId(decided.getSnapshot());
       if (!id.equals(answers.id)) {
         answers.id = id;
-        answers.parts = new Fragments();
+        answers.fragments = new Fragments();
       }
       byte[] whole =
-          answers.parts.add(decided.getPart(), decided.getParts(), decided.getData().toByteArray());
+          answers.fragments.add(decided.getFragment(), decided.getFragments(), decided.getData().toByteArray());
       if (whole == null) {
         return false;
       }

@@ -103,7 +103,7 @@ class BankDefinitionTest {
   }
 
   @Test
-  void sharesAreDealtInTheOrderOfTheMembers() {
+  void sharesFollowTheOrderOfTheMembers() {
     assertThat(BANK.share("A")).isEqualTo(1_334);
     assertThat(BANK.share("Ü")).isEqualTo(1_334);
     assertThat(BANK.share("C")).isEqualTo(1_333);

@@ -195,7 +195,7 @@ class BankMessagesTest {
       assertThat(reply.getSerializedSize()).isLessThan(60 * 1024);
       SnapshotDecided decided = BankMessages.reply(reply.toByteArray()).getSnapshotDecided();
       byte[] whole =
-          parts.add(decided.getPart(), decided.getParts(), decided.getData().toByteArray());
+          parts.add(decided.getFragment(), decided.getFragments(), decided.getData().toByteArray());
       if (whole != null) {
         frames = 0;
         assertThat(BankMessages.snapshot(decided, whole, Set.of("A", "B", "C")))
@@ -259,7 +259,7 @@ class BankMessagesTest {
       ReturnSnapshot returned = BankMessages.reply(reply.toByteArray()).getReturnSnapshot();
       assertThat(returned.getSnapshot()).isEqualTo("A.1.7");
       assertThat(whole).isNull();
-      whole = parts.add(returned.getPart(), returned.getParts(), returned.getData().toByteArray());
+      whole = parts.add(returned.getFragment(), returned.getFragments(), returned.getData().toByteArray());
     }
     assertThat(whole).isNotNull();
     if (whole != null) {

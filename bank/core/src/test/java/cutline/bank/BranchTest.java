@@ -180,7 +180,7 @@ class BranchTest {
     assertThat(decided.getStatus()).isEqualTo(SnapshotDecided.Status.COMPLETE);
     Reply part = asker.ask(retrieve(decided.getSnapshot()));
     assertThat(part.getReturnSnapshot().getSnapshot()).isEqualTo(decided.getSnapshot());
-    assertThat(part.getReturnSnapshot().getParts()).isEqualTo(1);
+    assertThat(part.getReturnSnapshot().getFragments()).isEqualTo(1);
   }
 
   @Test
@@ -287,12 +287,12 @@ class BranchTest {
     Frame.Builder frame = Frame.newBuilder();
     String long60k = "x".repeat(60_000);
     return Stream.of(
-        frame.setClient(ByteString.EMPTY).build().toByteArray(),
-        frame.setClient(ByteString.copyFromUtf8("GET / HTTP/1.1\r\n")).build().toByteArray(),
-        frame.setClient(ByteString.fromHex("7a00")).build().toByteArray(),
-        frame.setClient(ByteString.fromHex("0a01")).build().toByteArray(),
-        frame.setClient(snapshot(long60k, 1).toByteString()).build().toByteArray(),
-        frame.setClient(retrieve(long60k).toByteString()).build().toByteArray(),
+        frame.setControl(ByteString.EMPTY).build().toByteArray(),
+        frame.setControl(ByteString.copyFromUtf8("GET / HTTP/1.1\r\n")).build().toByteArray(),
+        frame.setControl(ByteString.fromHex("7a00")).build().toByteArray(),
+        frame.setControl(ByteString.fromHex("0a01")).build().toByteArray(),
+        frame.setControl(snapshot(long60k, 1).toByteString()).build().toByteArray(),
+        frame.setControl(retrieve(long60k).toByteString()).build().toByteArray(),
         frame.setEntry(Entry.getDefaultInstance()).build().toByteArray(),
         frame.setAcknowledgement(Acknowledgement.getDefaultInstance()).build().toByteArray(),
         HexFormat.of().parseHex("ff"),

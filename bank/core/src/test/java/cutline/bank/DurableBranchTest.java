@@ -117,12 +117,12 @@ class DurableBranchTest {
 
   @Test
   void aBranchThatIsReservedForOneBankJoinsNoOther() throws Exception {
-    Request deal = Request.newBuilder().setInitBranch(bank.initBranch("A")).build();
+    Request init = Request.newBuilder().setInitBranch(bank.initBranch("A")).build();
     try (MemoryBank other = new MemoryBank()) {
       for (String reserved : List.of("another", bank.id())) {
         other.restart("A", reserved);
         try (RawConnection asker = new RawConnection(other.transport("asker"), "A")) {
-          assertThat(asker.ask(deal).hasRefused()).isEqualTo(reserved.equals("another"));
+          assertThat(asker.ask(init).hasRefused()).isEqualTo(reserved.equals("another"));
         }
         other.kill("A");
       }

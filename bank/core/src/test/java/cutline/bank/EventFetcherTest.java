@@ -256,7 +256,7 @@ class EventFetcherTest {
     branches.take(bank, 1);
     List<RawConnection> askers = new ArrayList<>();
     try {
-      for (int asker = 0; asker < EventSubscriptions.MAX_CLIENTS; asker++) {
+      for (int asker = 0; asker < EventSubscriptions.MAX_SUBSCRIPTIONS; asker++) {
         askers.add(new RawConnection(branches.transport("asker"), "A"));
         assertThat(askers.getLast().ask(OBSERVE).getEvents().hasStart()).isTrue();
       }

@@ -19,7 +19,7 @@ import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Marker;
 import cutline.runtime.wire.Refusal;
-import cutline.runtime.wire.ReportPart;
+import cutline.runtime.wire.ReportFragment;
 import cutline.runtime.wire.SnapshotId;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -150,7 +150,7 @@ class HostilePeerTest {
   }
 
   private static final Frame GONE =
-      Frame.newBuilder().setClient(ByteString.copyFromUtf8("gone")).build();
+      Frame.newBuilder().setControl(ByteString.copyFromUtf8("gone")).build();
 
   private static SnapshotId.Builder id(String initiator, long number) {
     return SnapshotId.newBuilder().setInitiator(initiator).setIncarnation(1).setNumber(number);
@@ -231,7 +231,7 @@ class HostilePeerTest {
   }
 
   static Stream<Arguments> faultsEndTheConnectionAndChangeNothing() {
-    ReportPart.Builder report = ReportPart.newBuilder().setParts(1);
+    ReportFragment.Builder report = ReportFragment.newBuilder().setFragments(1);
     UnknownFieldSet unknown =
         UnknownFieldSet.newBuilder()
             .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
@@ -330,7 +330,7 @@ class HostilePeerTest {
     peer.send(
         Entry.newBuilder()
             .setNumber(4)
-            .setReport(ReportPart.newBuilder().setSnapshot(id("A", 5)).setParts(1)));
+            .setReport(ReportFragment.newBuilder().setSnapshot(id("A", 5)).setFragments(1)));
     peer.send(
         Entry.newBuilder()
             .setNumber(5)

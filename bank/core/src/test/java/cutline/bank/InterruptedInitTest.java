@@ -16,15 +16,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Stops a controller at every point while it is dealing out the money: after one frame, after two,
- * and so on. The next controller must be able to finish the deal.
+ * Stops a controller at every point while it is initializing the branches: after one frame, after two,
+ * and so on. The next controller must be able to finish the work.
  */
 class InterruptedInitTest {
 
   private static final long TOTAL = 3_002;
 
-  /** A deal takes 20 frames: 3 Inquiry, 4 InitBranch and 3 Start requests, and a reply to each. */
-  private static final int DEAL = 20;
+  /** Initializing takes 20 frames: 3 Inquiry, 4 InitBranch and 3 Start requests, and a reply to each. */
+  private static final int INIT_FRAMES = 20;
 
   /** Two snapshots take 6 frames: InitSnapshot, SnapshotStarted and SnapshotDecided for each. */
   private static final int SNAPSHOTS = 6;
@@ -53,12 +53,12 @@ class InterruptedInitTest {
   }
 
   static IntStream steps() {
-    return IntStream.rangeClosed(0, DEAL + SNAPSHOTS);
+    return IntStream.rangeClosed(0, INIT_FRAMES + SNAPSHOTS);
   }
 
   @ParameterizedTest(name = "after {0} frames")
   @MethodSource("steps")
-  void theNextControllerFinishesTheDeal(int frames) throws Exception {
+  void theNextControllerFinishesTheInitialization(int frames) throws Exception {
     try (branches) {
       runUntil(frames);
       branches.take(bank, 3).assertExact(3);
@@ -68,18 +68,18 @@ class InterruptedInitTest {
 
   @ParameterizedTest(name = "after {0} frames")
   @MethodSource("steps")
-  void anInterruptedDealBindsTheBranches(int frames) throws Exception {
+  void anInterruptedInitializationBindsTheBranches(int frames) throws Exception {
     try (branches) {
       runUntil(frames);
-      List<Status> dealt = new ArrayList<>();
+      List<Status> initialized = new ArrayList<>();
       for (String name : bank.names()) {
         Status status = branches.status(name);
         if (status.getPhase() != Status.Phase.FRESH) {
-          dealt.add(status);
+          initialized.add(status);
         }
       }
       BankDefinition other = branches.of(9_000);
-      if (dealt.isEmpty()) {
+      if (initialized.isEmpty()) {
         branches.take(other, 2).assertExact(2);
       } else {
         assertThatThrownBy(() -> branches.take(other, 2))
@@ -91,10 +91,10 @@ class InterruptedInitTest {
   }
 
   @Test
-  void theStepsCoverTheWholeDealAndTheFirstSnapshot() throws InterruptedException {
+  void theStepsCoverTheInitializationAndTheFirstSnapshot() throws InterruptedException {
     try (branches) {
-      assertThat(runUntil(DEAL - 1).begun).isZero();
-      assertThat(runUntil(DEAL + SNAPSHOTS).begun).isEqualTo(1);
+      assertThat(runUntil(INIT_FRAMES - 1).begun).isZero();
+      assertThat(runUntil(INIT_FRAMES + SNAPSHOTS).begun).isEqualTo(1);
     }
   }
 

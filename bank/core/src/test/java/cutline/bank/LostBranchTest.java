@@ -117,7 +117,7 @@ class LostBranchTest {
 
   /** C has lost its state, but A and B remember the messages from C. */
   @Test
-  void aBranchDealtItsShareTwiceIsRefusedByItsPeers() throws Exception {
+  void aBranchThatGotItsShareTwiceIsRefusedByItsPeers() throws Exception {
     branches.take(bank, 1);
     branches.kill("C");
     branches.start("C");
@@ -189,22 +189,22 @@ class LostBranchTest {
   }
 
   /**
-   * A and B report that they have no money yet. By the time C answers, another controller has dealt
+   * A and B report that they have no money yet. By the time C answers, another controller has given
    * out money to all three. The first controller must not conclude that A and B have lost their
    * money.
    */
   @Test
-  void aConcurrentDealIsNotMistakenForLostState() throws Exception {
+  void aConcurrentInitializationIsNotMistakenForLostState() throws Exception {
     branches.kill("C");
     takeWhen(
             _ -> {
               branches.start("C");
-              dealByAnother();
+              initByAnotherController();
             })
         .assertExact(3);
   }
 
-  private void dealByAnother() {
+  private void initByAnotherController() {
     try {
       branches.take(bank, 1).assertExact(1);
     } catch (Exception e) {

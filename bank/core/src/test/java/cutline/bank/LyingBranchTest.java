@@ -138,7 +138,7 @@ class LyingBranchTest {
             .setRequest(request.getInitSnapshot().getRequest())
             .setSnapshot("A.1.1")
             .setStatus(SnapshotDecided.Status.COMPLETE)
-            .setParts(1)
+            .setFragments(1)
             .setData(balance(1_000).build().toByteString());
     change.accept(decided);
     return List.of(Reply.newBuilder().setSnapshotDecided(decided).build());
@@ -211,10 +211,10 @@ class LyingBranchTest {
             decided -> decided.setData(inFlight("A", -100).build().toByteString()),
             decided -> decided.setData(inFlight("B", 100).build().toByteString()),
             decided -> decided.setData(ByteString.copyFromUtf8("x")),
-            decided -> decided.setParts(0),
-            decided -> decided.setParts(Integer.MAX_VALUE),
-            decided -> decided.setParts(-1).setPart(-1),
-            decided -> decided.setParts(2).setPart(2));
+            decided -> decided.setFragments(0),
+            decided -> decided.setFragments(Integer.MAX_VALUE),
+            decided -> decided.setFragments(-1).setFragment(-1),
+            decided -> decided.setFragments(2).setFragment(2));
     for (Consumer<SnapshotDecided.Builder> wrong : wrongs) {
       BankSnapshot taken = complete(wrong);
       assertThat(taken.snapshot().status()).isEqualTo(SnapshotStatus.INCOMPLETE);
@@ -251,7 +251,7 @@ class LyingBranchTest {
     ReturnSnapshot.Builder returned =
         ReturnSnapshot.newBuilder()
             .setSnapshot("A.1.1")
-            .setParts(1)
+            .setFragments(1)
             .setData(part.build().toByteString());
     return take(request ->
         request.hasRetrieveSnapshot()

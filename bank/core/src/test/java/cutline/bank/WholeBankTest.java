@@ -59,17 +59,17 @@ class WholeBankTest {
   void theFirstBranchesGetTheRemainder() throws Exception {
     try (MemoryBank branches = new MemoryBank("A", "B", "C", "D")) {
       BankDefinition bank = branches.of(4_001);
-      List<Long> dealt = new ArrayList<>();
+      List<Long> shares = new ArrayList<>();
       for (String name : bank.names()) {
         try (RawConnection asker = new RawConnection(branches.transport("asker"), name)) {
           Status status =
               asker
                   .ask(Request.newBuilder().setInitBranch(bank.initBranch(name)).build())
                   .getStatus();
-          dealt.add(status.getBalance());
+          shares.add(status.getBalance());
         }
       }
-      assertThat(dealt).containsExactly(1_001L, 1_000L, 1_000L, 1_000L);
+      assertThat(shares).containsExactly(1_001L, 1_000L, 1_000L, 1_000L);
       branches.take(bank, 3).assertExact(3);
     }
   }

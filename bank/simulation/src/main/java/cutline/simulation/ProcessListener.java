@@ -61,7 +61,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   @Override
   public void decided(String request, DecidedSnapshot<TracedState, TracedTransfer> decided) {
     if (!process.isCopy) {
-      process.client.decided(request, decided.snapshot());
+      process.user.decided(request, decided.snapshot());
     }
   }
 

@@ -40,7 +40,7 @@ final class SimulatedProcess implements BugInjector.Site {
   final Oracle oracle;
   final boolean isCopy;
   private final LocalClock clock = new LocalClock();
-  final SimulatedUser client;
+  final SimulatedUser user;
   final List<SimulatedConnection> connections = new ArrayList<>();
   private @Nullable Node<TracedState, TracedTransfer> node;
   private @Nullable NodeAccess<TracedState, TracedTransfer> access;
@@ -70,7 +70,7 @@ final class SimulatedProcess implements BugInjector.Site {
     this.oracle = oracle;
     this.store = store;
     this.isCopy = isCopy;
-    this.client = new SimulatedUser(world, this);
+    this.user = new SimulatedUser(world, this);
   }
 
   SimulatedProcess copy() {
@@ -157,16 +157,16 @@ final class SimulatedProcess implements BugInjector.Site {
     started.isRunning = true;
     branch = started;
     node.post(given -> access = given);
-    client.repeat();
+    user.repeat();
     wake();
   }
 
   private void die(Operation.CrashPoint where) {
     log(new EventDetails.Kill());
     if (where == Operation.CrashPoint.WHILE_SENDING) {
-      client.toldOthersFirst(undecided());
+      user.toldOthersFirst(undecided());
     }
-    client.died();
+    user.died();
     node = null;
     access = null;
     branch = null;

@@ -143,7 +143,7 @@ public final class SimulatedWorld {
     settle();
     if (isCatchingUp) {
       isCatchingUp = false;
-      processes.getFirst().client.initiate(SETTLE_TIMEOUT / 4);
+      processes.getFirst().user.initiate(SETTLE_TIMEOUT / 4);
       settle();
     }
     // Processes delete acknowledged messages only when they commit, so make each process commit
@@ -156,7 +156,7 @@ public final class SimulatedWorld {
       if (!process.isUp()) {
         throw Law.COMES_TO_REST.broken("%s is no longer running", process.name());
       }
-      process.client.atRest();
+      process.user.atRest();
     }
     oracle.atRest();
     processes.forEach(process -> process.store.requireForgotten(process.name(), processes.size()));
@@ -195,8 +195,8 @@ public final class SimulatedWorld {
   private void act(Operation operation, SimulatedProcess process) {
     switch (operation) {
       case Operation.Pay pay -> process.pay(pay);
-      case Operation.Initiate initiate -> process.client.initiate(initiate.timeout());
-      case Operation.Restore restore -> process.client.restore(restore.back(), restore.timeout());
+      case Operation.Initiate initiate -> process.user.initiate(initiate.timeout());
+      case Operation.Restore restore -> process.user.restore(restore.back(), restore.timeout());
       case Operation.Crash crash -> process.crash(crash);
       case Operation.Partition partition -> {
         network.block(partition, 1);
@@ -223,9 +223,9 @@ public final class SimulatedWorld {
     long away = absence.snapshots() * SNAPSHOT_INTERVAL;
     process.crash(
         new Operation.Crash(at, process.name(), Operation.CrashPoint.BETWEEN_STEPS, 0, away));
-    SimulatedUser client = process(absence.initiator()).client;
+    SimulatedUser user = process(absence.initiator()).user;
     for (long next = at; next < at + away; next += SNAPSHOT_INTERVAL) {
-      eventQueue.at(next, () -> client.initiate(0));
+      eventQueue.at(next, () -> user.initiate(0));
     }
   }
 

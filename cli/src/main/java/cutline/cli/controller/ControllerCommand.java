@@ -145,14 +145,14 @@ public final class ControllerCommand implements Callable<Integer> {
     Usage.require(spec, from != null || heirs.isEmpty(), "--heir needs --from");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? new SecureRandom().nextLong() : seed;
-    BankDefinition dealt =
+    BankDefinition listed =
         BankDefinition.ofBranches(
                 total,
                 BranchesFile.read(file),
                 accounts,
                 TrafficSettings.irregular(every, delay, maxAmount, chosen))
             .withOrder(protocol.order());
-    BankDefinition bank = from == null ? dealt : archiveOptions.archive().startFrom(from, dealt, heirs());
+    BankDefinition bank = from == null ? listed : archiveOptions.archive().startFrom(from, listed, heirs());
     ControllerSettings options = new ControllerSettings(count, interval, timeout, chosen);
     try (Publisher publisher = new Publisher()) {
       return new ControllerRunner(System.out, System.err, json, new RunningBanks(), publisher)

@@ -143,8 +143,8 @@ class HostedBranchesIT {
     int port = host.port();
     Program other = host("C", 0, "other");
     writeFile("A,B 127.0.0.1 " + port, "C 127.0.0.1 " + other.port());
-    Said deal = controller("3000", "--count", "1", "--every", "1h");
-    assertThat(deal.exitCode()).isZero();
+    Said init = controller("3000", "--count", "1", "--every", "1h");
+    assertThat(init.exitCode()).isZero();
     awaitQuiet(port);
     kill(host);
     copy("data", "clone");

@@ -196,7 +196,7 @@ class OnTheWireIT {
           part.setBalance(part.getBalance() + (each.branch().equals("B") ? 1 : -1));
           Reply.Builder changed = reply(each).toBuilder();
           changed.getReturnSnapshotBuilder().setData(part.build().toByteString());
-          return each.frame().toBuilder().setClient(changed.build().toByteString()).build();
+          return each.frame().toBuilder().setControl(changed.build().toByteString()).build();
         };
     Said said = control(1);
     assertThat(said.out()).contains("✗ what B, C returned differs").doesNotContain("✓");
@@ -267,11 +267,11 @@ class OnTheWireIT {
   }
 
   private static Request request(Seen seen) {
-    return parse(Request.parser(), seen.isToBranch() ? seen.frame().getClient() : ByteString.EMPTY);
+    return parse(Request.parser(), seen.isToBranch() ? seen.frame().getControl() : ByteString.EMPTY);
   }
 
   private static Reply reply(Seen seen) {
-    return parse(Reply.parser(), seen.isToBranch() ? ByteString.EMPTY : seen.frame().getClient());
+    return parse(Reply.parser(), seen.isToBranch() ? ByteString.EMPTY : seen.frame().getControl());
   }
 
   private static BranchSnapshot part(Seen answer) {

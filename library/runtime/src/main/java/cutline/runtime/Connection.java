@@ -3,7 +3,7 @@ package cutline.runtime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A thread-safe connection between two processes, or between a process and a client. */
+/** A thread-safe connection between two processes, or from a controller to a process. */
 public interface Connection {
 
   /** Maximum size of a frame, in bytes. */

@@ -1,6 +1,6 @@
 package cutline.runtime;
 
-/** Thrown if bytes from another process or a client are invalid. */
+/** Thrown if bytes from another program are invalid. */
 public final class MalformedException extends Exception {
 
   /**

@@ -17,7 +17,7 @@ class BankTest {
     assertThat(bank.total()).isEqualTo(8);
     assertThat(bank.names()).containsExactly("A", "B", "C");
     assertThat(bank.openingBalance("C")).isEqualTo(5);
-    assertThat(Banks.dealt(Long.MAX_VALUE, 0).total()).isEqualTo(Long.MAX_VALUE);
+    assertThat(Banks.ofBranches(Long.MAX_VALUE, 0).total()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

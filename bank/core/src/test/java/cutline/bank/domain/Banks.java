@@ -6,7 +6,7 @@ final class Banks {
 
   private Banks() {}
 
-  static Bank dealt(long... balances) {
+  static Bank ofBranches(long... balances) {
     return bank(Bank.Mode.CONTROLLER, balances);
   }
 

@@ -27,7 +27,7 @@ class TrafficTest {
     TrafficSettings traffic = TrafficSettings.irregular(every, DurationRange.NONE, maxAmount, seed);
     return new BankApplication(
         "A",
-        Banks.dealt(share, share, share, share),
+        Banks.ofBranches(share, share, share, share),
         traffic,
         new SplittableRandom(seed),
         null,
@@ -226,7 +226,7 @@ class TrafficTest {
     TrafficSettings traffic = TrafficSettings.irregular(EVERY, DurationRange.NONE, 100, 1);
     BankApplication branch =
         new BankApplication(
-            "A", Banks.dealt(10), traffic, new SplittableRandom(1), null, false, ChannelOrder.FIFO);
+            "A", Banks.ofBranches(10), traffic, new SplittableRandom(1), null, false, ChannelOrder.FIFO);
     branch.start(0);
     branch.tick(MILLI * 1_000, sender);
     assertThat(sender.sent).isEmpty();
@@ -379,7 +379,7 @@ class TrafficTest {
     BankApplication branch =
         new BankApplication(
             "A",
-            new Bank(Bank.Mode.CONTROLLER, Banks.dealt(10_000, 0, 0).openingBalances(), 10),
+            new Bank(Bank.Mode.CONTROLLER, Banks.ofBranches(10_000, 0, 0).openingBalances(), 10),
             TrafficSettings.irregular(EVERY, DurationRange.NONE, 100, 1),
             new SplittableRandom(1),
             null,

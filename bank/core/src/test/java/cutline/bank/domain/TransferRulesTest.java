@@ -21,7 +21,7 @@ class TransferRulesTest {
   private final RecordingSender sender = new RecordingSender();
 
   private BankApplication branch(long share) {
-    return branch(Banks.dealt(share, Long.MAX_VALUE - share, 0));
+    return branch(Banks.ofBranches(share, Long.MAX_VALUE - share, 0));
   }
 
   private BankApplication branch(Bank bank) {
@@ -50,7 +50,7 @@ class TransferRulesTest {
     BankApplication branch =
         new BankApplication(
             "A",
-            Banks.dealt(40, 60),
+            Banks.ofBranches(40, 60),
             TRAFFIC,
             new SplittableRandom(1),
             null,
@@ -150,6 +150,6 @@ class TransferRulesTest {
     assertThatThrownBy(() -> new Transfer(0)).hasMessage("a transfer can't be $0");
     assertThatThrownBy(() -> new Transfer(-7)).hasMessage("a transfer can't be $-7");
     assertThatThrownBy(() -> new BranchState(-1)).hasMessage("a balance can't be $-1");
-    assertThatThrownBy(() -> Banks.dealt(-1, 1)).hasMessage("A can't start with $-1");
+    assertThatThrownBy(() -> Banks.ofBranches(-1, 1)).hasMessage("A can't start with $-1");
   }
 }

@@ -140,11 +140,11 @@ public final class LocalBank implements BankConnector, AutoCloseable {
   }
 
   public void initBranches() throws ControllerException, InterruptedException {
-    deal(bank, network);
+    initBranches(bank, network);
   }
 
   /** Distributes the bank's total among branches that are already running, and starts transfers. */
-  public static void deal(BankDefinition bank, Network network)
+  public static void initBranches(BankDefinition bank, Network network)
       throws ControllerException, InterruptedException {
     try (Controller controller =
         new Controller(

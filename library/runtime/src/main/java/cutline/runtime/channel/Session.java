@@ -92,8 +92,8 @@ public final class Session implements Transport.Receiver {
         last = more;
         acknowledged.addAll(SequenceSet.of(more.getReceived(), more.getReceivedAbove()));
       }
-      case CLIENT ->
-          throw new MalformedException("a process sent a frame that only clients may send");
+      case CONTROL ->
+          throw new MalformedException("a process sent a frame that only control connections may carry");
       case KIND_NOT_SET -> throw new MalformedException("a frame of an unknown kind");
     }
   }

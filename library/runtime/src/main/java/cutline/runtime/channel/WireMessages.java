@@ -20,7 +20,7 @@ import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Recorded;
 import cutline.runtime.wire.Report;
-import cutline.runtime.wire.ReportPart;
+import cutline.runtime.wire.ReportFragment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,24 +165,24 @@ public final class WireMessages {
     return Report.newBuilder().setFailed(Untrusted.line(reason)).build();
   }
 
-  public static List<ReportPart> parts(SnapshotId id, String process, Report report) {
+  public static List<ReportFragment> fragments(SnapshotId id, String process, Report report) {
     int size = report.getSerializedSize();
     Report sent =
         size < 0 || size > Fragments.MAX_TOTAL
             ? failed("%s's part of the snapshot is larger than 256 MiB".formatted(process))
             : report;
     List<byte[]> cut = Fragments.split(sent.toByteArray());
-    List<ReportPart> parts = new ArrayList<>();
-    for (int part = 0; part < cut.size(); part++) {
-      parts.add(
-          ReportPart.newBuilder()
+    List<ReportFragment> fragments = new ArrayList<>();
+    for (int fragment = 0; fragment < cut.size(); fragment++) {
+      fragments.add(
+          ReportFragment.newBuilder()
               .setSnapshot(id(id))
-              .setPart(part)
-              .setParts(cut.size())
-              .setData(UnsafeByteOperations.unsafeWrap(cut.get(part)))
+              .setFragment(fragment)
+              .setFragments(cut.size())
+              .setData(UnsafeByteOperations.unsafeWrap(cut.get(fragment)))
               .build());
     }
-    return parts;
+    return fragments;
   }
 
   /**

@@ -14,15 +14,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A connected program that isn't a process, such as a controller. This class is thread-safe. */
+/** A connection from a program that sends requests to this process but isn't its peer, such as a
+ * controller. This class is thread-safe. */
 public final class ControlConnection {
 
-  /** Reading from a client pauses while more than this many bytes of its requests are waiting. */
+  /** Reading pauses while more than this many bytes of requests are waiting. */
   private static final int MAX_WAITING = 512 * 1024;
 
   /**
-   * If the requests of all clients together take up more than this many bytes, a client that sends
-   * too fast is disconnected.
+   * If the requests of all control connections take up more than this many bytes, a connection that
+   * sends too fast is closed.
    */
   private static final int MAX_TOTAL_WAITING = 32 * 1024 * 1024;
 
@@ -49,16 +50,16 @@ public final class ControlConnection {
     connection.limitUnread(MAX_UNREAD);
   }
 
-  /** Returns a frame with a message from a process to a client. */
+  /** Returns a frame with a reply from a process. */
   public static byte[] frame(byte[] message) {
     return frame("", message);
   }
 
-  /** Returns a frame with a message from a client to the process with the name {@code to}. */
+  /** Returns a frame with a request to the process with the name {@code to}. */
   public static byte[] frame(String to, byte[] message) {
     return Frame.newBuilder()
         .setTo(to)
-        .setClient(ByteString.copyFrom(message))
+        .setControl(ByteString.copyFrom(message))
         .build()
         .toByteArray();
   }
@@ -66,20 +67,20 @@ public final class ControlConnection {
   /** Returns the message in a {@link #frame}, and rejects all other kinds of frames. */
   public static byte[] message(byte[] frame) throws MalformedException {
     Frame parsed = WireMessages.parse(frame);
-    if (parsed.getKindCase() != Frame.KindCase.CLIENT) {
-      throw new MalformedException("a client received a frame meant for a process");
+    if (parsed.getKindCase() != Frame.KindCase.CONTROL) {
+      throw new MalformedException("a control connection received a frame meant for a process");
     }
-    return parsed.getClient().toByteArray();
+    return parsed.getControl().toByteArray();
   }
 
-  /** Queues messages for this client. Each must fit into a frame. */
+  /** Queues replies. Each must fit into a frame. */
   public void send(List<byte[]> messages) {
     connection.send(messages.stream().map(ControlConnection::frame).toList());
   }
 
   /**
-   * Queues a request. A client's requests run in order and one at a time, so that no client can
-   * hold up the others. When the client disconnects, its waiting requests are dropped.
+   * Queues a request. A connection's requests run in order and one at a time, so that it can't hold up
+   * the others. When the connection ends, its waiting requests are dropped.
    *
    * @param process a method that runs an action between two messages, such as {@link Node#post}
    * @param bytes the size of the request
@@ -125,7 +126,7 @@ public final class ControlConnection {
     synchronized (waiting) {
       request = waiting.poll();
       if (request == null) {
-        return; // The client has disconnected, so its requests have been dropped.
+        return; // The connection has ended, so its requests have been dropped.
       }
       totalWaiting.addAndGet(-request.weight());
       next = waiting.peek();
@@ -136,7 +137,7 @@ public final class ControlConnection {
     }
   }
 
-  /** Disconnects this client, and drops its waiting requests. */
+  /** Closes this connection, and drops its waiting requests. */
   public void close() {
     forget();
     connection.close();
@@ -150,26 +151,26 @@ public final class ControlConnection {
     }
   }
 
-  /** Returns the client's address, for log messages. */
+  /** Returns the other end's address, for log messages. */
   public String remote() {
     return connection.remote();
   }
 
-  /** Returns the identity that the client has proved; {@code null} if no proof is required. */
+  /** Returns the identity that the other end has proved; {@code null} if no proof is required. */
   public @Nullable Identity identity() {
     return connection.identity();
   }
 
-  /** Serves clients. Its methods run on the network's threads, and must not block. */
+  /** Answers requests. Its methods run on the network's threads, and must not block. */
   public interface Handler {
 
     /**
-     * Handles a message from a client. If this method throws a {@link MalformedException}, the
-     * client is disconnected.
+     * Handles a request. If this method throws a {@link MalformedException}, the
+     * connection is closed.
      */
-    void received(ControlConnection client, byte[] message) throws MalformedException;
+    void received(ControlConnection control, byte[] message) throws MalformedException;
 
-    /** Called once, when a client's connection has ended. */
-    default void closed(ControlConnection client) {}
+    /** Called once, when a connection has ended. */
+    default void closed(ControlConnection control) {}
   }
 }

@@ -15,9 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts connections from other processes and from clients. Clients can connect even before a
- * {@link Node} exists, because the node is created only when a controller, which is a client, asks
- * for it.
+ * Accepts connections from peers, and {@link ControlConnection}s. A branch creates its {@link Node} only
+ * when a controller asks for it, so control connections are accepted before the node exists.
  */
 public final class Endpoint implements Transport.Acceptor {
 
@@ -29,28 +28,28 @@ public final class Endpoint implements Transport.Acceptor {
 
   static final int MAX_CONTROL_CONNECTIONS = 64;
 
-  /** Maximum number of clients per certificate, so that one user can't keep out all others. */
+  /** Maximum number of control connections per certificate, so that one user can't keep out all others. */
   static final int MAX_PER_IDENTITY = 16;
 
-  private final ControlConnection.Handler clients;
+  private final ControlConnection.Handler handler;
 
-  /** The connected clients, least recently active first. */
+  /** The control connections, least recently active first. */
   private final LinkedHashSet<ControlConnection> admitted = new LinkedHashSet<>();
 
   private final AtomicInteger waiting = new AtomicInteger();
 
   private volatile @Nullable Mailbox mailbox;
 
-  /** Creates an endpoint that accepts only clients until {@link #attach} is called. */
-  public Endpoint(ControlConnection.Handler clients) {
-    this.clients = clients;
+  /** Creates an endpoint that accepts only control connections until {@link #attach} is called. */
+  public Endpoint(ControlConnection.Handler handler) {
+    this.handler = handler;
   }
 
-  /** Returns an endpoint that connects other processes to this node, but accepts no clients. */
+  /** Returns an endpoint that connects other processes to this node, but accepts no control connections. */
   public static Endpoint of(Node<?, ?> node) {
     Endpoint endpoint =
-        new Endpoint((client, message) -> {
-          throw new MalformedException("this process accepts no clients");
+        new Endpoint((control, message) -> {
+          throw new MalformedException("this process accepts no control connections");
         });
     endpoint.attach(node);
     return endpoint;
@@ -61,12 +60,12 @@ public final class Endpoint implements Transport.Acceptor {
     mailbox = node.mailbox();
   }
 
-  /** Adds a client. If there are too many, disconnects the one that has been silent the longest. */
-  private ControlConnection admit(ControlConnection client) {
+  /** Adds a connection. If there are too many, closes the one that has been silent the longest. */
+  private ControlConnection admit(ControlConnection control) {
     ControlConnection silent = null;
     synchronized (admitted) {
-      admitted.add(client);
-      Identity identity = client.identity();
+      admitted.add(control);
+      Identity identity = control.identity();
       List<ControlConnection> same =
           admitted.stream()
               .filter(each -> identity != null && identity.equals(each.identity()))
@@ -81,7 +80,7 @@ public final class Endpoint implements Transport.Acceptor {
     if (silent != null) {
       silent.close();
     }
-    return client;
+    return control;
   }
 
   @Override
@@ -92,7 +91,7 @@ public final class Endpoint implements Transport.Acceptor {
   private Transport.@Nullable Receiver choose(Connection connection, Frame first)
       throws MalformedException {
     return switch (first.getKindCase()) {
-      case CLIENT -> new ClientReceiver(admit(new ControlConnection(connection, waiting)));
+      case CONTROL -> new ControlReceiver(admit(new ControlConnection(connection, waiting)));
       case HELLO -> {
         String from = first.getHello().getFrom();
         Mailbox attached = mailbox;
@@ -109,35 +108,35 @@ public final class Endpoint implements Transport.Acceptor {
         yield new Session(connection, attached, null);
       }
       case REFUSAL, ENTRY, ACKNOWLEDGEMENT, KIND_NOT_SET ->
-          throw new MalformedException("the first frame must be a hello or a client's message");
+          throw new MalformedException("the first frame must be a hello or a request");
     };
   }
 
-  private final class ClientReceiver implements Transport.Receiver {
+  private final class ControlReceiver implements Transport.Receiver {
 
-    private final ControlConnection client;
+    private final ControlConnection control;
 
-    ClientReceiver(ControlConnection client) {
-      this.client = client;
+    ControlReceiver(ControlConnection control) {
+      this.control = control;
     }
 
     @Override
     public void received(byte[] frame) throws MalformedException {
       synchronized (admitted) {
-        if (admitted.contains(client)) {
-          admitted.addLast(client);
+        if (admitted.contains(control)) {
+          admitted.addLast(control);
         }
       }
-      clients.received(client, ControlConnection.message(frame));
+      handler.received(control, ControlConnection.message(frame));
     }
 
     @Override
     public void closed() {
       synchronized (admitted) {
-        admitted.remove(client);
+        admitted.remove(control);
       }
-      client.forget();
-      clients.closed(client);
+      control.forget();
+      handler.closed(control);
     }
   }
 }

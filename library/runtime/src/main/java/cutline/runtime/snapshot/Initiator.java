@@ -23,7 +23,7 @@ import cutline.runtime.saved.SavedInitiation;
 import cutline.runtime.saved.SavedReport;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
-import cutline.runtime.wire.ReportPart;
+import cutline.runtime.wire.ReportFragment;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -74,14 +74,14 @@ public final class Initiator<S, M> {
       Duration timeout,
       long startedAt,
       Assembly<S, M> assembly,
-      Map<String, Fragments> parts) {
+      Map<String, Fragments> fragments) {
 
     long deadline() {
       return startedAt + timeout.toNanos();
     }
 
     Undecided<S, M> dueAtOnce() {
-      return new Undecided<>(request, Duration.ZERO, startedAt, assembly, parts);
+      return new Undecided<>(request, Duration.ZERO, startedAt, assembly, fragments);
     }
   }
 
@@ -164,8 +164,8 @@ public final class Initiator<S, M> {
     return snapshot == null ? 0 : snapshot.assembly().reports().size();
   }
 
-  public void reportArrived(String member, ReportPart part, long now) throws MalformedException {
-    SnapshotId id = WireMessages.id(part.getSnapshot());
+  public void reportArrived(String member, ReportFragment fragment, long now) throws MalformedException {
+    SnapshotId id = WireMessages.id(fragment.getSnapshot());
     if (!id.initiator().equals(context.name())) {
       throw new MalformedException("a report on " + id + ", which another process initiated");
     }
@@ -173,10 +173,10 @@ public final class Initiator<S, M> {
     if (snapshot == null) {
       return;
     }
-    Report<S, M> report = join(id, snapshot, member, part);
+    Report<S, M> report = join(id, snapshot, member, fragment);
     store.put(
-        REPORT + id + " " + member + " " + part.getPart(),
-        SavedReport.newBuilder().setProcess(member).setPart(part).build());
+        REPORT + id + " " + member + " " + fragment.getFragment(),
+        SavedReport.newBuilder().setProcess(member).setFragment(fragment).build());
     SnapshotResult<S, M> result = report == null ? null : snapshot.assembly().report(report);
     if (result != null) {
       decide(id, result, now);
@@ -184,21 +184,21 @@ public final class Initiator<S, M> {
   }
 
   private @Nullable Report<S, M> join(
-      SnapshotId id, Undecided<S, M> snapshot, String member, ReportPart part)
+      SnapshotId id, Undecided<S, M> snapshot, String member, ReportFragment fragment)
       throws MalformedException {
     byte[] whole =
         snapshot
-            .parts()
+            .fragments()
             .computeIfAbsent(member, unused -> new Fragments())
-            .add(part.getPart(), part.getParts(), part.getData().toByteArray());
+            .add(fragment.getFragment(), fragment.getFragments(), fragment.getData().toByteArray());
     return whole == null ? null : WireMessages.report(context, id, member, whole);
   }
 
   /** Handles this process's own reports and expired deadlines. Called at the end of each step. */
   public void expire(long now) {
     try {
-      for (ReportPart part : snapshots.takeOwnReports()) {
-        reportArrived(context.name(), part, now);
+      for (ReportFragment fragment : snapshots.takeOwnReports()) {
+        reportArrived(context.name(), fragment, now);
       }
     } catch (MalformedException e) {
       throw new AssertionError("our own report is invalid", e);
@@ -346,10 +346,10 @@ public final class Initiator<S, M> {
         REPORT,
         SavedReport.parser(),
         (key, saved) -> {
-          SnapshotId id = WireMessages.id(saved.getPart().getSnapshot());
+          SnapshotId id = WireMessages.id(saved.getFragment().getSnapshot());
           Undecided<S, M> snapshot = undecided.get(id);
           Report<S, M> report =
-              snapshot == null ? null : join(id, snapshot, saved.getProcess(), saved.getPart());
+              snapshot == null ? null : join(id, snapshot, saved.getProcess(), saved.getFragment());
           if (snapshot != null && report != null) {
             snapshot.assembly().report(report);
           }

@@ -27,7 +27,7 @@ import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.wire.Report;
-import cutline.runtime.wire.ReportPart;
+import cutline.runtime.wire.ReportFragment;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private final ApplicationInvoker<S, M> invoker;
   private final PartRecorder<S, M> recorder;
   private final UndeliveredMessages<M> undelivered;
-  private final List<ReportPart> ownReports = new ArrayList<>();
+  private final List<ReportFragment> ownReports = new ArrayList<>();
 
   /** When to give up on each unfinished snapshot that another process initiated, earliest first. */
   private final SequencedMap<SnapshotId, Long> givesUpAt = new LinkedHashMap<>();
@@ -237,15 +237,15 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   }
 
   private void report(SnapshotId id, Report report) {
-    List<ReportPart> parts = WireMessages.parts(id, context.name(), report);
+    List<ReportFragment> fragments = WireMessages.fragments(id, context.name(), report);
     if (id.initiator().equals(context.name())) {
-      ownReports.addAll(parts);
+      ownReports.addAll(fragments);
     } else {
       Peer initiator = peers.get(id.initiator());
-      parts.forEach(part -> initiator.outbox.append(Entry.newBuilder().setReport(part)));
+      fragments.forEach(each -> initiator.outbox.append(Entry.newBuilder().setReport(each)));
       if (report.hasFailed() && !initiator.outbox.hasRoomForMessage()) {
         // Otherwise, the initiator would record the whole backlog before it learns of the failure.
-        initiator.signal(Entry.newBuilder().setReport(parts.getFirst()));
+        initiator.signal(Entry.newBuilder().setReport(fragments.getFirst()));
       }
     }
   }
@@ -361,8 +361,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     keyed.pin(id);
   }
 
-  List<ReportPart> takeOwnReports() {
-    List<ReportPart> taken = List.copyOf(ownReports);
+  List<ReportFragment> takeOwnReports() {
+    List<ReportFragment> taken = List.copyOf(ownReports);
     ownReports.clear();
     return taken;
   }

@@ -35,11 +35,11 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class CrashAtEveryCommitTest {
 
-  /** Messages are so large that a report that contains several of them must be split into parts. */
+  /** Messages are so large that a report that contains several of them must be split up. */
   private static final Mix TRAFFIC = new Mix(500, 0, 0, 0, 30_000);
 
   private final List<SnapshotResult<State, Coins>> snapshots = new ArrayList<>();
-  private int reportsInParts;
+  private int fragmentedReports;
 
   private World history(Channels kind, long seed, String victim, Consumer<FragileStore> fate) {
     // With seed 1, the state is so large that a report that contains it must be split.
@@ -55,7 +55,7 @@ class CrashAtEveryCommitTest {
     world.run(200, TRAFFIC).settle().repeatRequests();
     snapshots.addAll(world.audit());
     for (String initiator : List.of("A", "B")) {
-      reportsInParts += world.host(initiator).store.count("report ") > 3 ? 1 : 0;
+      fragmentedReports += world.host(initiator).store.count("report ") > 3 ? 1 : 0;
     }
     return world;
   }
@@ -80,8 +80,8 @@ class CrashAtEveryCommitTest {
     assertThat(snapshots.stream().filter(snapshot -> !snapshot.channels().isEmpty()).count())
         .as("snapshots with coins in flight, out of %d", snapshots.size())
         .isGreaterThan(snapshots.size() / 2);
-    assertThat(reportsInParts)
-        .as("snapshots with a report in several parts, out of %d", snapshots.size())
+    assertThat(fragmentedReports)
+        .as("snapshots with a report in several fragments, out of %d", snapshots.size())
         .isGreaterThan(snapshots.size() / 8);
   }
 

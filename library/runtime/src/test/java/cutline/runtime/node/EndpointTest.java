@@ -160,7 +160,7 @@ class EndpointTest implements ControlConnection.Handler {
     receiver.batchEnd();
     receiver.closed();
     assertThat(said).containsExactly("hello", "again", "(gone: somewhere)");
-    assertThat(answers.getFirst().getClient().toStringUtf8()).isEqualTo("not hello");
+    assertThat(answers.getFirst().getControl().toStringUtf8()).isEqualTo("not hello");
   }
 
   @Test

@@ -10,7 +10,7 @@ import cutline.runtime.ChannelLimits;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.wire.Entry;
-import cutline.runtime.wire.ReportPart;
+import cutline.runtime.wire.ReportFragment;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -187,7 +187,7 @@ class FullChannelTest {
   void unacknowledgedReportsDoNotPreventNewSnapshots() {
     Outbox toB = a.access().outbox("B");
     for (int part = 0; part < 2_000; part++) {
-      toB.append(Entry.newBuilder().setReport(ReportPart.getDefaultInstance()));
+      toB.append(Entry.newBuilder().setReport(ReportFragment.getDefaultInstance()));
     }
     a.initiate("request", TIMEOUT);
     assertThat(toB.count(Outbox.Kind.CONTROL)).isOne();

@@ -17,7 +17,7 @@ import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Marker;
 import cutline.runtime.wire.Refusal;
 import cutline.runtime.wire.Report;
-import cutline.runtime.wire.ReportPart;
+import cutline.runtime.wire.ReportFragment;
 import cutline.runtime.wire.RestoreAbort;
 import cutline.runtime.wire.RestorePrepare;
 import cutline.runtime.wire.RestoreVote;
@@ -186,18 +186,18 @@ final class PlayedPeer implements Connection {
   }
 
   static Frame report(long number, SnapshotId id, Report report) {
-    return part(number, id, 0, 1, report.toByteArray());
+    return fragment(number, id, 0, 1, report.toByteArray());
   }
 
-  static Frame part(long number, SnapshotId id, int part, int parts, byte[] data) {
+  static Frame fragment(long number, SnapshotId id, int fragment, int fragments, byte[] data) {
     return entry(
         Entry.newBuilder()
             .setNumber(number)
             .setReport(
-                ReportPart.newBuilder()
+                ReportFragment.newBuilder()
                     .setSnapshot(WireMessages.id(id))
-                    .setPart(part)
-                    .setParts(parts)
+                    .setFragment(fragment)
+                    .setFragments(fragments)
                     .setData(ByteString.copyFrom(data))));
   }
 

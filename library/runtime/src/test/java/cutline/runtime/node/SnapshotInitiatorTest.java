@@ -5,7 +5,7 @@ import static cutline.runtime.node.PlayedPeer.coins;
 import static cutline.runtime.node.PlayedPeer.decision;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.marker;
-import static cutline.runtime.node.PlayedPeer.part;
+import static cutline.runtime.node.PlayedPeer.fragment;
 import static cutline.runtime.node.PlayedPeer.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -63,12 +63,12 @@ class SnapshotInitiatorTest extends SnapshotScene {
     a.initiate("request", TIMEOUT);
     b.says(marker(1, FIRST, 0), report(2, FIRST, local(7, "A", "C")));
     byte[] whole = local(8, "A", "B").toByteArray();
-    c.says(marker(1, FIRST, 0), part(2, FIRST, 0, 2, Arrays.copyOf(whole, 9)));
+    c.says(marker(1, FIRST, 0), fragment(2, FIRST, 0, 2, Arrays.copyOf(whole, 9)));
     assertThat(a.told.decisions).isEmpty();
     NodeUnderTest later = a.soon().restarted(NodeUnderTest.config("A", 2));
     c = PlayedPeer.accepts(later, "C");
     c.says(hello(c.greeting().setSent(2).setReceived(1)));
-    c.says(part(3, FIRST, 1, 2, Arrays.copyOfRange(whole, 9, whole.length)));
+    c.says(fragment(3, FIRST, 1, 2, Arrays.copyOfRange(whole, 9, whole.length)));
     assertThat(later.told.decisions.getFirst().decided().snapshot().isComplete()).isTrue();
   }
 

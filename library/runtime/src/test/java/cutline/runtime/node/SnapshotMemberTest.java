@@ -22,7 +22,7 @@ import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Report;
-import cutline.runtime.wire.ReportPart;
+import cutline.runtime.wire.ReportFragment;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -105,7 +105,7 @@ class SnapshotMemberTest extends SnapshotScene {
     assertThat(b.entries().getFirst().getMarker().getMessagesBefore()).isZero();
     assertThat(c.entries().getLast().getMarker().getMessagesBefore()).isEqualTo(1);
     c.says(coins(1, 1, 6), marker(2, OF_B, 1));
-    assertThat(b.entries().getLast().getReport().getParts()).isEqualTo(1);
+    assertThat(b.entries().getLast().getReport().getFragments()).isEqualTo(1);
     assertThat(a.access().part(OF_B).orElseThrow().channels())
         .containsEntry("B", List.of())
         .containsEntry("C", List.of(new Coins(1, 6, 0)));
@@ -315,8 +315,8 @@ class SnapshotMemberTest extends SnapshotScene {
   @Tag("large")
   void aMemberDeclinesWhileItsEarlierReportsFillTheChannel() {
     NodeUnderTest member = NodeUnderTest.named("B");
-    ReportPart.Builder large =
-        ReportPart.newBuilder().setData(ByteString.copyFrom(new byte[60_000]));
+    ReportFragment.Builder large =
+        ReportFragment.newBuilder().setData(ByteString.copyFrom(new byte[60_000]));
     Outbox toA = member.access().outbox("A");
     while (toA.bytes(Outbox.Kind.REPORT) <= Fragments.MAX_TOTAL) {
       toA.append(Entry.newBuilder().setReport(large));

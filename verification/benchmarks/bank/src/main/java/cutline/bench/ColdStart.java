@@ -65,7 +65,7 @@ final class ColdStart {
           BankDefinition.ofBranches(
                   4_000, members, 1, TrafficSettings.irregular(INTERVAL, DurationRange.NONE, 100, 1))
               .withOrder(setting.protocol().order());
-      LocalBank.deal(bank, network);
+      LocalBank.initBranches(bank, network);
       try (BankConnection client =
           new RemoteBank(network, bank.address(), null, TIMEOUT).connect(TIMEOUT)) {
         var _ = client.statuses(TIMEOUT, false); // Connects, as the floor's client has done.

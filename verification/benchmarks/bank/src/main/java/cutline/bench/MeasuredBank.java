@@ -74,7 +74,7 @@ final class MeasuredBank implements AutoCloseable {
       BankDefinition bank =
           BankDefinition.ofBranches(SHARE * branches, members, accounts, traffic)
               .withOrder(setting.protocol().order());
-      LocalBank.deal(bank, network);
+      LocalBank.initBranches(bank, network);
       connection = new RemoteBank(network, bank.address(), null, TIMEOUT).connect(TIMEOUT);
     } catch (Exception e) {
       end();

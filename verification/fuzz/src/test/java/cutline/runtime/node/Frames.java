@@ -15,7 +15,7 @@ import cutline.runtime.wire.LocalSnapshot;
 import cutline.runtime.wire.Marker;
 import cutline.runtime.wire.Refusal;
 import cutline.runtime.wire.Report;
-import cutline.runtime.wire.ReportPart;
+import cutline.runtime.wire.ReportFragment;
 import cutline.runtime.wire.RestoreAbort;
 import cutline.runtime.wire.RestorePrepare;
 import cutline.runtime.wire.RestoreVote;
@@ -82,9 +82,9 @@ final class Frames {
             4,
             Entry.newBuilder()
                 .setReport(
-                    ReportPart.newBuilder()
+                    ReportFragment.newBuilder()
                         .setSnapshot(WireMessages.id(OF_B))
-                        .setParts(1)
+                        .setFragments(1)
                         .setData(report.toByteString()))),
         entry(
             5,
