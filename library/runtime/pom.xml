@@ -76,7 +76,9 @@
               <!-- The code that commits events and recovers from crashes. -->
               <targetClasses combine.self="override">
                 <param>cutline.runtime.Fragments</param>
+                <param>cutline.runtime.application.*</param>
                 <param>cutline.runtime.channel.*</param>
+                <param>cutline.runtime.keyed.*</param>
                 <param>cutline.runtime.snapshot.*</param>
                 <param>cutline.runtime.node.*</param>
               </targetClasses>

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * down the process that fills it. Instead, that process tells its own senders, which tell theirs,
  * and all of them refuse new work.
  */
-public final class BackPressure {
+final class BackPressure {
 
   /** How often a process repeats that a channel is full, in nanoseconds. */
   static final long REPEAT_INTERVAL = Duration.ofMillis(100).toNanos();
@@ -31,13 +31,13 @@ public final class BackPressure {
     this.processes = processes;
   }
 
-  public void reported(Acknowledgement last, long now) {
+  void reported(Acknowledgement last, long now) {
     report = last;
     expiry = now + LIFETIME;
   }
 
   /** Returns why the peer accepts no more messages; empty if it does. */
-  public String stopReason() {
+  String stopReason() {
     return Untrusted.line(report.getStopReason());
   }
 
@@ -46,7 +46,7 @@ public final class BackPressure {
    * there is no pressure. A report that goes around a cycle dies out, because its distance keeps
    * growing.
    */
-  public int distance(long now) {
+  int distance(long now) {
     if (!outbox.hasRoomForMessage()) {
       return 1;
     }
@@ -55,7 +55,7 @@ public final class BackPressure {
   }
 
   /** Notes that a message from the peer has caused a reply on a channel under pressure. */
-  public void leadsTo(BackPressure channel) {
+  void leadsTo(BackPressure channel) {
     downstream = channel;
   }
 

@@ -38,7 +38,7 @@ public final class Link {
    * A connection on which the peer has said hello, but whose handshake isn't complete yet. {@code
    * heard} contains the numbers of the entries that the peer has received from this process.
    */
-  public record Offer(Session session, Hello hello, SequenceSet heard) {}
+  record Offer(Session session, Hello hello, SequenceSet heard) {}
 
   private sealed interface State {}
 
@@ -86,24 +86,24 @@ public final class Link {
    * If {@code dials} is true, this process connects to the peer; otherwise, the peer connects to
    * this process.
    */
-  public Link(boolean dials) {
+  Link(boolean dials) {
     this.dials = dials;
   }
 
-  public boolean dials() {
+  boolean dials() {
     return dials;
   }
 
-  public long dialAt() {
+  long dialAt() {
     return dials && state instanceof Idle idle ? idle.redialAt() : Long.MAX_VALUE;
   }
 
-  public void dialling() {
+  void dialling() {
     check(dials && state instanceof Idle, "a process dials one connection to a peer at a time");
     state = new Dialing();
   }
 
-  public boolean dialFailed(String reason, long now) {
+  boolean dialFailed(String reason, long now) {
     dialEnded(now);
     otherIncarnation = null;
     return isNews(reason);
@@ -113,7 +113,7 @@ public final class Link {
    * Returns whether {@code reason} differs from the last reason why there was no connection, so
    * that a lasting problem is reported only once.
    */
-  public boolean isNews(String reason) {
+  boolean isNews(String reason) {
     boolean isNew = !reason.equals(lastFailure);
     lastFailure = reason;
     return isNew;
@@ -130,11 +130,11 @@ public final class Link {
     failures = 0;
   }
 
-  public void connected(Session made, long now) {
+  void connected(Session made, long now) {
     state = new AwaitingHello(made, now + HELLO_TIMEOUT);
   }
 
-  public boolean awaitsGreeting(Session made) {
+  boolean awaitsGreeting(Session made) {
     return state instanceof AwaitingHello awaiting && awaiting.session() == made;
   }
 
@@ -142,7 +142,7 @@ public final class Link {
     return state instanceof AwaitingHello awaiting ? awaiting.deadline() : Long.MAX_VALUE;
   }
 
-  public void requireGreeting(long now) {
+  void requireGreeting(long now) {
     if (state instanceof AwaitingHello awaiting && awaiting.deadline() <= now) {
       state = new AwaitingClose();
       awaiting.session().close();
@@ -150,7 +150,7 @@ public final class Link {
   }
 
   /** Accepts a valid hello. It replaces an earlier one whose handshake isn't complete. */
-  public void offer(Offer made) {
+  void offer(Offer made) {
     check(!dials || awaitsGreeting(made.session()), "the process that dials says hello first");
     Offer earlier = offer();
     if (earlier != null) {
@@ -161,27 +161,27 @@ public final class Link {
     otherIncarnation = null;
   }
 
-  public @Nullable Offer offer() {
+  @Nullable Offer offer() {
     if (state instanceof Offered offered) {
       return offered.offer();
     }
     return state instanceof Answered answered ? answered.offer() : null;
   }
 
-  public boolean isAnswered() {
+  boolean isAnswered() {
     return state instanceof Answered;
   }
 
-  public void answered(Offer offer) {
+  void answered(Offer offer) {
     check(!dials && state instanceof Offered, "the process that accepts answers each hello once");
     state = new Answered(offer);
   }
 
-  public boolean isCompared() {
+  boolean isCompared() {
     return compared;
   }
 
-  public void reportsOtherIncarnation(long now) {
+  void reportsOtherIncarnation(long now) {
     long first = otherIncarnation == null ? now : otherIncarnation.firstReported();
     otherIncarnation = new OtherIncarnation(first, now);
   }
@@ -190,7 +190,7 @@ public final class Link {
    * Returns the time until which the peer is assumed to be connected to another incarnation of this
    * process; {@code Long.MIN_VALUE} if the peer has reported none.
    */
-  public long otherIncarnationUntil() {
+  long otherIncarnationUntil() {
     return otherIncarnation == null
         ? Long.MIN_VALUE
         : dials ? Long.MAX_VALUE : otherIncarnation.lastReported() + NOTICE_TIMEOUT;
@@ -200,23 +200,23 @@ public final class Link {
    * Returns whether the peer has reported another incarnation of this process for so long that the
    * other incarnation must still be running.
    */
-  public boolean otherIncarnationIsStable(long now) {
+  boolean otherIncarnationIsStable(long now) {
     return otherIncarnation != null && now - NOTICE_TIMEOUT >= otherIncarnation.firstReported();
   }
 
-  public @Nullable Session session() {
+  @Nullable Session session() {
     return session;
   }
 
-  public boolean isConnected() {
+  boolean isConnected() {
     return session != null;
   }
 
-  public boolean isOccupied(long now) {
+  boolean isOccupied(long now) {
     return session != null || now - RESERVATION_TIME < sessionEnded;
   }
 
-  public void establish(Offer agreed) {
+  void establish(Offer agreed) {
     check(dials ? state instanceof Offered : isAnswered(), "a session starts after both hellos");
     disconnect();
     session = agreed.session();
@@ -225,7 +225,7 @@ public final class Link {
   }
 
   /** Handles the end of a connection. Returns whether it was the current {@link #session}. */
-  public boolean closed(Session ended, boolean wasDialled, long now) {
+  boolean closed(Session ended, boolean wasDialled, long now) {
     Offer offer = offer();
     if (wasDialled) {
       dialEnded(now);
@@ -240,7 +240,7 @@ public final class Link {
     return true;
   }
 
-  public boolean disconnect() {
+  boolean disconnect() {
     Session old = session;
     session = null;
     if (old != null) {
@@ -249,22 +249,18 @@ public final class Link {
     return old != null;
   }
 
-  /** Closes the connections whose handshakes aren't complete, because a new epoch is starting. */
-  public void leave() {
-    if (state instanceof AwaitingHello awaiting) {
+  /**
+   * Replaces the link of the previous epoch, and closes its unfinished handshake. A process dials
+   * one connection at a time, so this link waits until the earlier link's attempt has ended.
+   */
+  void takeOver(Link earlier) {
+    if (earlier.state instanceof AwaitingHello awaiting) {
       awaiting.session().close();
     }
-    Offer offer = offer();
+    Offer offer = earlier.offer();
     if (offer != null) {
       offer.session().close();
     }
-  }
-
-  /**
-   * Takes over from the previous epoch's link, whose attempt to connect must end before the next
-   * starts.
-   */
-  public void follow(Link earlier) {
     if (dials && !(earlier.state instanceof Idle)) {
       state = earlier.state instanceof Dialing ? new Dialing() : new AwaitingClose();
     }

@@ -102,7 +102,7 @@ public final class Outbox {
   /** The unacknowledged entries, whether they are in memory or not. */
   private final Map<Kind, Amount> amounts = new EnumMap<>(Kind.class);
 
-  long bytesInFlight;
+  private long bytesInFlight;
   private int messagesInFlight;
 
   /** The sum of the {@link LogDigest}s of all entries that have been acknowledged and removed. */
@@ -389,6 +389,10 @@ public final class Outbox {
     OutboxEntry early = earlier.peek();
     OutboxEntry late = next.peek();
     return early != null && (late == null || FIRST_DUE.compare(early, late) < 0) ? earlier : next;
+  }
+
+  long bytesInFlight() {
+    return bytesInFlight;
   }
 
   long nextDue() {

@@ -1,5 +1,9 @@
 package cutline.runtime.channel;
 
+import cutline.runtime.Transport;
+
+import cutline.core.SnapshotId;
+
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.ChannelOrder;
@@ -36,12 +40,12 @@ public final class Peer {
    */
   private static final int MAX_CONTROL_ENTRIES = 1_000;
 
-  public final int index;
-  public final String name;
-  public final Outbox outbox;
-  public final BackPressure pressure;
-  public final Link link;
-  public final boolean comesInOrder;
+  private final int index;
+  private final String name;
+  private final Outbox outbox;
+  private final BackPressure pressure;
+  private final Link link;
+  private final boolean comesInOrder;
 
   private SequenceSet received = new SequenceSet(0);
   private long receivedDigest;
@@ -69,7 +73,7 @@ public final class Peer {
 
   private final List<byte[]> signals = new ArrayList<>();
 
-  public Peer(Topology topology, int self, int index, ChannelLimits limits) {
+  Peer(Topology topology, int self, int index, ChannelLimits limits) {
     this.index = index;
     this.name = topology.name(index);
     this.outbox = new Outbox(name, order(topology, self, index), limits);
@@ -86,12 +90,116 @@ public final class Peer {
     return topology.connects(from, to) ? topology.order(from, to) : ChannelOrder.FIFO;
   }
 
-  public boolean isChanged() {
+  /** Returns the peer's index in the topology. */
+  public int index() {
+    return index;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Only for the handshake, which compares the logs and drives the link. */
+  Link link() {
+    return link;
+  }
+
+  /** Only for the handshake, like {@link #link}. */
+  Outbox outbox() {
+    return outbox;
+  }
+
+  /** Returns the connection that carries the channels; {@code null} if the peer is disconnected. */
+  public @Nullable Session session() {
+    return link.session();
+  }
+
+  public boolean isConnected() {
+    return link.isConnected();
+  }
+
+  /** Appends an entry to the log, and returns its number. It is sent after the next commit. */
+  public long append(Entry.Builder entry) {
+    outbox.append(entry);
+    return outbox.last();
+  }
+
+  /** Like {@link #append}, for an application's message that must not leave before {@code due}. */
+  public long appendMessage(Topology topology, List<SnapshotId> carried, byte[] message, long due) {
+    outbox.append(WireMessages.message(topology, outbox.nextNumber(), carried, message), due);
+    return outbox.last();
+  }
+
+  /** Removes the last message from the log, because the call that sent it has failed. */
+  public void withdrawMessage() {
+    outbox.withdraw();
+  }
+
+  /** Returns how many messages the peer hasn't acknowledged. */
+  public long backlog() {
+    return outbox.count(Outbox.Kind.MESSAGE);
+  }
+
+  /** Returns the encoded messages of the backlog, as far as they are in memory. */
+  public List<byte[]> backlogInMemory() {
+    return outbox.unacknowledgedMessages();
+  }
+
+  /** See {@link Outbox#inTransit}. */
+  public int inTransit() {
+    return outbox.inTransit();
+  }
+
+  public boolean isBacklogFull() {
+    return !outbox.hasRoomForMessage();
+  }
+
+  public boolean backlogFitsIntoSnapshot() {
+    return outbox.fitsIntoSnapshot();
+  }
+
+  public long unacknowledgedReportBytes() {
+    return outbox.bytes(Outbox.Kind.REPORT);
+  }
+
+  /** Returns whether the backlog is full, or messages to the peer lead to a full channel. */
+  public boolean isUnderPressure(long now) {
+    return pressure.distance(now) > 0;
+  }
+
+  /** Notes that a message from this peer has caused a reply to a peer that is under pressure. */
+  public void causedReplyTo(Peer congested) {
+    pressure.leadsTo(congested.pressure);
+  }
+
+  /** Returns why the peer accepts no more messages; empty if it does. */
+  public String stopReason() {
+    return pressure.stopReason();
+  }
+
+  /** Removes the entries that the peer has acknowledged from the log. */
+  public void acknowledged(Mail.Arrived arrived, long now) throws MalformedException {
+    if (outbox.isOutOfOrder(arrived.acknowledged())) {
+      throw new MalformedException(
+          "it acknowledged entries with gaps, although the channel is FIFO");
+    } else if (!outbox.canAcknowledge(arrived.acknowledged())) {
+      throw new MalformedException("it acknowledged entries that were not sent");
+    } else if (arrived.last() != null) {
+      outbox.acknowledge(arrived.acknowledged());
+      pressure.reported(arrived.last(), now);
+    }
+  }
+
+  boolean hasEntriesToSave() {
+    return outbox.isChanged();
+  }
+
+  boolean isChanged() {
     return changed || outbox.isChanged();
   }
 
   /** Also deletes acknowledged entries, and saves the number of the last one in the same commit. */
-  public void save(BufferedStore store, SnapshotMachine<?> machine) throws Store.StoreException {
+  void save(BufferedStore store, SnapshotMachine<?> machine) throws Store.StoreException {
     if (isChanged() || outbox.hasAcknowledgedChunk()) {
       put(store, machine);
       outbox.save(store);
@@ -121,12 +229,12 @@ public final class Peer {
     store.put(PEER + name, saved.build());
   }
 
-  public void committed() {
+  void committed() {
     changed = false;
     outbox.release();
   }
 
-  public void load(NodeContext<?, ?> context, long now) throws Store.StoreException {
+  void load(NodeContext<?, ?> context, long now) throws Store.StoreException {
     BufferedStore store = context.store();
     SavedPeer.Builder found = SavedPeer.newBuilder();
     store.read(
@@ -163,8 +271,13 @@ public final class Peer {
     return received;
   }
 
-  public long receivedDigest() {
+  long receivedDigest() {
     return receivedDigest;
+  }
+
+  /** Returns whether the channel from the peer is FIFO. */
+  public boolean comesInOrder() {
+    return comesInOrder;
   }
 
   /** Returns whether an entry with this number may arrive now. Duplicates may always arrive. */
@@ -217,7 +330,12 @@ public final class Peer {
     }
   }
 
-  long nextTransmission() {
+  /** Returns when there is something to send, a connection to make, or a hello to give up on. */
+  long nextAction() {
+    return Math.min(link.greetingDeadline(), isConnected() ? nextTransmission() : link.dialAt());
+  }
+
+  private long nextTransmission() {
     return !signals.isEmpty() ? Long.MIN_VALUE : Math.min(acknowledgeBy, outbox.nextDue());
   }
 
@@ -244,6 +362,25 @@ public final class Peer {
     session.send(frames);
   }
 
+  /** Gives up on an overdue handshake, and dials the peer if that is due. */
+  public void reconnect(Transport transport, Mailbox mailbox, long now) {
+    link.requireGreeting(now);
+    if (link.dialAt() <= now) {
+      link.dialling();
+      transport.dial(name, Session.dialer(mailbox, name));
+    }
+  }
+
+  /** Closes the connection, and returns whether there was one. */
+  public boolean disconnect() {
+    return link.disconnect();
+  }
+
+  /** Replaces the object that stood for the same peer before a restore. */
+  void takeOver(Peer earlier) {
+    link.takeOver(earlier.link);
+  }
+
   /** Returns whether the peer has missed so much that it is left out of new snapshots. */
   public boolean isLagging() {
     return outbox.count(Outbox.Kind.CONTROL) > MAX_CONTROL_ENTRIES;
@@ -266,7 +403,7 @@ public final class Peer {
    * Continues on a new connection. {@code heard} contains the numbers of the entries that the peer
    * has received from this process.
    */
-  public void resumeWith(Incarnation current, SequenceSet heard) {
+  void resumeWith(Incarnation current, SequenceSet heard) {
     changed |= !current.equals(incarnation);
     incarnation = current;
     signals.clear();
@@ -274,7 +411,7 @@ public final class Peer {
     outbox.resume(heard);
   }
 
-  public @Nullable String outdatedReason() {
+  @Nullable String outdatedReason() {
     return outdatedReason;
   }
 

@@ -56,54 +56,31 @@ public final class PeerSet implements Iterable<Peer> {
   /** Returns the peer whose handshake on this connection is complete; {@code null} if none. */
   public @Nullable Peer connectedBy(Session session) {
     for (Peer peer : peers) {
-      if (peer.link.session() == session) {
+      if (peer.session() == session) {
         return peer;
       }
     }
     return null;
   }
 
-  /**
-   * Returns the peer that has said hello on this connection, but whose handshake isn't complete
-   * yet; {@code null} if none.
-   */
-  public @Nullable Peer offering(Session session) {
-    for (Peer peer : peers) {
-      Link.Offer offer = peer.link.offer();
-      if (offer != null && offer.session() == session) {
-        return peer;
-      }
-    }
-    return null;
-  }
-
-  public @Nullable Peer talkingOn(Session session) {
-    if (session.dialled != null && get(session.dialled).link.awaitsGreeting(session)) {
-      return get(session.dialled);
-    }
-    Peer peer = connectedBy(session);
-    return peer == null ? offering(session) : peer;
-  }
-
-  public void closed(Session session, long now) {
-    for (Peer peer : peers) {
-      if (peer.link.closed(session, peer.name.equals(session.dialled), now)) {
-        context.afterCommit(() -> context.listener().disconnected(peer.name));
-      }
+  /** Replaces the peers of the previous epoch, and closes their connections. */
+  public void takeOver(PeerSet earlier) {
+    for (Peer peer : earlier) {
+      disconnect(peer);
+      get(peer.index()).takeOver(peer);
     }
   }
 
   public void disconnect(Peer peer) {
-    if (peer.link.disconnect()) {
-      context.afterCommit(() -> context.listener().disconnected(peer.name));
+    if (peer.disconnect()) {
+      context.afterCommit(() -> context.listener().disconnected(peer.name()));
     }
   }
 
   public long nextAction() {
     long next = Long.MAX_VALUE;
     for (Peer peer : peers) {
-      next = Math.min(next, peer.link.greetingDeadline());
-      next = Math.min(next, peer.link.isConnected() ? peer.nextTransmission() : peer.link.dialAt());
+      next = Math.min(next, peer.nextAction());
     }
     return next;
   }
@@ -115,10 +92,10 @@ public final class PeerSet implements Iterable<Peer> {
   public boolean mayWait(long now) {
     boolean owesAcknowledgement = false;
     for (Peer peer : peers) {
-      if (peer.outbox.isChanged()) {
+      if (peer.hasEntriesToSave()) {
         return false;
       }
-      owesAcknowledgement |= peer.link.isConnected() && peer.isOwedAcknowledgement();
+      owesAcknowledgement |= peer.isConnected() && peer.isOwedAcknowledgement();
     }
     return owesAcknowledgement && nextAction() > now;
   }
@@ -136,7 +113,7 @@ public final class PeerSet implements Iterable<Peer> {
     }
   }
 
-  public void setOutdatedReason(Peer by, @Nullable String sentence) {
+  void setOutdatedReason(Peer by, @Nullable String sentence) {
     by.setOutdatedReason(sentence);
     outdatedReason = null;
     for (Peer peer : peers) {
@@ -146,6 +123,11 @@ public final class PeerSet implements Iterable<Peer> {
 
   public @Nullable SnapshotId restoring() {
     return restoring;
+  }
+
+  /** Returns the reason to give for refusing work during a restore of this snapshot. */
+  public static String inProgress(SnapshotId snapshot) {
+    return "a restore of snapshot " + snapshot + " is in progress";
   }
 
   public void restoring(@Nullable SnapshotId snapshot) {
@@ -182,7 +164,7 @@ public final class PeerSet implements Iterable<Peer> {
     for (Peer peer : peers) {
       peer.checkInvariants(machine);
       check(
-          outdatedReason == null || !peer.link.isConnected(),
+          outdatedReason == null || !peer.isConnected(),
           "an outdated process has no connections");
     }
   }

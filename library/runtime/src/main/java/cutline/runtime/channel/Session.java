@@ -36,7 +36,7 @@ public final class Session implements Transport.Receiver {
   private @Nullable Acknowledgement last;
 
   /** The peer that this process has connected to; {@code null} if the peer made the connection. */
-  public final @Nullable String dialled;
+  private final @Nullable String dialled;
 
   public Session(Connection connection, Mailbox mailbox, @Nullable String dialled) {
     this.connection = connection;
@@ -45,7 +45,11 @@ public final class Session implements Transport.Receiver {
     this.dialled = dialled;
   }
 
-  public static Transport.Dialer dialer(Mailbox mailbox, String peer) {
+  @Nullable String dialled() {
+    return dialled;
+  }
+
+  static Transport.Dialer dialer(Mailbox mailbox, String peer) {
     return new Transport.Dialer() {
       @Override
       public Transport.Receiver connected(Connection connection) {

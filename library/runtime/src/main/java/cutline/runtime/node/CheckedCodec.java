@@ -2,7 +2,7 @@ package cutline.runtime.node;
 
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
-import cutline.runtime.snapshot.Immutable;
+import cutline.runtime.keyed.Immutable;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;

@@ -4,7 +4,7 @@ import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Session;
-import cutline.runtime.snapshot.UndeliveredMessages;
+import cutline.runtime.application.UndeliveredMessages;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BiConsumer;
@@ -25,7 +25,7 @@ final class Inboxes {
 
   private record Inbox(Peer peer, Session session, Deque<Mail.Numbered> entries) {
     boolean isConnected() {
-      return peer.link.session() == session;
+      return peer.session() == session;
     }
   }
 
@@ -113,7 +113,7 @@ final class Inboxes {
   }
 
   private boolean isReady(Inbox inbox) {
-    return undelivered.accepts(inbox.peer().name)
+    return undelivered.accepts(inbox.peer().name())
         || !inbox.entries().element().entry().hasMessage();
   }
 }

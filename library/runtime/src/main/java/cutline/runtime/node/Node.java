@@ -17,7 +17,7 @@ import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Session;
 import cutline.runtime.snapshot.RestoreProtocol;
-import cutline.runtime.snapshot.UndeliveredMessages;
+import cutline.runtime.application.UndeliveredMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,12 +39,12 @@ public final class Node<S, M> {
   /** Delay before the next {@link Application#tick} after a call that has thrown an exception. */
   private static final long TICK_RETRY_DELAY = Duration.ofSeconds(1).toNanos();
 
-  private final NodeAccess<S, M> access = new NodeAccess<>(this::currentEpoch);
+  private final NodeAccess<S, M> access = new NodeAccess<>(this::currentState);
   private final NodeContext<S, M> context;
   private final Transport transport;
   private final Mailbox mailbox = new Mailbox();
   private final long nonce;
-  private NodeState<S, M> epoch;
+  private NodeState<S, M> state;
   private long tickRetryAt = Long.MIN_VALUE;
   private long now;
 
@@ -79,7 +79,7 @@ public final class Node<S, M> {
     this.transport = transport;
     this.now = time;
     this.nonce = config.random().getAsLong();
-    this.epoch = new NodeState<>(context, this::halt, nonce, true, now);
+    this.state = new NodeState<>(context, this::halt, nonce, true, now);
   }
 
   /**
@@ -116,12 +116,12 @@ public final class Node<S, M> {
     return Thread.currentThread().equals(thread);
   }
 
-  private NodeState<S, M> currentEpoch() {
+  private NodeState<S, M> currentState() {
     if (!isNodeThread()) {
       throw new IllegalStateException(
           "%s runs on another thread: use post or call".formatted(context.name()));
     }
-    return epoch;
+    return state;
   }
 
   /** Returns whether this node has stopped for good. */
@@ -131,7 +131,7 @@ public final class Node<S, M> {
 
   /** For tests: sets whether this node trusts its stored state without asking its peers. */
   void trustState(boolean trust) {
-    epoch.handshakes.trustState(trust);
+    state.trustState(trust);
   }
 
   Mailbox mailbox() {
@@ -150,15 +150,15 @@ public final class Node<S, M> {
   /** Once {@code isOutOfTime} returns true, leaves the remaining work to later steps. */
   void step(long time, BooleanSupplier isOutOfTime) {
     // A flood of tasks must leave time for the entries that are waiting.
-    BooleanSupplier mustYield = () -> isOutOfTime.getAsBoolean() || epoch.inboxes.hasWork();
-    step(time, () -> mailbox.drain(mustYield, this::apply), isOutOfTime);
+    BooleanSupplier mustYield = () -> isOutOfTime.getAsBoolean() || state.hasWaitingEntries();
+    step(time, () -> mailbox.drain(mustYield, item -> state.handle(item, now)), isOutOfTime);
   }
 
   /** For tests: handles this mail instead of the mailbox's. */
   void step(long time, List<Mail> mail) {
     step(
         time,
-        () -> mail.stream().takeWhile(unused -> !isHalted()).forEach(this::apply),
+        () -> mail.stream().takeWhile(unused -> !isHalted()).forEach(item -> state.handle(item, now)),
         () -> false);
   }
 
@@ -168,19 +168,19 @@ public final class Node<S, M> {
     }
     now = time;
     thread = Thread.currentThread();
-    epoch.begin(now, isOutOfTime);
+    state.begin(now, isOutOfTime);
     applyMail.run();
     if (isHalted()) {
       return;
     }
-    epoch.inboxes.work();
+    state.handleWaitingEntries();
     if (nextTick() <= now) {
       tick();
     }
     access.rethrowBrokenInvariant();
-    epoch.end(now);
+    state.end(now);
     try {
-      if (!epoch.commit(now)) {
+      if (!state.commit(now)) {
         return;
       }
     } catch (Store.StoreException e) {
@@ -188,45 +188,26 @@ public final class Node<S, M> {
       return;
     }
     release();
-    RestoreProtocol.State.Decided decision = epoch.restores.decision();
+    RestoreProtocol.State.Decided decision = state.decidedRestore();
     if (decision != null) {
       startEpoch(decision, isOutOfTime);
     }
   }
 
-  private void apply(Mail item) {
-    switch (item) {
-      case Mail.Arrived arrived -> epoch.arrived(arrived, now);
-      case Mail.Task task -> {
-        Exception failure = epoch.invoker.call(task.action());
-        if (failure != null) {
-          context.afterCommit(() -> task.failed().accept(failure));
-        }
-      }
-      case Mail.Connected connected ->
-          epoch.handshakes.connected(connected.session(), epoch.peers.get(connected.peer()), now);
-      case Mail.DialFailed failed ->
-          epoch.handshakes.dialFailed(epoch.peers.get(failed.peer()), failed.failure(), now);
-      case Mail.Greeted greeted ->
-          epoch.handshakes.greeted(greeted.session(), greeted.hello(), now);
-      case Mail.Refused refused ->
-          epoch.handshakes.refused(refused.session(), refused.refusal(), now);
-      case Mail.Closed closed -> epoch.peers.closed(closed.session(), now);
-    }
-  }
+  
 
   private long nextTick() {
-    return epoch.peers.restoring() == null && epoch.handshakes.trustsState()
+    return state.mayTick()
         ? Math.max(context.application().nextTick(), tickRetryAt)
         : Long.MAX_VALUE;
   }
 
   private void tick() {
-    Exception failure = epoch.invoker.call(() -> context.application().tick(now, context.sender()));
-    if (failure != null) {
+    String undone = "a call to the application's tick method was undone";
+    if (!state.run(
+        () -> context.application().tick(now, access),
+        failure -> context.listener().failed(undone, failure))) {
       tickRetryAt = now + TICK_RETRY_DELAY;
-      context.afterCommit(() ->
-          context.listener().failed("a call to the application's tick method was undone", failure));
     }
   }
 
@@ -236,19 +217,7 @@ public final class Node<S, M> {
    */
   private void release() {
     check(context.store().isEmpty(), "nothing leaves a process before its commit");
-    UndeliveredMessages<M> undelivered = epoch.undelivered;
-    for (Peer peer : epoch.peers) {
-      peer.transmit(now, undelivered.stopReason(peer.name));
-      context
-          .listener()
-          .measured(
-              peer.name, peer.outbox.count(Outbox.Kind.MESSAGE), undelivered.isBlocked(peer.name));
-      peer.link.requireGreeting(now);
-      if (peer.link.dialAt() <= now) {
-        peer.link.dialling();
-        transport.dial(peer.name, Session.dialer(mailbox, peer.name));
-      }
-    }
+    state.transmit(transport, mailbox, now);
 
     List<Runnable> actions = List.copyOf(context.afterCommit());
     context.afterCommit().clear();
@@ -258,7 +227,7 @@ public final class Node<S, M> {
   /** Restores this process to its part of a snapshot, with empty logs. */
   private void startEpoch(RestoreProtocol.State.Decided decision, BooleanSupplier isOutOfTime) {
     RestoreProtocol.Attempt attempt = decision.attempt();
-    NodeState<S, M> before = epoch;
+    NodeState<S, M> before = state;
     try {
       StoredProcess.restore(
           context.store(),
@@ -267,19 +236,12 @@ public final class Node<S, M> {
           attempt.id(),
           0,
           decision.request());
-      epoch = new NodeState<>(context, this::halt, nonce, false, now);
+      state = new NodeState<>(context, this::halt, nonce, false, now);
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "a restore could not be made durable: " + e.getMessage());
       return;
     }
-    epoch.restores.follow(before.restores, decision);
-    epoch.events.follow(before.events);
-    before.fetcher.failAll("snapshot %s was restored meanwhile".formatted(attempt.snapshot()));
-    for (Peer peer : before.peers) {
-      before.peers.disconnect(peer);
-      peer.link.leave();
-      epoch.peers.get(peer.index).link.follow(peer.link);
-    }
+    state.takeOver(before, decision);
     context.afterCommit(() -> context.listener().restored(attempt.snapshot()));
     // Delivers the messages that were in flight, commits the result, and dials the peers.
     step(now, () -> {}, isOutOfTime);
@@ -287,7 +249,7 @@ public final class Node<S, M> {
 
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */
   public long nextStep() {
-    return Math.min(nextTick(), epoch.nextStep(now));
+    return Math.min(nextTick(), state.nextStep(now));
   }
 
   /**
@@ -297,7 +259,7 @@ public final class Node<S, M> {
    */
   public void checkInvariants() {
     if (!isHalted()) {
-      epoch.checkInvariants();
+      state.checkInvariants();
     }
   }
 
@@ -305,7 +267,7 @@ public final class Node<S, M> {
   void halt(HaltCause cause, String reason) {
     if (!isHalted()) {
       mailbox.close();
-      epoch.peers.forEach(peer -> peer.link.disconnect());
+      state.closeConnections();
       context.listener().halted(cause, context.name() + " stops: " + reason);
     }
   }

@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import cutline.runtime.channel.Peer;
+
 import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
@@ -18,8 +20,8 @@ import cutline.runtime.TaggedId;
 import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.WireMessages;
-import cutline.runtime.snapshot.ApplicationInvoker;
-import cutline.runtime.snapshot.UndeliveredMessages;
+import cutline.runtime.application.ApplicationInvoker;
+import cutline.runtime.application.UndeliveredMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,13 +42,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeAccess<S, M> implements Sender<M> {
 
-  private final Supplier<NodeState<S, M>> epoch;
+  private final Supplier<NodeState<S, M>> state;
 
   /** An error that an operation has thrown at the application, which may have caught it. */
   private @Nullable AssertionError broken;
 
-  NodeAccess(Supplier<NodeState<S, M>> epoch) {
-    this.epoch = epoch;
+  NodeAccess(Supplier<NodeState<S, M>> state) {
+    this.state = state;
   }
 
   /**
@@ -60,7 +62,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   public Initiation initiate(String request, Duration timeout) {
     Objects.requireNonNull(request, "a snapshot needs a request id");
     try {
-      return epoch.get().initiator.initiate(request, timeout, settle(timeout));
+      return state.get().initiate(request, timeout);
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -73,7 +75,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @param request the request id
    */
   public void cancel(String request) {
-    epoch.get().initiator.cancel(request);
+    state.get().cancel(request);
   }
 
   /**
@@ -100,44 +102,37 @@ public final class NodeAccess<S, M> implements Sender<M> {
       throw new IllegalArgumentException("a restore needs a request id");
     }
     try {
-      epoch.get().restores.begin(request, snapshot, tag, timeout, settle(timeout));
+      state.get().restore(request, snapshot, tag, timeout);
     } catch (AssertionError e) {
       throw remember(e);
     }
   }
 
-  private long settle(Duration timeout) {
-    if (timeout.isNegative() || timeout.compareTo(NodeContext.MAX_TIMEOUT) > 0) {
-      throw new IllegalArgumentException(
-          "the timeout must be between zero and one day, not " + timeout);
-    }
-    invoker().settle();
-    return invoker().now();
-  }
+  
 
   /** Returns how long a snapshot or restore with this timeout may take if messages are delayed. */
   public Duration totalTimeout(Duration timeout) {
-    return epoch.get().context.totalTimeout(timeout);
+    return state.get().totalTimeout(timeout);
   }
 
   /** Returns the snapshot that this process has agreed to restore; empty if none is pending. */
   public Optional<SnapshotId> restoring() {
-    return Optional.ofNullable(epoch.get().peers.restoring());
+    return Optional.ofNullable(state.get().restoring());
   }
 
   /** Returns how many times the system has been restored. */
   public long epoch() {
-    return epoch.get().local.epoch();
+    return state.get().epoch();
   }
 
   /** Returns the snapshot that the current epoch started from; empty in epoch 0. */
   public Optional<SnapshotId> restored() {
-    return Optional.ofNullable(epoch.get().local.restored());
+    return Optional.ofNullable(state.get().restored());
   }
 
   /** Returns this process's part of a snapshot; empty if it is unfinished or no longer stored. */
   public Optional<LocalSnapshot<S, M>> part(SnapshotId id) {
-    return epoch.get().snapshots.part(id);
+    return state.get().part(id);
   }
 
   /**
@@ -150,17 +145,17 @@ public final class NodeAccess<S, M> implements Sender<M> {
    */
   public void fetchKeyedState(
       SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, ByteString>> result) {
-    epoch.get().fetcher.begin(id, timeout, settle(timeout), result);
+    state.get().fetchKeyedState(id, timeout, result);
   }
 
   /** Returns the complete snapshots that this process can restore, sorted by id. */
   public List<TaggedId> restorable() {
-    return epoch.get().snapshots.restorable();
+    return state.get().restorable();
   }
 
   /** Returns the message that is set aside on each blocked channel, sorted by sender. */
   public List<SetAsideMessage<M>> setAside() {
-    return epoch.get().undelivered.list();
+    return state.get().setAside();
   }
 
   /**
@@ -169,7 +164,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @throws RefusedException if there is no such message, or the delivery fails again
    */
   public void retry(String id) {
-    release(undelivered -> undelivered.retry(id));
+    unblock(undelivered -> undelivered.retry(id));
   }
 
   /**
@@ -178,31 +173,25 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @throws RefusedException if there is no such message
    */
   public void drop(String id) {
-    release(undelivered -> undelivered.drop(id));
+    unblock(undelivered -> undelivered.drop(id));
   }
 
-  private void release(Consumer<UndeliveredMessages<M>> action) {
-    invoker().settle();
+  private void unblock(Consumer<UndeliveredMessages<M>> action) {
     try {
-      action.accept(epoch.get().undelivered);
-    } catch (AssertionError e) {
-      throw remember(e);
-    }
-    invoker().settle();
+ state.get().unblock(action);
+ } catch (AssertionError e) {
+ throw remember(e);
+ }
   }
 
   /** Throws a {@link RefusedException} if this process knows that its state is outdated. */
   public void requireUpToDate() {
-    epoch.get().peers.requireUpToDate();
+    state.get().requireUpToDate();
   }
 
   /** Returns the snapshots whose results this process doesn't know yet. */
   public List<OpenSnapshot> openSnapshots() {
-    NodeState<S, M> now = epoch.get();
-    SnapshotMachine<?> machine = now.snapshots.machine();
-    return machine.undecided().stream()
-        .map(id -> new OpenSnapshot(id, machine.closedChannels(id), now.initiator.reported(id)))
-        .toList();
+    return state.get().openSnapshots();
   }
 
   /**
@@ -213,7 +202,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    *     the observer
    */
   public void observe(@Nullable Consumer<ProcessEvent<S, M>> by) {
-    epoch.get().events.observe(by);
+    state.get().observe(by);
   }
 
   /**
@@ -221,23 +210,12 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * StoredProcess#storedValue} can read the value.
    */
   public void store(String key, byte[] value) {
-    epoch.get().context.store().put(StoredProcess.KEPT + key, value);
+    state.get().store(StoredProcess.KEPT + key, value);
   }
 
   /** Returns the other processes, sorted by name. */
   public List<PeerStatus> peers() {
-    NodeState<S, M> now = epoch.get();
-    SnapshotMachine<?> counts = now.snapshots.machine();
-    return now.peers.list().stream()
-        .map(peer ->
-            new PeerStatus(
-                peer.name,
-                peer.link.isConnected(),
-                peer.incarnation() != null,
-                counts.sentTo(peer.index),
-                counts.receivedFrom(peer.index),
-                now.undelivered.count(peer.name)))
-        .toList();
+    return state.get().peerStatuses();
   }
 
   /**
@@ -245,16 +223,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * are {@linkplain ChannelLimits#inMemory in memory}.
    */
   public List<M> unacknowledgedMessages(String to) {
-    List<M> messages = new ArrayList<>();
     try {
-      for (byte[] frame : outbox(to).unacknowledgedMessages()) {
-        byte[] message = WireMessages.parse(frame).getEntry().getMessage().toByteArray();
-        messages.add(epoch.get().context.codec().decodeMessage(message));
-      }
-    } catch (MalformedException e) {
+ return state.get().unacknowledgedMessages(to);
+ } catch (MalformedException e) {
       throw new AssertionError("our own frame is invalid", e);
     }
-    return messages;
   }
 
   private AssertionError remember(AssertionError error) {
@@ -269,18 +242,19 @@ public final class NodeAccess<S, M> implements Sender<M> {
     }
   }
 
-  private ApplicationInvoker<S, M> invoker() {
-    return epoch.get().invoker;
-  }
+  private Sender<M> sender() {
+ return state.get().sender();
+ }
 
-  Outbox outbox(String peer) {
-    return epoch.get().peers.get(peer).outbox;
-  }
+ /** For tests. */
+ Peer peer(String name) {
+ return state.get().peer(name);
+ }
 
   @Override
   public void send(String to, M message) {
     try {
-      invoker().send(to, message);
+      sender().send(to, message);
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -288,35 +262,26 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   @Override
   public boolean isConnected(String to) {
-    NodeContext<S, M> context = epoch.get().context;
-    int index = context.topology().index(to);
-    return index >= 0 && index != context.self() && epoch.get().peers.get(index).link.isConnected();
+    return sender().isConnected(to);
   }
 
   @Override
   public int inTransit(String to) {
-    return invoker().inTransit(to);
+    return sender().inTransit(to);
   }
 
   @Override
   public int unacknowledged(String to) {
-    return invoker().unacknowledged(to);
+    return sender().unacknowledged(to);
   }
 
   @Override
   public <V> Map<String, V> keyedState(String name, Class<V> type) {
-    return invoker().keyedState(name, type);
+    return sender().keyedState(name, type);
   }
 
   @Override
   public void afterCommit(Runnable action) {
-    NodeContext<S, M> context = epoch.get().context;
-    context.afterCommit(() -> {
-      try {
-        action.run();
-      } catch (RuntimeException e) {
-        context.listener().failed("a post-commit action failed", e);
-      }
-    });
+    sender().afterCommit(action);
   }
 }

@@ -1,5 +1,45 @@
 package cutline.runtime.node;
 
+import cutline.runtime.ProcessEvent;
+
+import java.time.Duration;
+
+import java.util.ArrayList;
+
+import cutline.core.Initiation;
+
+import cutline.runtime.TaggedId;
+
+import com.google.protobuf.ByteString;
+
+import java.util.OptionalInt;
+
+import cutline.runtime.channel.Mailbox;
+
+import java.util.function.Consumer;
+
+import java.util.Optional;
+
+import java.util.concurrent.CompletableFuture;
+
+import cutline.runtime.Transport;
+
+import java.util.SortedMap;
+
+import org.jspecify.annotations.Nullable;
+
+import cutline.core.LocalSnapshot;
+
+import cutline.runtime.PeerStatus;
+
+import cutline.runtime.OpenSnapshot;
+
+import cutline.runtime.SetAsideMessage;
+
+import cutline.runtime.Sender;
+
+import cutline.runtime.channel.Handshakes;
+
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.HaltCause;
@@ -14,14 +54,14 @@ import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
 import cutline.runtime.channel.WireMessages;
-import cutline.runtime.snapshot.ApplicationInvoker;
-import cutline.runtime.snapshot.EventReporter;
+import cutline.runtime.application.ApplicationInvoker;
+import cutline.runtime.application.EventReporter;
 import cutline.runtime.snapshot.Initiator;
-import cutline.runtime.snapshot.KeyedState;
-import cutline.runtime.snapshot.KeyedStateFetcher;
+import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.keyed.KeyedStateFetcher;
 import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.snapshot.SnapshotParticipant;
-import cutline.runtime.snapshot.UndeliveredMessages;
+import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.wire.Entry;
 import java.util.List;
 import java.util.Objects;
@@ -29,25 +69,25 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
- * A process between two restores. It owns the process's parts, passes each entry from a peer to the
- * part that handles it, and commits their changes together. A restore replaces the epoch with a new
+ * Everything that a {@link Node} holds in memory. It passes each event to the component that
+ * handles it, and commits their changes together. A restore replaces the whole state with a new
  * one, loaded from the store.
  */
 final class NodeState<S, M> {
 
-  final NodeContext<S, M> context;
-  public final LocalProcess local;
-  public final PeerSet peers;
-  public final EventReporter<S, M> events;
-  final ApplicationInvoker<S, M> invoker;
-  final UndeliveredMessages<M> undelivered;
-  public final SnapshotParticipant<S, M> snapshots;
-  public final Initiator<S, M> initiator;
-  public final RestoreProtocol restores;
-  final KeyedStateFetcher fetcher;
-  final Handshakes handshakes;
+  private final NodeContext<S, M> context;
+  private final LocalProcess local;
+  private final PeerSet peers;
+  private final EventReporter<S, M> events;
+  private final ApplicationInvoker<S, M> invoker;
+  private final UndeliveredMessages<M> undelivered;
+  private final SnapshotParticipant<S, M> snapshots;
+  private final Initiator<S, M> initiator;
+  private final RestoreProtocol restores;
+  private final KeyedStateFetcher fetcher;
+  private final Handshakes handshakes;
 
-  final Inboxes inboxes;
+  private final Inboxes inboxes;
   private boolean begun;
 
   /** If {@code isFirst} is true, the process has just started, and its state may be outdated. */
@@ -68,9 +108,9 @@ final class NodeState<S, M> {
     snapshots = new SnapshotParticipant<>(context, local, peers, events, keyed, invoker, undelivered);
     initiator = new Initiator<>(context, local, peers, snapshots, nonce);
     restores = new RestoreProtocol(context, local, peers, snapshots, initiator);
-    fetcher = new KeyedStateFetcher(context, peers, snapshots);
+    fetcher = new KeyedStateFetcher(context, peers, snapshots::piece);
     handshakes = new Handshakes(context, local, nonce, peers, restores, halt, !isFirst);
-    inboxes = new Inboxes(undelivered, this::handle);
+    inboxes = new Inboxes(undelivered, this::handleEntry);
     events.load();
     peers.load(now);
     invoker.at(now);
@@ -86,7 +126,18 @@ final class NodeState<S, M> {
     return snapshots.machine();
   }
 
-  public void begin(long now, BooleanSupplier isOutOfTime) {
+  /** Continues what a restore doesn't end, and ends the rest of the earlier state's work. */
+  void takeOver(NodeState<S, M> earlier, RestoreProtocol.State.Decided decision) {
+    restores.takeOver(earlier.restores, decision);
+    events.takeOver(earlier.events);
+    earlier.fetcher.failAll(
+        "snapshot %s was restored meanwhile".formatted(decision.attempt().snapshot()));
+    peers.takeOver(earlier.peers);
+  }
+
+  // The phases of a step, in their order.
+
+  void begin(long now, BooleanSupplier isOutOfTime) {
     inboxes.beginStep(context.store().waitsForDisk(), isOutOfTime);
     invoker.at(now);
     if (!begun) {
@@ -96,7 +147,40 @@ final class NodeState<S, M> {
     }
   }
 
-  public void end(long now) {
+  void handle(Mail item, long now) {
+    switch (item) {
+      case Mail.Arrived arrived -> arrived(arrived, now);
+      case Mail.Task task -> run(task.action(), task.failed());
+      case Mail.Connected(Session session, String peer) -> handshakes.connected(session, peer, now);
+      case Mail.DialFailed failed -> handshakes.dialFailed(failed.peer(), failed.failure(), now);
+      case Mail.Greeted greeted -> handshakes.greeted(greeted.session(), greeted.hello(), now);
+      case Mail.Refused refused -> handshakes.refused(refused.session(), refused.refusal(), now);
+      case Mail.Closed(Session session) -> handshakes.closed(session, now);
+    }
+  }
+
+  /** Runs an action as a call to the application, and returns whether it succeeded. */
+  boolean run(Runnable action, Consumer<Exception> failed) {
+    Exception failure = invoker.call(action);
+    if (failure != null) {
+      context.afterCommit(() -> failed.accept(failure));
+    }
+    return failure == null;
+  }
+
+  boolean hasWaitingEntries() {
+    return inboxes.hasWork();
+  }
+
+  void handleWaitingEntries() {
+    inboxes.work();
+  }
+
+  boolean mayTick() {
+    return peers.restoring() == null && handshakes.trustsState();
+  }
+
+  void end(long now) {
     initiator.expire(now);
     snapshots.expire(now);
     restores.at(now);
@@ -104,7 +188,7 @@ final class NodeState<S, M> {
     fetcher.at(now);
   }
 
-  public long nextStep(long now) {
+  long nextStep(long now) {
     if (inboxes.hasWork()) {
       return now;
     }
@@ -120,10 +204,10 @@ final class NodeState<S, M> {
    * Commits all changes as one batch. If nothing depends on the commit yet, postpones it and
    * returns {@code false}, so that the markers of a snapshot don't each cause a separate commit.
    */
-  public boolean commit(long now) throws Store.StoreException {
+  boolean commit(long now) throws Store.StoreException {
     boolean applicationChanged = invoker.save();
     if (!applicationChanged
-        && restores.decision() == null
+        && !restores.isDecided()
         && peers.mayWait(now)
         && events.mayWait(now)) {
       return false;
@@ -139,7 +223,28 @@ final class NodeState<S, M> {
     return true;
   }
 
-  public void arrived(Mail.Arrived arrived, long now) {
+  /** Sends each peer what is due. Call this only after a commit. */
+  void transmit(Transport transport, Mailbox mailbox, long now) {
+    for (Peer peer : peers) {
+      String name = peer.name();
+      peer.transmit(now, undelivered.stopReason(name));
+      context.listener().measured(name, peer.backlog(), undelivered.isBlocked(name));
+      peer.reconnect(transport, mailbox, now);
+    }
+  }
+
+  /** Returns the restore that ends this state; {@code null} if none has been decided. */
+  RestoreProtocol.State.@Nullable Decided decidedRestore() {
+    return restores.decision();
+  }
+
+  void closeConnections() {
+    peers.forEach(Peer::disconnect);
+  }
+
+  // Entries from peers.
+
+  private void arrived(Mail.Arrived arrived, long now) {
     Session session = arrived.session();
     Peer peer = peers.connectedBy(session);
     if (peer == null) {
@@ -149,14 +254,14 @@ final class NodeState<S, M> {
       acknowledged(peer, arrived, now);
     }
     for (Mail.Numbered numbered : arrived.entries()) {
-      if (peer == null || !peer.link.isConnected()) {
+      if (peer == null || !peer.isConnected()) {
         session.handled(numbered);
       } else if (isSignal(numbered.entry())) {
         session.handled(numbered);
         applyOrReject(peer, numbered.entry(), now);
       } else {
         inboxes.add(peer, session, numbered);
-        if (undelivered.isFull(peer.name)) {
+        if (undelivered.isFull(peer.name())) {
           peer.acknowledgeBy(now); // Tells the peer why its entry has to wait.
         }
       }
@@ -165,13 +270,10 @@ final class NodeState<S, M> {
   }
 
   private void acknowledged(Peer peer, Mail.Arrived arrived, long now) {
-    if (peer.outbox.isOutOfOrder(arrived.acknowledged())) {
-      reject(peer, "it acknowledged entries with gaps, although the channel is FIFO");
-    } else if (!peer.outbox.canAcknowledge(arrived.acknowledged())) {
-      reject(peer, "it acknowledged entries that were not sent");
-    } else if (arrived.last() != null) {
-      peer.outbox.acknowledge(arrived.acknowledged());
-      peer.pressure.reported(arrived.last(), now);
+    try {
+      peer.acknowledged(arrived, now);
+    } catch (MalformedException e) {
+      reject(peer, String.valueOf(e.getMessage()));
     }
   }
 
@@ -186,7 +288,7 @@ final class NodeState<S, M> {
             || entry.hasReport());
   }
 
-  private void handle(Peer peer, Mail.Numbered numbered) {
+  private void handleEntry(Peer peer, Mail.Numbered numbered) {
     long now = invoker.now();
     Entry entry = numbered.entry();
     peer.oweAcknowledgement(entry, now);
@@ -214,12 +316,12 @@ final class NodeState<S, M> {
   }
 
   private void reject(Peer peer, String what) {
-    Session session = Objects.requireNonNull(peer.link.session());
+    Session session = Objects.requireNonNull(peer.session());
     context.warn(
         new Warning(
             Warning.Kind.PROTOCOL_ERROR,
             "%s closed the connection to %s (%s): %s"
-                .formatted(context.name(), peer.name, session.remote(), what)));
+                .formatted(context.name(), peer.name(), session.remote(), what)));
     peers.disconnect(peer);
   }
 
@@ -229,7 +331,7 @@ final class NodeState<S, M> {
       case MESSAGE -> {
         requireChannel(peer);
         List<SnapshotId> carried = WireMessages.carried(context.topology(), entry);
-        if (peer.comesInOrder && !carried.isEmpty()) {
+        if (peer.comesInOrder() && !carried.isEmpty()) {
           throw new MalformedException(
               "a message that carries snapshot ids, although the channel is FIFO");
         }
@@ -239,7 +341,7 @@ final class NodeState<S, M> {
         requireChannel(peer);
         snapshots.markerArrived(peer, entry.getNumber(), WireMessages.marker(entry.getMarker()));
       }
-      case REPORT -> initiator.reportArrived(peer.name, entry.getReport(), now);
+      case REPORT -> initiator.reportArrived(peer.name(), entry.getReport(), now);
       case DECISION -> snapshots.decisionArrived(peer, entry.getDecision());
       case RESTORE_PREPARE -> restores.prepareArrived(peer, entry.getRestorePrepare(), now);
       case RESTORE_VOTE -> restores.voteArrived(peer, entry.getRestoreVote());
@@ -251,9 +353,124 @@ final class NodeState<S, M> {
   }
 
   private void requireChannel(Peer peer) throws MalformedException {
-    if (!context.topology().connects(peer.index, context.self())) {
-      throw new MalformedException("there is no channel from " + peer.name);
+    if (!context.topology().connects(peer.index(), context.self())) {
+      throw new MalformedException("there is no channel from " + peer.name());
     }
+  }
+
+  // The operations of NodeAccess, which documents them.
+
+  Sender<M> sender() {
+    return invoker;
+  }
+
+  Initiation initiate(String request, Duration timeout) {
+    return initiator.initiate(request, timeout, settle(timeout));
+  }
+
+  void cancel(String request) {
+    initiator.cancel(request);
+  }
+
+  void restore(String request, SnapshotId snapshot, OptionalInt tag, Duration timeout) {
+    restores.begin(request, snapshot, tag, timeout, settle(timeout));
+  }
+
+  void fetchKeyedState(
+      SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, ByteString>> result) {
+    fetcher.begin(id, timeout, settle(timeout), result);
+  }
+
+  /** Checks a timeout, keeps the current call's changes, and returns the current time. */
+  private long settle(Duration timeout) {
+    if (timeout.isNegative() || timeout.compareTo(NodeContext.MAX_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "the timeout must be between zero and one day, not " + timeout);
+    }
+    invoker.settle();
+    return invoker.now();
+  }
+
+  void unblock(Consumer<UndeliveredMessages<M>> action) {
+    invoker.settle();
+    action.accept(undelivered);
+    invoker.settle();
+  }
+
+  Duration totalTimeout(Duration timeout) {
+    return context.totalTimeout(timeout);
+  }
+
+  @Nullable SnapshotId restoring() {
+    return peers.restoring();
+  }
+
+  long epoch() {
+    return local.epoch();
+  }
+
+  @Nullable SnapshotId restored() {
+    return local.restored();
+  }
+
+  Optional<LocalSnapshot<S, M>> part(SnapshotId id) {
+    return snapshots.part(id);
+  }
+
+  List<TaggedId> restorable() {
+    return snapshots.restorable();
+  }
+
+  List<SetAsideMessage<M>> setAside() {
+    return undelivered.list();
+  }
+
+  void requireUpToDate() {
+    peers.requireUpToDate();
+  }
+
+  List<OpenSnapshot> openSnapshots() {
+    return machine().undecided().stream()
+        .map(id -> new OpenSnapshot(id, machine().closedChannels(id), initiator.reported(id)))
+        .toList();
+  }
+
+  void observe(@Nullable Consumer<ProcessEvent<S, M>> by) {
+    events.observe(by);
+  }
+
+  void store(String key, byte[] value) {
+    context.store().put(key, value);
+  }
+
+  List<PeerStatus> peerStatuses() {
+    return peers.list().stream()
+        .map(peer ->
+            new PeerStatus(
+                peer.name(),
+                peer.isConnected(),
+                peer.incarnation() != null,
+                machine().sentTo(peer.index()),
+                machine().receivedFrom(peer.index()),
+                undelivered.count(peer.name())))
+        .toList();
+  }
+
+  List<M> unacknowledgedMessages(String to) throws MalformedException {
+    List<M> messages = new ArrayList<>();
+    for (byte[] frame : peer(to).backlogInMemory()) {
+      byte[] message = WireMessages.parse(frame).getEntry().getMessage().toByteArray();
+      messages.add(context.codec().decodeMessage(message));
+    }
+    return messages;
+  }
+
+  Peer peer(String name) {
+    return peers.get(name);
+  }
+
+  void trustState(boolean trust) {
+    handshakes.trustState(trust);
   }
 
   void checkInvariants() {

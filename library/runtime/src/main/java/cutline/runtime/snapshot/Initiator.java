@@ -111,7 +111,7 @@ public final class Initiator<S, M> {
       return new Initiation.Started(earlier.id());
     }
     if (peers.restoring() != null) {
-      return new Initiation.Busy(RestoreProtocol.inProgress(peers.restoring()));
+      return new Initiation.Busy(PeerSet.inProgress(peers.restoring()));
     }
     String reason = snapshots.overloadReason();
     if (reason != null) {
@@ -222,14 +222,14 @@ public final class Initiator<S, M> {
    * cause, if any.
    */
   private String whyLate(Collection<String> missing) {
-    List<Peer> late = peers.list().stream().filter(peer -> missing.contains(peer.name)).toList();
-    List<Peer> offline = late.stream().filter(peer -> !peer.link.isConnected()).toList();
+    List<Peer> late = peers.list().stream().filter(peer -> missing.contains(peer.name())).toList();
+    List<Peer> offline = late.stream().filter(peer -> !peer.isConnected()).toList();
     if (!offline.isEmpty()) {
       return noReportFrom(offline);
     }
     for (Peer peer : late) {
-      if (!peer.pressure.stopReason().isEmpty()) {
-        return peer.pressure.stopReason();
+      if (!peer.stopReason().isEmpty()) {
+        return peer.stopReason();
       }
     }
     String overload = snapshots.overloadReason();
@@ -244,11 +244,11 @@ public final class Initiator<S, M> {
   private String noReportFrom(List<Peer> late) {
     StringJoiner names = new StringJoiner(", ", "no report from ", "");
     for (Peer peer : late) {
-      long backlog = peer.link.isConnected() ? peer.outbox.count(Outbox.Kind.MESSAGE) : 0;
+      long backlog = peer.isConnected() ? peer.backlog() : 0;
       names.add(
           backlog == 0
-              ? peer.name
-              : "%s (backlog from %s: %,d)".formatted(peer.name, context.name(), backlog));
+              ? peer.name()
+              : "%s (backlog from %s: %,d)".formatted(peer.name(), context.name(), backlog));
     }
     return names.toString();
   }
@@ -282,7 +282,7 @@ public final class Initiator<S, M> {
       if (peer.isLagging()) {
         peer.missesDecision(Math.max(peer.missedDecision(), id.number()));
       } else {
-        peer.outbox.append(Entry.newBuilder().setDecision(wired));
+        peer.append(Entry.newBuilder().setDecision(wired));
       }
     }
     store.put(
@@ -314,13 +314,13 @@ public final class Initiator<S, M> {
         && snapshots.machine().decisions(context.self()).upTo() >= missed) {
       peer.missesDecision(0);
       SnapshotId last = new SnapshotId(context.name(), local.incarnation(), missed);
-      peer.outbox.append(
+      peer.append(
           Entry.newBuilder()
               .setDecision(
                   Decision.newBuilder()
                       .setSnapshot(WireMessages.id(last))
                       .setStatus(Decision.Status.INCOMPLETE)
-                      .setReason(peer.name + " was offline")
+                      .setReason(peer.name() + " was offline")
                       .setDecidedUpTo(missed)));
     }
   }

@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import cutline.runtime.keyed.KeyedState;
+
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;

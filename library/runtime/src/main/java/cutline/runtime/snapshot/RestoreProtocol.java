@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import cutline.runtime.channel.Handshakes;
+
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.SnapshotId;
@@ -46,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * vote. A vote for any attempt but the current one is answered with an abort (presumed abort:
  * Mohan, Lindsay and Obermarck 1986).
  */
-public final class RestoreProtocol {
+public final class RestoreProtocol implements Handshakes.Restores {
 
   public static final String RESTORE = "restore";
 
@@ -151,7 +153,7 @@ public final class RestoreProtocol {
       case State.Coordinating mine ->
           next instanceof State.Idle
               || (endsAttempt
-                  && peers.list().stream().allMatch(peer -> mine.ready().contains(peer.name)));
+                  && peers.list().stream().allMatch(peer -> mine.ready().contains(peer.name())));
       case State.Prepared unused -> endsAttempt;
       case State.Decided unused -> false;
     };
@@ -163,9 +165,7 @@ public final class RestoreProtocol {
         snapshots.isStored(attempt.snapshot()), "a process that is ready to restore has its part");
   }
 
-  static String inProgress(SnapshotId snapshot) {
-    return "a restore of snapshot " + snapshot + " is in progress";
-  }
+  
 
   private static @Nullable Attempt attempt(State state) {
     return switch (state) {
@@ -196,7 +196,12 @@ public final class RestoreProtocol {
     return state instanceof State.Decided decided ? decided : null;
   }
 
-  public void follow(RestoreProtocol before, State.Decided decision) {
+  @Override
+  public boolean isDecided() {
+    return state instanceof State.Decided;
+  }
+
+  public void takeOver(RestoreProtocol before, State.Decided decision) {
     successes.putAll(before.successes);
     if (!decision.request().isEmpty()) {
       successes.put(decision.request(), decision.deadline());
@@ -231,7 +236,7 @@ public final class RestoreProtocol {
               || (state instanceof State.Decided decided && decided.request().equals(request)))) {
         return;
       }
-      throw new RefusedException(Kind.BUSY, inProgress(running.snapshot()));
+      throw new RefusedException(Kind.BUSY, PeerSet.inProgress(running.snapshot()));
     }
     if (snapshots.isUndecided(snapshot)) {
       become(new State.Wanted(request, snapshot, tag, timeout, deadline));
@@ -261,6 +266,7 @@ public final class RestoreProtocol {
   }
 
   /** Repeats what an earlier connection may have lost. */
+  @Override
   public void connected(Peer peer) {
     if (aborted != null) {
       peer.signal(abortOf(aborted.id()));
@@ -268,7 +274,7 @@ public final class RestoreProtocol {
     if (state instanceof State.Coordinating mine) {
       peer.signal(prepareOf(mine.attempt()));
     } else if (state instanceof State.Prepared(Attempt attempt)
-        && attempt.coordinator().equals(peer.name)) {
+        && attempt.coordinator().equals(peer.name())) {
       peer.signal(voteOn(attempt.id(), ""));
     }
   }
@@ -282,7 +288,7 @@ public final class RestoreProtocol {
       }
     } else if (state instanceof State.Coordinating mine) {
       if (isReady) {
-        mine.ready().add(peer.name);
+        mine.ready().add(peer.name());
         decideIfAllAreReady();
       } else {
         abort(mine, Untrusted.line(vote.getReason()));
@@ -348,7 +354,7 @@ public final class RestoreProtocol {
    */
   public void at(long now) {
     if (!successes.isEmpty()) {
-      boolean allHaveFollowed = peers.list().stream().allMatch(peer -> peer.link.isConnected());
+      boolean allHaveFollowed = peers.list().stream().allMatch(Peer::isConnected);
       successes
           .entrySet()
           .removeIf(success -> {
@@ -363,7 +369,7 @@ public final class RestoreProtocol {
       resume(wanted, now);
     }
     if (state instanceof State.Coordinating mine && mine.deadline() <= now) {
-      List<String> silent = new ArrayList<>(peers.list().stream().map(peer -> peer.name).toList());
+      List<String> silent = new ArrayList<>(peers.list().stream().map(Peer::name).toList());
       silent.removeAll(mine.ready());
       abort(mine, "no answer from " + String.join(", ", silent));
     }
@@ -395,7 +401,7 @@ public final class RestoreProtocol {
     SnapshotId snapshot = WireMessages.id(prepare.getSnapshot());
     // This check also limits the length of the id, because the id must fit into the frame of this
     // process's vote.
-    if (!isAttemptOf(peer.name, prepare.getAttempt())) {
+    if (!isAttemptOf(peer.name(), prepare.getAttempt())) {
       throw new MalformedException("a restore request that didn't come from the coordinator");
     }
     Attempt current = attempt(state);
@@ -408,11 +414,11 @@ public final class RestoreProtocol {
       State before = state;
       become(
           new State.Prepared(
-              new Attempt(prepare.getAttempt(), prepare.getEpoch(), snapshot, peer.name)));
-      context.afterCommit(() -> context.listener().restoring(peer.name, snapshot));
+              new Attempt(prepare.getAttempt(), prepare.getEpoch(), snapshot, peer.name())));
+      context.afterCommit(() -> context.listener().restoring(peer.name(), snapshot));
       initiator.abortAll(snapshot, now);
       if (before instanceof State.Wanted wanted) {
-        ended(wanted.request(), inProgress(snapshot));
+        ended(wanted.request(), PeerSet.inProgress(snapshot));
       }
     }
     peer.signal(voteOn(prepare.getAttempt(), reason == null ? "" : Untrusted.line(reason)));
@@ -430,7 +436,7 @@ public final class RestoreProtocol {
     }
     if (prepare.getEpoch() != local.epoch() + 1) {
       return "%s is in epoch %d, but %s is in a different epoch"
-          .formatted(context.name(), local.epoch(), peer.name);
+          .formatted(context.name(), local.epoch(), peer.name());
     }
     if (hasOtherTag(snapshot, prepare.getTag())) {
       return otherSnapshot(snapshot);
@@ -465,13 +471,14 @@ public final class RestoreProtocol {
 
   public void abortArrived(Peer peer, RestoreAbort abort) {
     if (state instanceof State.Prepared(Attempt attempt)
-        && attempt.coordinator().equals(peer.name)
+        && attempt.coordinator().equals(peer.name())
         && attempt.id().equals(abort.getAttempt())) {
       become(new State.Idle());
     }
   }
 
   /** Checks whether another process's hello shows that the prepared restore has been decided. */
+  @Override
   public void learn(Hello hello) {
     if (state instanceof State.Prepared(Attempt attempt)
         && hello.getEpoch() == attempt.epoch()

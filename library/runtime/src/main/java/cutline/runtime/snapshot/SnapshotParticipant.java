@@ -1,5 +1,13 @@
 package cutline.runtime.snapshot;
 
+import cutline.runtime.application.EventReporter;
+
+import cutline.runtime.application.UndeliveredMessages;
+
+import cutline.runtime.application.ApplicationInvoker;
+
+import cutline.runtime.keyed.KeyedState;
+
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.Channel;
@@ -97,12 +105,12 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> ids) {
     List<SnapshotId> carried = withoutPast(ids);
     ArrivedMessage<M> arrival =
-        ArrivedMessage.decode(peer.name, entry.getNumber(), carried, entry.getMessage(), context.codec());
-    int waiting = undelivered.count(peer.name);
+        ArrivedMessage.decode(peer.name(), entry.getNumber(), carried, entry.getMessage(), context.codec());
+    int waiting = undelivered.count(peer.name());
     carried.forEach(this::declineIfOverloaded);
     events.startReceipt(arrival);
-    machine.messageArrived(peer.index, carried, arrival);
-    if (undelivered.count(peer.name) == waiting) {
+    machine.messageArrived(peer.index(), carried, arrival);
+    if (undelivered.count(peer.name()) == waiting) {
       events.received(arrival);
     }
     for (SnapshotId id : arrival.inFlight()) {
@@ -136,17 +144,17 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     if (initiator < 0) {
       return;
     }
-    events.report(new ProcessEvent.MarkerReceived<>(peer.name, events.id(number), id));
+    events.report(new ProcessEvent.MarkerReceived<>(peer.name(), events.id(number), id));
     if (isPast(id)) {
       return;
     }
     declineIfOverloaded(id);
     if (initiator != context.self()
-        && peers.get(initiator).outbox.bytes(Outbox.Kind.REPORT) > MAX_REPORT_BYTES) {
+        && peers.get(initiator).unacknowledgedReportBytes() > MAX_REPORT_BYTES) {
       machine.decline(
           id, id.initiator() + " has not acknowledged earlier reports from " + context.name());
     }
-    machine.markerArrived(peer.index, marker);
+    machine.markerArrived(peer.index(), marker);
     if (machine.undecided().contains(id)) {
       saved.recordingChanged(id);
     }
@@ -162,14 +170,14 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   /** Returns why one of this process's channels can't be recorded now; {@code null} if all can. */
   @Nullable String overloadReason() {
     for (Peer peer : peers) {
-      String stopReason = undelivered.stopReason(peer.name);
+      String stopReason = undelivered.stopReason(peer.name());
       if (!stopReason.isEmpty()) {
         return stopReason;
       }
-      if (!peer.outbox.fitsIntoSnapshot()) {
+      if (!peer.backlogFitsIntoSnapshot()) {
         return "channel %s has a backlog of %,d messages, which is too large for a snapshot"
             .formatted(
-                new Channel(context.name(), peer.name), peer.outbox.count(Outbox.Kind.MESSAGE));
+                new Channel(context.name(), peer.name()), peer.backlog());
       }
     }
     return null;
@@ -181,7 +189,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     recorder.begin(id, state, keyed.cut(id));
     saved.recordingChanged(id);
     events.stateRecorded(id, state);
-    undelivered.record(id, recorder);
+    undelivered.record(id, recorder::record);
     expectDecision(id);
   }
 
@@ -192,9 +200,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       // The peer has too much to catch up on, so the snapshot will be INCOMPLETE.
       return;
     }
-    peer.outbox.append(WireMessages.marker(marker));
-    String number = events.id(peer.outbox.last());
-    events.report(new ProcessEvent.MarkerSent<>(peer.name, number, marker.id()));
+    String number = events.id(peer.append(WireMessages.marker(marker)));
+    events.report(new ProcessEvent.MarkerSent<>(peer.name(), number, marker.id()));
   }
 
   @Override
@@ -242,8 +249,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       ownReports.addAll(fragments);
     } else {
       Peer initiator = peers.get(id.initiator());
-      fragments.forEach(each -> initiator.outbox.append(Entry.newBuilder().setReport(each)));
-      if (report.hasFailed() && !initiator.outbox.hasRoomForMessage()) {
+      fragments.forEach(each -> initiator.append(Entry.newBuilder().setReport(each)));
+      if (report.hasFailed() && initiator.isBacklogFull()) {
         // Otherwise, the initiator would record the whole backlog before it learns of the failure.
         initiator.signal(Entry.newBuilder().setReport(fragments.getFirst()));
       }
@@ -252,12 +259,12 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   public void decisionArrived(Peer peer, Decision decision) throws MalformedException {
     SnapshotId id = WireMessages.id(decision.getSnapshot());
-    if (!id.initiator().equals(peer.name)) {
+    if (!id.initiator().equals(peer.name())) {
       throw new MalformedException("a decision on " + id + ", which another process initiated");
     }
     decided(id, WireMessages.status(decision.getStatus()), decision);
     if (decision.getDecidedUpTo() > 0) {
-      machine.decidedUpTo(peer.index, decision.getDecidedUpTo()).forEach(this::forget);
+      machine.decidedUpTo(peer.index(), decision.getDecidedUpTo()).forEach(this::forget);
     }
   }
 
@@ -346,7 +353,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .toList();
   }
 
-  KeyedPiece.Builder piece(SnapshotId id, String after) throws Store.StoreException {
+  public KeyedPiece.Builder piece(SnapshotId id, String after) throws Store.StoreException {
     KeyedPiece.Builder piece = keyed.piece(id, after);
     if (piece != null) {
       return piece;

@@ -1,4 +1,4 @@
-/** Snapshots, restores, and the calls to the application. */
+/** Takes and restores snapshots: carries out what the {@code SnapshotMachine} decides. */
 @NullMarked
 package cutline.runtime.snapshot;
 

@@ -58,7 +58,7 @@ class OutboxTest {
     assertThat(transmitted(25)).containsExactly(3);
     assertThat(transmitted(30)).containsExactly(1);
     assertThat(outbox.nextDue()).isEqualTo(Long.MAX_VALUE);
-    assertThat(outbox.bytesInFlight).isEqualTo(40);
+    assertThat(outbox.bytesInFlight()).isEqualTo(40);
   }
 
   @Test
@@ -76,7 +76,7 @@ class OutboxTest {
     assertThat(transmitted(0)).containsExactly(1, 2, 3, 4);
     outbox.acknowledge(received(1, 3));
     assertThat(outbox.acknowledged()).isEqualTo(1);
-    assertThat(outbox.bytesInFlight).isEqualTo(20);
+    assertThat(outbox.bytesInFlight()).isEqualTo(20);
     assertThat(outbox.unacknowledgedMessages())
         .extracting(held -> (int) held[0])
         .containsExactly(2, 4, 5);
@@ -84,12 +84,12 @@ class OutboxTest {
     assertThat(outbox.hasAcknowledgedMoreThan(received(1))).isTrue();
     assertThat(outbox.hasAcknowledgedMoreThan(received(2))).isTrue();
     outbox.resume(received(1, 3));
-    assertThat(outbox.bytesInFlight).isZero();
+    assertThat(outbox.bytesInFlight()).isZero();
     assertThat(transmitted(0)).containsExactly(2, 4);
-    assertThat(outbox.bytesInFlight).isEqualTo(20);
+    assertThat(outbox.bytesInFlight()).isEqualTo(20);
     outbox.acknowledge(received(4));
     assertThat(outbox.acknowledged()).isEqualTo(4);
-    assertThat(outbox.bytesInFlight).isZero();
+    assertThat(outbox.bytesInFlight()).isZero();
     assertThat(transmitted(50)).containsExactly(5);
   }
 
@@ -100,7 +100,7 @@ class OutboxTest {
     outbox.acknowledge(received(0, 2));
     outbox.acknowledge(received(0, 2));
     outbox.acknowledge(received(0));
-    assertThat(outbox.bytesInFlight).isEqualTo(20);
+    assertThat(outbox.bytesInFlight()).isEqualTo(20);
     assertThat(outbox.unacknowledgedMessages()).hasSize(2);
   }
 

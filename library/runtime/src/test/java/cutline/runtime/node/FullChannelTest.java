@@ -155,7 +155,7 @@ class FullChannelTest {
     for (int more = 0; more < 10; more++) {
       assertThat(bounded.initiate("more " + more, TIMEOUT)).isInstanceOf(Initiation.Started.class);
     }
-    assertThat(bounded.access().outbox("B").last()).isEqualTo(1_001);
+    assertThat(bounded.outbox("B").last()).isEqualTo(1_001);
     assertThat(c.entries()).hasSize(1_011);
     PlayedPeer b = PlayedPeer.connected(bounded, "B");
     b.says(acknowledgement(1));
@@ -185,7 +185,7 @@ class FullChannelTest {
    */
   @Test
   void unacknowledgedReportsDoNotPreventNewSnapshots() {
-    Outbox toB = a.access().outbox("B");
+    Outbox toB = a.outbox("B");
     for (int part = 0; part < 2_000; part++) {
       toB.append(Entry.newBuilder().setReport(ReportFragment.getDefaultInstance()));
     }

@@ -31,7 +31,7 @@ class InvariantsTest extends RestoreScene {
    */
   private void damage(String path, int change) throws ReflectiveOperationException {
     Object value = a.node;
-    for (String name : ("epoch." + path.replace("B.", "peers.peers.0.")).split("\\.", -1)) {
+    for (String name : ("state." + path.replace("B.", "peers.peers.0.")).split("\\.", -1)) {
       value =
           switch (value) {
             case List<?> list -> list.get(Integer.parseInt(name));

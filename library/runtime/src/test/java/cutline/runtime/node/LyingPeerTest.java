@@ -73,7 +73,7 @@ class LyingPeerTest {
 
   private PlayedPeer connect(NodeUnderTest b, int epochsAhead) {
     PlayedPeer a = PlayedPeer.dials(b, "A");
-    Outbox outbox = b.access().outbox("A");
+    Outbox outbox = b.outbox("A");
     Hello.Builder greeting =
         a.greeting()
             .setEpoch(b.access().epoch() + epochsAhead)
@@ -97,7 +97,7 @@ class LyingPeerTest {
                           .setInitiator(random.nextInt(2))
                           .setIncarnation(id().incarnation())
                           .setNumber(id().number())));
-      case 2 -> acknowledgement(near(b.access().outbox("A").last()));
+      case 2 -> acknowledgement(near(b.outbox("A").last()));
       case 3 -> decision(number, id());
       case 4 -> report(number, id(), RestoreScene.local("B"));
       case 5 -> prepare(number, ATTEMPT, near(b.access().epoch() + 1), id());

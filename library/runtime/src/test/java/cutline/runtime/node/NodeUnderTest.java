@@ -1,5 +1,9 @@
 package cutline.runtime.node;
 
+import cutline.runtime.channel.Outboxes;
+
+import cutline.runtime.channel.Outbox;
+
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
 import cutline.core.Initiation;
@@ -150,6 +154,10 @@ final class NodeUnderTest {
 
   boolean isDialling(String peer) {
     return dials.containsKey(peer);
+  }
+
+  Outbox outbox(String peer) {
+    return Outboxes.of(access().peer(peer));
   }
 
   NodeAccess<State, Coins> access() {

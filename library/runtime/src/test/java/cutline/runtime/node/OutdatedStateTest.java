@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import cutline.runtime.channel.Handshakes;
+
 import static cutline.runtime.node.PlayedPeer.acknowledgement;
 import static cutline.runtime.node.PlayedPeer.coins;
 import static cutline.runtime.node.PlayedPeer.hello;
@@ -146,8 +148,8 @@ class OutdatedStateTest extends HandshakeFixture {
     NodeUnderTest node = NodeUnderTest.named("A");
     node.pay("B", 5);
     node.pay("B", 6);
-    long ofFirst = node.access().outbox("B").digestOf(new SequenceSet(1));
-    long ofBoth = node.access().outbox("B").digestOf(new SequenceSet(2));
+    long ofFirst = node.outbox("B").digestOf(new SequenceSet(1));
+    long ofBoth = node.outbox("B").digestOf(new SequenceSet(2));
     for (long digest : new long[] {ofBoth + 1, ofFirst, 7}) {
       PlayedPeer peer = PlayedPeer.accepts(node, "B");
       peer.says(hello(peer.greeting().setReceived(2).setReceivedDigest(digest)));

@@ -107,7 +107,7 @@ final class PlayedPeer implements Connection {
         || hello.getReceivedAbove().size() > SequenceSet.SPAN / Byte.SIZE) {
       return frame;
     }
-    Outbox outbox = under.access().outbox(name);
+    Outbox outbox = under.outbox(name);
     SequenceSet received = SequenceSet.of(hello.getReceived(), hello.getReceivedAbove());
     return received.upTo() < outbox.acknowledged() || received.highest() > outbox.last()
         ? frame

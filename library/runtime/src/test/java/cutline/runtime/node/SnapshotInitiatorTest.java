@@ -294,7 +294,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     PlayedPeer b = PlayedPeer.connected(a, "B");
     a.initiate("slow", TIMEOUT);
     for (int filler = 0; filler < 998; filler++) {
-      a.access().outbox("B").append(decision(0, FIRST).getEntry().toBuilder());
+      a.outbox("B").append(decision(0, FIRST).getEntry().toBuilder());
     }
     for (int number = 2; number <= 5; number++) {
       a.initiate("request " + number, Duration.ZERO);

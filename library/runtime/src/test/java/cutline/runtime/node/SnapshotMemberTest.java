@@ -317,7 +317,7 @@ class SnapshotMemberTest extends SnapshotScene {
     NodeUnderTest member = NodeUnderTest.named("B");
     ReportFragment.Builder large =
         ReportFragment.newBuilder().setData(ByteString.copyFrom(new byte[60_000]));
-    Outbox toA = member.access().outbox("A");
+    Outbox toA = member.outbox("A");
     while (toA.bytes(Outbox.Kind.REPORT) <= Fragments.MAX_TOTAL) {
       toA.append(Entry.newBuilder().setReport(large));
     }

@@ -1,4 +1,5 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.keyed;
+
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

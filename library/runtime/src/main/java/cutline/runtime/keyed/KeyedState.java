@@ -1,4 +1,5 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.keyed;
+
 
 import static cutline.runtime.Invariant.check;
 
@@ -218,7 +219,7 @@ public final class KeyedState {
   }
 
   /** Makes a cut. If there are no entries, no cut is needed, and the result is {@code false}. */
-  boolean cut(SnapshotId id) {
+  public boolean cut(SnapshotId id) {
     if (!entries.isEmpty()) {
       addCut(id.toString());
     }
@@ -243,11 +244,11 @@ public final class KeyedState {
   }
 
   /** Keeps this cut while its snapshot might still be restored. {@code null} releases the cut. */
-  void pin(@Nullable SnapshotId id) {
+  public void pin(@Nullable SnapshotId id) {
     pinned = id;
   }
 
-  boolean wasEverCut() {
+  public boolean wasEverCut() {
     return newestCut > 0;
   }
 
@@ -259,7 +260,7 @@ public final class KeyedState {
    * Returns the next few entries at a cut, starting after the given key; {@code null} if the cut is
    * no longer kept.
    */
-  KeyedPiece.@Nullable Builder piece(SnapshotId id, String after) throws Store.StoreException {
+  public KeyedPiece.@Nullable Builder piece(SnapshotId id, String after) throws Store.StoreException {
     Reading reading = readings.remove(id);
     Long cut = cuts.get(id.toString());
     NavigableMap<String, byte @Nullable []> old =
@@ -335,7 +336,7 @@ public final class KeyedState {
   }
 
   /** Returns whether an entry has changed since the last call. If so, the caller must commit. */
-  boolean save() {
+  public boolean save() {
     if (saved.size() > entries.size() + MAX_SURPLUS) {
       addCut("no snapshot " + newestCut);
     }

@@ -1,4 +1,5 @@
-package cutline.runtime.node;
+package cutline.runtime.channel;
+
 
 import static cutline.runtime.Invariant.check;
 
@@ -6,15 +7,6 @@ import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.NodeContext;
-import cutline.runtime.channel.SequenceSet;
-import cutline.runtime.channel.Incarnation;
-import cutline.runtime.channel.Link;
-import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.Peer;
-import cutline.runtime.channel.PeerSet;
-import cutline.runtime.channel.Session;
-import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import java.util.function.BiConsumer;
@@ -30,18 +22,30 @@ import org.jspecify.annotations.Nullable;
  * before it completes any handshake. If a peer shows that the process's state is outdated, the
  * process completes no handshake at all.
  */
-final class Handshakes {
+public final class Handshakes {
+
+  /** What handshakes need from the restores, whose decisions spread with the hellos. */
+  public interface Restores {
+
+    /** Returns whether a restore has been decided, so that this process is leaving its epoch. */
+    boolean isDecided();
+
+    void learn(Hello hello);
+
+    void connected(Peer peer);
+  }
+
 
   /**
    * How long a newly started process waits for peers to connect before it trusts its stored state.
    */
-  static final long COMPARISON_TIMEOUT = 2 * Link.MAX_REDIAL_DELAY;
+  public static final long COMPARISON_TIMEOUT = 2 * Link.MAX_REDIAL_DELAY;
 
   private final NodeContext<?, ?> context;
   private final LocalProcess local;
   private final long nonce;
   private final PeerSet peers;
-  private final RestoreProtocol restores;
+  private final Restores restores;
   private final BiConsumer<HaltCause, String> halt;
 
   /**
@@ -52,12 +56,12 @@ final class Handshakes {
 
   private boolean trustsState;
 
-  Handshakes(
+  public Handshakes(
       NodeContext<?, ?> context,
       LocalProcess local,
       long nonce,
       PeerSet peers,
-      RestoreProtocol restores,
+      Restores restores,
       BiConsumer<HaltCause, String> halt,
       boolean trustsState) {
     this.context = context;
@@ -69,18 +73,18 @@ final class Handshakes {
     this.trustsState = trustsState;
   }
 
-  void trustState(boolean trust) {
+  public void trustState(boolean trust) {
     trustsState = trust;
   }
 
-  boolean trustsState() {
+  public boolean trustsState() {
     return trustsState && peers.outdatedReason() == null;
   }
 
   public long nextAction(long now) {
     long next = !trustsState && comparesUntil > now ? comparesUntil : Long.MAX_VALUE;
     for (Peer peer : peers) {
-      long until = peer.link.otherIncarnationUntil();
+      long until = peer.link().otherIncarnationUntil();
       next = until > now ? Math.min(next, until) : next;
     }
     return next;
@@ -96,20 +100,20 @@ final class Handshakes {
       return;
     }
     for (Peer peer : peers) {
-      if (peer.link.otherIncarnationUntil() > now) {
+      if (peer.link().otherIncarnationUntil() > now) {
         return;
       }
     }
     for (Peer peer : peers) {
-      Link.Offer offer = peer.link.offer();
+      Link.Offer offer = peer.link().offer();
       if (offer == null) {
         continue;
       }
-      if (offer.session().dialled != null) {
+      if (offer.session().dialled() != null) {
         establish(peer, offer);
         peer.acknowledgeBy(now);
-      } else if (!peer.link.isAnswered()) {
-        peer.link.answered(offer);
+      } else if (!peer.link().isAnswered()) {
+        peer.link().answered(offer);
         greet(offer.session(), peer);
       }
     }
@@ -121,7 +125,7 @@ final class Handshakes {
    */
   private boolean wasCompared(long now) {
     for (Peer peer : peers) {
-      if (!peer.link.isCompared() && (peer.link.dials() || comparesUntil > now)) {
+      if (!peer.link().isCompared() && (peer.link().dials() || comparesUntil > now)) {
         return false;
       }
     }
@@ -148,9 +152,9 @@ final class Handshakes {
    * hasn't said hello yet, or this process's state is outdated.
    */
   public @Nullable Peer agreed(Session session) {
-    Peer peer = peers.offering(session);
-    Link.Offer offer = peer == null ? null : peer.link.offer();
-    if (peer == null || offer == null || !peer.link.isAnswered()) {
+    Peer peer = offering(session);
+    Link.Offer offer = peer == null ? null : peer.link().offer();
+    if (peer == null || offer == null || !peer.link().isAnswered()) {
       return null;
     }
     if (peers.outdatedReason() != null) {
@@ -163,10 +167,10 @@ final class Handshakes {
 
   private void establish(Peer peer, Link.Offer offer) {
     check(peers.outdatedReason() == null, "an outdated process completes no handshake");
-    if (!peer.link.isConnected()) {
-      context.afterCommit(() -> context.listener().connected(peer.name));
+    if (!peer.isConnected()) {
+      context.afterCommit(() -> context.listener().connected(peer.name()));
     }
-    peer.link.establish(offer);
+    peer.link().establish(offer);
     peer.resumeWith(
         new Incarnation(offer.hello().getIncarnation(), offer.hello().getNonce()), offer.heard());
     restores.connected(peer);
@@ -177,41 +181,44 @@ final class Handshakes {
         Hello.newBuilder()
             .setSystem(context.config().system())
             .setFrom(context.name())
-            .setTo(peer.name)
+            .setTo(peer.name())
             .setIncarnation(local.incarnation())
             .setNonce(nonce)
             .setReceived(peer.received().upTo())
             .setReceivedAbove(peer.received().above())
             .setReceivedDigest(peer.receivedDigest())
-            .setSent(peer.outbox.last())
-            .setAcknowledged(peer.outbox.acknowledged())
+            .setSent(peer.outbox().last())
+            .setAcknowledged(peer.outbox().acknowledged())
             .setEpoch(local.epoch())
             .setEpochAttempt(local.epochAttempt())
             .build();
     context.afterCommit(() -> session.greet(hello));
   }
 
-  public void connected(Session session, Peer peer, long now) {
-    peer.link.connected(session, now);
+  public void connected(Session session, String name, long now) {
+    Peer peer = peers.get(name);
+    peer.link().connected(session, now);
     greet(session, peer);
   }
 
-  public void dialFailed(Peer peer, DialFailure failure, long now) {
+  public void dialFailed(String name, DialFailure failure, long now) {
+    Peer peer = peers.get(name);
     String reason = failure.reason();
-    if (peer.link.dialFailed(reason, now)) {
-      String sentence = "%s cannot reach %s: %s".formatted(context.name(), peer.name, reason);
-      context.afterCommit(() -> context.listener().unreachable(peer.name, failure, sentence));
+    if (peer.link().dialFailed(reason, now)) {
+      String sentence = "%s cannot reach %s: %s".formatted(context.name(), peer.name(), reason);
+      context.afterCommit(() -> context.listener().unreachable(peer.name(), failure, sentence));
     }
   }
 
   public void greeted(Session session, Hello hello, long now) {
-    if (session.dialled != null && !peers.get(session.dialled).link.awaitsGreeting(session)) {
+    String dialled = session.dialled();
+    if (dialled != null && !awaitsGreeting(session)) {
       // The connection was made in an earlier epoch, or the peer has taken too long to say hello.
       session.close();
       return;
     }
-    boolean isSameEpoch = hello.getEpoch() == local.epoch() && restores.decision() == null;
-    switch (HelloVerdict.on(hello, session.dialled, isSameEpoch, context.config(), peers, now)) {
+    boolean isSameEpoch = hello.getEpoch() == local.epoch() && !restores.isDecided();
+    switch (HelloVerdict.on(hello, dialled, isSameEpoch, context.config(), peers, now)) {
       case HelloVerdict.OtherEpoch(Peer peer) -> otherEpoch(session, peer, hello);
       case HelloVerdict.Refused(Refusal.Code code, Warning.Kind kind, String reason) -> {
         refuse(session, code, reason);
@@ -227,7 +234,7 @@ final class Handshakes {
         refuse(session, Refusal.Code.LOG_MISMATCH, sentence);
       }
       case HelloVerdict.Welcome(Peer peer, SequenceSet heard) -> {
-        peer.link.offer(new Link.Offer(session, hello, heard));
+        peer.link().offer(new Link.Offer(session, hello, heard));
         peers.setOutdatedReason(peer, null);
         settle(now);
       }
@@ -242,7 +249,7 @@ final class Handshakes {
   /** Logs a warning only if the reason is new, because the peer keeps trying to connect. */
   private void warnOfRefused(Session session, Hello hello, Warning.Kind kind, String reason) {
     int from = context.topology().index(hello.getFrom());
-    if (from < 0 || from == context.self() || peers.get(from).link.isNews(reason)) {
+    if (from < 0 || from == context.self() || peers.get(from).link().isNews(reason)) {
       context.warn(
           new Warning(
               kind,
@@ -258,20 +265,54 @@ final class Handshakes {
    */
   private void otherEpoch(Session session, Peer peer, Hello hello) {
     restores.learn(hello);
-    if (hello.getEpoch() > local.epoch() && restores.decision() == null) {
+    if (hello.getEpoch() > local.epoch() && !restores.isDecided()) {
       stopAsOutdated(
           peer,
           "%s is in epoch %d, but %s is in epoch %d"
-              .formatted(peer.name, hello.getEpoch(), context.name(), local.epoch()));
+              .formatted(peer.name(), hello.getEpoch(), context.name(), local.epoch()));
     }
-    if (session.dialled == null && hello.getEpoch() < local.epoch()) {
+    if (session.dialled() == null && hello.getEpoch() < local.epoch()) {
       greet(session, peer);
     }
     context.afterCommit(session::close);
   }
 
+  /** Handles the end of a connection, whether or not its handshake was complete. */
+  public void closed(Session session, long now) {
+    for (Peer peer : peers) {
+      if (peer.link().closed(session, peer.name().equals(session.dialled()), now)) {
+        context.afterCommit(() -> context.listener().disconnected(peer.name()));
+      }
+    }
+  }
+
+  /** Returns the peer whose hello on this connection awaits completion; {@code null} if none. */
+  private @Nullable Peer offering(Session session) {
+    for (Peer peer : peers) {
+      Link.Offer offer = peer.link().offer();
+      if (offer != null && offer.session() == session) {
+        return peer;
+      }
+    }
+    return null;
+  }
+
+  private boolean awaitsGreeting(Session session) {
+    String dialled = session.dialled();
+    return dialled != null && peers.get(dialled).link().awaitsGreeting(session);
+  }
+
+  private @Nullable Peer talkingOn(Session session) {
+    String dialled = session.dialled();
+    if (dialled != null && awaitsGreeting(session)) {
+      return peers.get(dialled);
+    }
+    Peer peer = peers.connectedBy(session);
+    return peer == null ? offering(session) : peer;
+  }
+
   public void refused(Session session, Refusal refusal, long now) {
-    Peer peer = peers.talkingOn(session);
+    Peer peer = talkingOn(session);
     String reason = Untrusted.line(refusal.getReason());
     session.close();
     boolean isNews = peer == null;
@@ -280,14 +321,14 @@ final class Handshakes {
         case FENCED ->
             halt.accept(HaltCause.FENCED, "%s says: %s".formatted(session.remote(), reason));
         case OUTDATED -> stopAsOutdated(peer, reason);
-        case CONNECTED -> peer.link.reportsOtherIncarnation(now);
+        case CONNECTED -> peer.link().reportsOtherIncarnation(now);
         default -> {}
       }
       boolean maySettle =
           refusal.getCode() == Refusal.Code.NOT_READY
               || (refusal.getCode() == Refusal.Code.CONNECTED
-                  && !peer.link.otherIncarnationIsStable(now));
-      isNews = !maySettle && peer.link.isNews(reason);
+                  && !peer.link().otherIncarnationIsStable(now));
+      isNews = !maySettle && peer.link().isNews(reason);
     }
     if (isNews) {
       context.warn(

@@ -1,4 +1,9 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.application;
+
+import java.util.function.BiConsumer;
+
+
+
 
 import static cutline.runtime.Invariant.check;
 
@@ -68,7 +73,7 @@ public final class UndeliveredMessages<M> {
   }
 
   /** Delivers a message, unless it must wait for earlier ones. Returns whether it was delivered. */
-  boolean offer(ArrivedMessage<M> arrival) {
+  public boolean offer(ArrivedMessage<M> arrival) {
     String from = arrival.from();
     if (!queues.containsKey(from)) {
       Exception failure = invoker.deliver(arrival);
@@ -292,7 +297,8 @@ public final class UndeliveredMessages<M> {
     return REPLAY + " " + BufferedStore.padded(place, 19);
   }
 
-  public void record(SnapshotId id, PartRecorder<?, M> recorder) {
+  /** Passes on every message, to be recorded as in flight in a snapshot. */
+  public void record(SnapshotId id, BiConsumer<SnapshotId, ArrivedMessage<M>> recorder) {
     check(loaded.isEmpty(), "stored messages are replayed before the first cut");
     for (Held<M> each : queues.values().stream().flatMap(Deque::stream).toList()) {
       ArrivedMessage<M> arrival = each.arrival();
@@ -301,7 +307,7 @@ public final class UndeliveredMessages<M> {
         arrival.inFlight().removeFirst();
       }
       save(each.place(), arrival);
-      recorder.record(id, arrival);
+      recorder.accept(id, arrival);
     }
   }
 

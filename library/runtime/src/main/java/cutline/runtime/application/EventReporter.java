@@ -1,4 +1,4 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.application;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
@@ -104,7 +104,7 @@ public final class EventReporter<S, M> {
     watcher = by;
   }
 
-  public void follow(EventReporter<S, M> before) {
+  public void takeOver(EventReporter<S, M> before) {
     watcher = before.watcher;
   }
 
@@ -141,7 +141,7 @@ public final class EventReporter<S, M> {
   }
 
   /** Reports an event, but never before the receipt of the message that caused it. */
-  void reportAfterReceipt(ProcessEvent<S, M> event) {
+  public void reportAfterReceipt(ProcessEvent<S, M> event) {
     if (arriving != null) {
       following.add(event);
     } else {
@@ -149,11 +149,11 @@ public final class EventReporter<S, M> {
     }
   }
 
-  void startReceipt(ArrivedMessage<M> arrival) {
+  public void startReceipt(ArrivedMessage<M> arrival) {
     arriving = arrival;
   }
 
-  void stateRecorded(SnapshotId snapshot, S state) {
+  public void stateRecorded(SnapshotId snapshot, S state) {
     ProcessEvent.Cause cause =
         arriving != null && arriving.carried().contains(snapshot)
             ? new ProcessEvent.Cause(arriving.from(), id(arriving.entry()))
@@ -161,7 +161,7 @@ public final class EventReporter<S, M> {
     report(new ProcessEvent.StateRecorded<>(snapshot, state, cause));
   }
 
-  void received(ArrivedMessage<M> arrival) {
+  public void received(ArrivedMessage<M> arrival) {
     M message = arrival.message();
     if (message != null && hasListeners()) {
       report(
@@ -170,7 +170,7 @@ public final class EventReporter<S, M> {
     }
   }
 
-  void endReceipt() {
+  public void endReceipt() {
     arriving = null;
     following.forEach(this::report);
     following.clear();

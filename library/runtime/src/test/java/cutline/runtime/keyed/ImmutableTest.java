@@ -1,4 +1,5 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.keyed;
+
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;

@@ -1,4 +1,6 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.keyed;
+
+
 
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
@@ -30,8 +32,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers the keyed state of a complete snapshot from all processes to the process that asks for
- * it. That process requests a few pieces at a time from each process, so the transfer neither fills
+ * Fetches the keyed state of a complete snapshot from all processes, and answers their requests for
+ * it. A process requests a few pieces at a time from each process, so a fetch neither fills
  * a connection nor holds up other work.
  *
  * <p>Requests and pieces bypass the channel's log, which would write the whole state to disk once
@@ -40,11 +42,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyedStateFetcher {
 
+  /** Reads the entries that this process had at a snapshot's cut, starting after a key. */
+  public interface Source {
+    KeyedPiece.Builder piece(SnapshotId id, String after) throws Store.StoreException;
+  }
+
   private static final int PIECES_PER_REQUEST = 8;
 
   private final NodeContext<?, ?> context;
   private final PeerSet peers;
-  private final SnapshotParticipant<?, ?> snapshots;
+  private final Source source;
   private final Map<SnapshotId, Fetch> fetches = new LinkedHashMap<>();
 
   /** The peers' requests, oldest first. Each step answers one, so that other work gets its turn. */
@@ -54,7 +61,7 @@ public final class KeyedStateFetcher {
       Peer peer, @Nullable Session session, SnapshotId id, KeyedRequest request) {
     /** After a new connection, the peer asks again. */
     boolean isObsolete() {
-      return peer.link.session() != session;
+      return peer.session() != session;
     }
   }
 
@@ -82,10 +89,10 @@ public final class KeyedStateFetcher {
     final Map<String, KeyedPiece> arrived = new TreeMap<>();
   }
 
-  public KeyedStateFetcher(NodeContext<?, ?> context, PeerSet peers, SnapshotParticipant<?, ?> snapshots) {
+  public KeyedStateFetcher(NodeContext<?, ?> context, PeerSet peers, Source source) {
     this.context = context;
     this.peers = peers;
-    this.snapshots = snapshots;
+    this.source = source;
   }
 
   public void begin(
@@ -112,9 +119,9 @@ public final class KeyedStateFetcher {
     }
     List<PeerRequest> earlier = unanswered.stream().filter(each -> each.peer() == peer).toList();
     if (earlier.size() >= context.config().limits().maxSnapshots()) {
-      unanswered.remove(earlier.getFirst()); // The peer can't be waiting for that many transfers.
+      unanswered.remove(earlier.getFirst()); // The peer can't be waiting for that many fetches.
     }
-    unanswered.add(new PeerRequest(peer, peer.link.session(), id, request));
+    unanswered.add(new PeerRequest(peer, peer.session(), id, request));
   }
 
   private void answer(SnapshotId id, KeyedRequest request, Consumer<KeyedPiece> receiver) {
@@ -134,7 +141,7 @@ public final class KeyedStateFetcher {
 
   private KeyedPiece.Builder piece(SnapshotId id, String after) {
     try {
-      return snapshots.piece(id, after);
+      return source.piece(id, after);
     } catch (Store.StoreException e) {
       return KeyedPiece.newBuilder().setFailed(Untrusted.line(e.getMessage() + ""));
     }
@@ -145,7 +152,7 @@ public final class KeyedStateFetcher {
       throw new MalformedException("a piece of keyed state with an invalid key");
     }
     Untrusted.parse(KeyedEntries.parser(), piece.getEntries().toByteArray());
-    addInOrder(WireMessages.id(piece.getRequest().getSnapshot()), peer.name, piece);
+    addInOrder(WireMessages.id(piece.getRequest().getSnapshot()), peer.name(), piece);
   }
 
   private void addInOrder(SnapshotId id, String process, KeyedPiece piece) {
@@ -198,14 +205,14 @@ public final class KeyedStateFetcher {
       return;
     }
     Peer peer = peers.get(process);
-    if (peer.link.isConnected() && peer.link.session() != awaited.session) {
-      awaited.session = peer.link.session();
+    if (peer.isConnected() && peer.session() != awaited.session) {
+      awaited.session = peer.session();
       awaited.arrived.clear();
       peer.signal(Entry.newBuilder().setKeyedRequest(request));
     }
   }
 
-  /** Ends a step: answers a request, continues each transfer, and handles expired deadlines. */
+  /** Ends a step: answers a request, continues each fetch, and handles expired deadlines. */
   public void at(long now) {
     PeerRequest next = unanswered.poll();
     if (next != null && !next.isObsolete()) {

@@ -1,4 +1,4 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.keyed;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -1,4 +1,5 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.keyed;
+
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,15 +1,10 @@
-package cutline.runtime.node;
+package cutline.runtime.channel;
 
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.SequenceSet;
-import cutline.runtime.channel.Incarnation;
-import cutline.runtime.channel.Outbox;
-import cutline.runtime.channel.Peer;
-import cutline.runtime.channel.PeerSet;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -58,17 +53,17 @@ sealed interface HelloVerdict {
     }
     Peer peer = peers.get(hello.getFrom());
     Incarnation known = peer.incarnation();
-    if (known != null && known.nonce() != hello.getNonce() && peer.link.isOccupied(now)) {
+    if (known != null && known.nonce() != hello.getNonce() && peer.link().isOccupied(now)) {
       return new Refused(
           Refusal.Code.CONNECTED,
-          "another process named %s is connected to %s".formatted(peer.name, config.name()));
+          "another process named %s is connected to %s".formatted(peer.name(), config.name()));
     }
     if (!isSameEpoch) {
       return new OtherEpoch(peer);
     }
     try {
       SequenceSet heard = SequenceSet.of(hello.getReceived(), hello.getReceivedAbove());
-      if (peer.outbox.isOutOfOrder(heard)) {
+      if (peer.outbox().isOutOfOrder(heard)) {
         throw new MalformedException("it has gaps, although the channel is FIFO");
       }
       return onLogs(hello, heard, peer);
@@ -94,7 +89,7 @@ sealed interface HelloVerdict {
           .formatted(Untrusted.line(hello.getTo()), config.name());
     } else if (index < 0 || index == topology.index(config.name())) {
       return "%s is not a peer of %s".formatted(from, config.name());
-    } else if (dialled == null && peers.get(index).link.dials()) {
+    } else if (dialled == null && peers.get(index).link().dials()) {
       return "%s connects to %s, not the other way around".formatted(config.name(), from);
     } else if (dialled != null && !dialled.equals(hello.getFrom())) {
       return "it is %s, but %s was expected".formatted(from, dialled);
@@ -103,32 +98,32 @@ sealed interface HelloVerdict {
   }
 
   private static HelloVerdict onLogs(Hello hello, SequenceSet heard, Peer peer) {
-    Outbox outbox = peer.outbox;
+    Outbox outbox = peer.outbox();
     SequenceSet received = peer.received();
     boolean hasForgotten = outbox.hasAcknowledgedMoreThan(heard);
     if (heard.highest() > outbox.loaded()) {
       return new Outdated(
           peer,
           "%s has received %s entries, but was sent only %d"
-              .formatted(peer.name, Long.toUnsignedString(heard.highest()), outbox.loaded()));
+              .formatted(peer.name(), Long.toUnsignedString(heard.highest()), outbox.loaded()));
     } else if (hello.getAcknowledged() > received.highest()) {
       return new Outdated(
           peer,
           "%2$d entries from %1$s were acknowledged, but only %3$d were received"
-              .formatted(peer.name, hello.getAcknowledged(), received.highest()));
+              .formatted(peer.name(), hello.getAcknowledged(), received.highest()));
     } else if (!hasForgotten && hello.getReceivedDigest() != outbox.digestOf(heard)) {
       return new Outdated(
-          peer, "%s has received entries that differ from those it was sent".formatted(peer.name));
+          peer, "%s has received entries that differ from those it was sent".formatted(peer.name()));
     } else if (hasForgotten) {
       return new Refused(
           Refusal.Code.OUTDATED,
           "%s has acknowledged %d entries, but now has only %d"
-              .formatted(peer.name, outbox.acknowledged(), heard.upTo()));
+              .formatted(peer.name(), outbox.acknowledged(), heard.upTo()));
     } else if (hello.getSent() < received.highest()) {
       return new Refused(
           Refusal.Code.OUTDATED,
           "%2$s has sent %1$d entries, but now knows of only %3$s"
-              .formatted(received.count(), peer.name, Long.toUnsignedString(hello.getSent())));
+              .formatted(received.count(), peer.name(), Long.toUnsignedString(hello.getSent())));
     }
     Refused fenced = fenced(hello, peer);
     return fenced == null ? new Welcome(peer, heard) : fenced;
@@ -144,9 +139,9 @@ sealed interface HelloVerdict {
       return new Refused(
           Refusal.Code.FENCED,
           "a later incarnation of %s is known (number %d; this is number %d)"
-              .formatted(peer.name, known.counter(), hello.getIncarnation()));
+              .formatted(peer.name(), known.counter(), hello.getIncarnation()));
     }
-    boolean hasHistory = peer.received().count() > 0 || peer.outbox.acknowledged() > 0;
+    boolean hasHistory = peer.received().count() > 0 || peer.outbox().acknowledged() > 0;
     return known != null
             && hello.getIncarnation() == known.counter()
             && hello.getNonce() != known.nonce()
@@ -156,7 +151,7 @@ sealed interface HelloVerdict {
             Warning.Kind.DUPLICATE_PROCESS,
             ("another process is known as %s: the refused process is a second copy, or has lost its"
                     + " state")
-                .formatted(peer.name))
+                .formatted(peer.name()))
         : null;
   }
 }

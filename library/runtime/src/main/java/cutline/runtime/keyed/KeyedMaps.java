@@ -1,4 +1,6 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.keyed;
+
+
 
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Presents {@link KeyedState} to the application as maps. The values that a call has put or could
  * have modified stay here until the call ends, so a call that fails leaves no trace.
  */
-final class KeyedMaps {
+public final class KeyedMaps {
 
   private final KeyedState state;
   private final MessageCodec<?, ?> codec;
@@ -35,7 +37,7 @@ final class KeyedMaps {
   private final Map<String, Integer> growth = new TreeMap<>();
 
   /** The thread that is calling the application; {@code null} between calls. */
-  @Nullable Thread caller;
+  private @Nullable Thread caller;
 
   /** For each map, a key up to which the current call has removed all entries. */
   private final Map<String, String> emptied = new TreeMap<>();
@@ -51,12 +53,12 @@ final class KeyedMaps {
     }
   }
 
-  KeyedMaps(KeyedState state, MessageCodec<?, ?> codec) {
+  public KeyedMaps(KeyedState state, MessageCodec<?, ?> codec) {
     this.state = state;
     this.codec = codec;
   }
 
-  <V> Map<String, V> map(String name, Class<V> type) {
+  public <V> Map<String, V> map(String name, Class<V> type) {
     if (type.isPrimitive()) {
       throw new IllegalArgumentException(
           "keyed state can't hold %s: use a class such as Long".formatted(type));
@@ -65,7 +67,7 @@ final class KeyedMaps {
   }
 
   /** Applies the current call's changes. If a value can't be encoded, applies none of them. */
-  void apply() {
+  public void apply() {
     if (touched.isEmpty()) {
       return;
     }
@@ -87,12 +89,19 @@ final class KeyedMaps {
     discard();
   }
 
-  void discard() {
+  public void discard() {
     // A new map is faster than clear(), which takes time proportional to the capacity.
     touched = new LinkedHashMap<>();
     added.clear();
     growth.clear();
     emptied.clear();
+  }
+
+  /** Lets only this thread use the maps, or none if it is {@code null}. Returns the previous one. */
+  public @Nullable Thread admit(@Nullable Thread thread) {
+    Thread previous = caller;
+    caller = thread;
+    return previous;
   }
 
   private void requireCall() {

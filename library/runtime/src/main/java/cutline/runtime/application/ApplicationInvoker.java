@@ -1,4 +1,12 @@
-package cutline.runtime.snapshot;
+package cutline.runtime.application;
+
+import cutline.runtime.Sender;
+
+
+
+import cutline.runtime.keyed.KeyedMaps;
+
+import cutline.runtime.keyed.KeyedState;
 
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
@@ -32,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * application throws an exception, everything that it changed, sent or scheduled during the call is
  * undone.
  */
-public final class ApplicationInvoker<S, M> {
+public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   public static final String STATE = "state";
 
@@ -132,8 +140,7 @@ public final class ApplicationInvoker<S, M> {
 
   private @Nullable Exception attempt(Action action) {
     mark();
-    Thread outer = maps.caller;
-    maps.caller = Thread.currentThread();
+    Thread outer = maps.admit(Thread.currentThread());
     try {
       action.run();
       keep();
@@ -142,7 +149,7 @@ public final class ApplicationInvoker<S, M> {
       undo();
       return e;
     } finally {
-      maps.caller = outer;
+      maps.admit(outer);
     }
   }
 
@@ -180,8 +187,8 @@ public final class ApplicationInvoker<S, M> {
   private void undo() {
     while (!sentTo.isEmpty()) {
       Peer peer = sentTo.pop();
-      peer.outbox.withdraw();
-      machine.get().messageWithdrawn(peer.index);
+      peer.withdrawMessage();
+      machine.get().messageWithdrawn(peer.index());
     }
     events.undo(reported);
     List<Runnable> asked = context.afterCommit();
@@ -228,46 +235,46 @@ public final class ApplicationInvoker<S, M> {
     keep();
   }
 
+  @Override
   public void send(String to, M message) {
     Peer peer = receiver(to);
     // A reply is never refused, because the message that it answers has already been accepted.
     if (deliveringFrom == null) {
       requireCanSend(peer);
-    } else if (peer.pressure.distance(now) > 0 && !deliveringFrom.equals(context.name())) {
-      peers.get(deliveringFrom).pressure.leadsTo(peer.pressure);
+    } else if (peer.isUnderPressure(now) && !deliveringFrom.equals(context.name())) {
+      peers.get(deliveringFrom).causedReplyTo(peer);
     }
     byte[] encoded = WireMessages.requireFit(context.codec().encodeMessage(message));
-    List<SnapshotId> carried = machine.get().messageSent(peer.index);
-    peer.outbox.append(
-        WireMessages.message(context.topology(), peer.outbox.nextNumber(), carried, encoded),
-        now + context.config().messageDelay().getAsLong());
+    List<SnapshotId> carried = machine.get().messageSent(peer.index());
+    long due = now + context.config().messageDelay().getAsLong();
+    long number = peer.appendMessage(context.topology(), carried, encoded, due);
 
     sentTo.push(peer);
     if (events.hasListeners()) {
-      events.report(new ProcessEvent.Sent<>(to, events.id(peer.outbox.last()), message));
+      events.report(new ProcessEvent.Sent<>(to, events.id(number), message));
     }
   }
 
   private void requireCanSend(Peer peer) {
     peers.requireUpToDate();
     if (peers.restoring() != null) {
-      throw new RefusedException(Kind.BUSY, RestoreProtocol.inProgress(peers.restoring()));
+      throw new RefusedException(Kind.BUSY, PeerSet.inProgress(peers.restoring()));
     }
-    if (peer.pressure.distance(now) > 0) {
+    if (peer.isUnderPressure(now)) {
       throw new RefusedException(Kind.CHANNEL_FULL, whyFull(peer));
     }
   }
 
   private String whyFull(Peer peer) {
-    if (peer.outbox.hasRoomForMessage()) {
-      return "messages to %s lead to more messages on a channel that is full".formatted(peer.name);
+    if (!peer.isBacklogFull()) {
+      return "messages to %s lead to more messages on a channel that is full".formatted(peer.name());
     }
-    String stopReason = peer.pressure.stopReason();
+    String stopReason = peer.stopReason();
     return "channel %s is full: %s has not acknowledged %d messages%s"
         .formatted(
-            new Channel(context.name(), peer.name),
-            peer.name,
-            peer.outbox.count(Outbox.Kind.MESSAGE),
+            new Channel(context.name(), peer.name()),
+            peer.name(),
+            peer.backlog(),
             stopReason.isEmpty() ? "" : "; " + stopReason);
   }
 
@@ -279,14 +286,34 @@ public final class ApplicationInvoker<S, M> {
     return peer;
   }
 
+  @Override
+  public boolean isConnected(String to) {
+    int index = context.topology().index(to);
+    return index >= 0 && index != context.self() && peers.get(index).isConnected();
+  }
+
+  @Override
+  public void afterCommit(Runnable action) {
+    context.afterCommit(() -> {
+      try {
+        action.run();
+      } catch (RuntimeException e) {
+        context.listener().failed("a post-commit action failed", e);
+      }
+    });
+  }
+
+  @Override
   public int inTransit(String to) {
-    return receiver(to).outbox.inTransit();
+    return receiver(to).inTransit();
   }
 
+  @Override
   public int unacknowledged(String to) {
-    return Math.clamp(receiver(to).outbox.count(Outbox.Kind.MESSAGE), 0, Integer.MAX_VALUE);
+    return Math.clamp(receiver(to).backlog(), 0, Integer.MAX_VALUE);
   }
 
+  @Override
   public <V> Map<String, V> keyedState(String name, Class<V> type) {
     return maps.map(name, type);
   }
