@@ -1,15 +1,16 @@
 package cutline.cli;
 
-import cutline.bank.ControllerException;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.DidYouMean;
 import cutline.bank.config.Durations;
+import cutline.bank.controller.ControllerException;
 import cutline.bank.domain.DurationRange;
 import cutline.cli.command.CommandException;
-import cutline.cli.command.ExitCode;
 import cutline.cli.command.DependencyLog;
+import cutline.cli.command.ExitCode;
 import cutline.cli.command.Platform;
 import cutline.cli.command.ThisProgram;
+import cutline.cli.command.TransportOptions;
 import cutline.cli.command.Usage;
 import cutline.cli.terminal.Colors;
 import cutline.cli.web.WebAddress;
@@ -242,11 +243,7 @@ public final class Main implements Runnable {
           case CommandException known -> known.exitCode();
           case UnavailableException _ -> ExitCode.NETWORK;
           case ConfigurationException _, EventLogException _ -> ExitCode.CONFIGURATION;
-          case ControllerException known ->
-              switch (known.kind()) {
-                case UNREACHABLE -> ExitCode.NETWORK;
-                case OTHER_BANK -> ExitCode.CONFIGURATION;
-              };
+          case ControllerException known -> ExitCode.of(known);
           default -> ExitCode.BUG;
         };
     if (exitCode == ExitCode.BUG) {
@@ -254,6 +251,12 @@ public final class Main implements Runnable {
       e.printStackTrace(command.getErr());
     } else {
       command.getErr().println(Untrusted.line(name + ": " + e.getMessage()));
+    }
+    if (e instanceof CommandException known && known.hint() != null) {
+      command.getErr().println(Untrusted.line("hint: " + known.hint()));
+    } else if (e instanceof UnavailableException
+        && e.getCause() instanceof UnsupportedOperationException) {
+      command.getErr().println("hint: " + TransportOptions.WITHOUT_UDP);
     }
     return exitCode;
   }

@@ -3,7 +3,7 @@ package cutline.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.wire.InitBranch;
 import cutline.bank.wire.InitSnapshot;

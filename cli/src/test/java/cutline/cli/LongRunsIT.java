@@ -2,8 +2,8 @@ package cutline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.BankConnection;
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
+import cutline.bank.controller.BankConnection;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
@@ -51,7 +51,8 @@ class LongRunsIT {
   @ValueSource(ints = {4, 16})
   void branchesInSeparateProcesses(int branches) throws Exception {
     BankDefinition definition =
-        BankDefinition.ofBranches(1_000L * branches, LocalBank.members(branches), SocketBank.TRAFFIC);
+        BankDefinition.ofBranches(
+            1_000L * branches, LocalBank.members(branches), SocketBank.TRAFFIC);
     try (LocalBank bank = new LocalBank(definition, Program.command(), List.of(), _ -> {}, false)) {
       bank.initBranches();
       try (BankConnection connection = bank.connect(SocketBank.TIMEOUT)) {

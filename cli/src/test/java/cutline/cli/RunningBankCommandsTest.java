@@ -2,13 +2,13 @@ package cutline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.BankAddress;
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankAddress;
+import cutline.bank.config.BankDefinition;
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.Said;
 import cutline.cli.testing.SocketBank;
-import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
+import cutline.operations.TransportProtocol;
 import cutline.operations.supervisor.SupervisorSocket;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,18 @@
 package cutline.bank;
 
+import cutline.bank.branch.Branch;
+import cutline.bank.client.Client;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
+import cutline.bank.controller.BankConnection;
+import cutline.bank.controller.Controller;
+import cutline.bank.controller.ControllerException;
+import cutline.bank.controller.ControllerListener;
+import cutline.bank.controller.ControllerSettings;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
+import cutline.bank.member.MemberEnvironment;
+import cutline.bank.member.MemberListener;
 import cutline.bank.wire.Inquiry;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.Status;
@@ -29,50 +39,50 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-final class MemoryBank implements AutoCloseable {
+public final class MemoryBank implements AutoCloseable {
 
-  static final Duration TIMEOUT = Duration.ofSeconds(20);
+  public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final TrafficSettings TRAFFIC =
       TrafficSettings.irregular(
           Duration.ofMillis(2), new DurationRange(Duration.ZERO, Duration.ofMillis(15)), 100, 1);
 
-  final Queue<String> halted = new ConcurrentLinkedQueue<>();
-  final Queue<String> events = new ConcurrentLinkedQueue<>();
-  final Queue<String> warnings = new ConcurrentLinkedQueue<>();
+  public final Queue<String> halted = new ConcurrentLinkedQueue<>();
+  public final Queue<String> events = new ConcurrentLinkedQueue<>();
+  public final Queue<String> warnings = new ConcurrentLinkedQueue<>();
 
   private final MemoryNetwork network = new MemoryNetwork();
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
   private final Map<String, Branch> branches = new TreeMap<>();
   private final Map<String, Store> stores = new TreeMap<>();
-  private final Map<String, MemberNode> clients = new TreeMap<>();
+  private final Map<String, Client> clients = new TreeMap<>();
   private final AtomicLong nonces = new AtomicLong();
   private ChannelOrder order;
 
-  MemoryBank(String... names) {
+  public MemoryBank(String... names) {
     this(ChannelOrder.FIFO, names);
   }
 
-  MemoryBank(ChannelOrder order, String... names) {
+  public MemoryBank(ChannelOrder order, String... names) {
     this.order = order;
     List.of(names).forEach(this::start);
   }
 
-  void setOrder(ChannelOrder of) {
+  public void setOrder(ChannelOrder of) {
     order = of;
   }
 
   /** Starts a branch with a new, empty store. To keep the old store, call {@link #restart}. */
-  void start(String name) {
+  public void start(String name) {
     stores.put(name, new MemoryStore());
     restart(name);
   }
 
-  void restart(String name) {
+  public void restart(String name) {
     restart(name, null);
   }
 
-  void restart(String name, @Nullable String onlyBank) {
+  public void restart(String name, @Nullable String onlyBank) {
     try {
       Branch branch = Branch.start(name, environment(name), onlyBank);
       branches.put(name, branch);
@@ -82,18 +92,19 @@ final class MemoryBank implements AutoCloseable {
     }
   }
 
-  void useStore(String name, Store store) {
+  public void useStore(String name, Store store) {
     stores.put(name, store);
   }
 
-  MemberNode join(String name, BankDefinition bank) throws Store.StoreException {
-    MemberNode client = new MemberNode(name, bank, environment(name));
+  public Client join(String name, BankDefinition bank) throws Store.StoreException {
+    Client client = new Client(name, bank, environment(name));
     clients.put(name, client);
     network.listen(name, client.start());
     return client;
   }
 
-  static BankDefinition ofClients(List<String> names, List<Long> balances, TrafficSettings traffic) {
+  public static BankDefinition ofClients(
+      List<String> names, List<Long> balances, TrafficSettings traffic) {
     return BankDefinition.ofClients(members(names), balances, traffic);
   }
 
@@ -111,7 +122,7 @@ final class MemoryBank implements AutoCloseable {
         false);
   }
 
-  BankConnection connection(BankDefinition bank, Duration timeout) {
+  public BankConnection connection(BankDefinition bank, Duration timeout) {
     return new BankConnection(
         bank.address(),
         transport("asker"),
@@ -121,9 +132,9 @@ final class MemoryBank implements AutoCloseable {
         nonces.incrementAndGet());
   }
 
-  void kill(String name) {
+  public void kill(String name) {
     network.leave(name);
-    MemberNode client = clients.remove(name);
+    Client client = clients.remove(name);
     if (client != null) {
       client.close();
     }
@@ -133,15 +144,15 @@ final class MemoryBank implements AutoCloseable {
     }
   }
 
-  Branch server(String name) {
+  public Branch server(String name) {
     return Objects.requireNonNull(branches.get(name));
   }
 
-  BankDefinition of(long total) {
+  public BankDefinition of(long total) {
     return of(total, List.copyOf(branches.keySet()));
   }
 
-  BankDefinition of(long total, List<String> names) {
+  public BankDefinition of(long total, List<String> names) {
     return BankDefinition.ofBranches(total, members(names), TRAFFIC).withOrder(order);
   }
 
@@ -153,20 +164,24 @@ final class MemoryBank implements AutoCloseable {
     return members;
   }
 
-  Transport transport(String from) {
+  public Transport transport(String from) {
     return network.transport(from);
   }
 
-  ControllerSettings options(int count, Duration timeout) {
+  public ControllerSettings options(int count, Duration timeout) {
     return new ControllerSettings(count, Duration.ZERO, timeout, nonces.incrementAndGet());
   }
 
-  Controller controller(BankDefinition bank, ControllerSettings options, ControllerListener log) {
+  public Controller controller(
+      BankDefinition bank, ControllerSettings options, ControllerListener log) {
     return controller(bank, options, transport("controller"), log);
   }
 
-  Controller controller(
-      BankDefinition bank, ControllerSettings options, Transport transport, ControllerListener log) {
+  public Controller controller(
+      BankDefinition bank,
+      ControllerSettings options,
+      Transport transport,
+      ControllerListener log) {
     return new Controller(
         bank,
         options,
@@ -177,20 +192,21 @@ final class MemoryBank implements AutoCloseable {
         log);
   }
 
-  RecordingListener take(BankDefinition bank, int count, Duration timeout)
+  public RecordingListener take(BankDefinition bank, int count, Duration timeout)
       throws ControllerException, InterruptedException {
     RecordingListener taken = new RecordingListener();
     try (Controller controller = controller(bank, options(count, timeout), taken)) {
-      controller.run();
+      controller.takeSnapshots(controller.initBranches());
     }
     return taken;
   }
 
-  RecordingListener take(BankDefinition bank, int count) throws ControllerException, InterruptedException {
+  public RecordingListener take(BankDefinition bank, int count)
+      throws ControllerException, InterruptedException {
     return take(bank, count, TIMEOUT);
   }
 
-  Status status(String name) {
+  public Status status(String name) {
     try (RawConnection asker = new RawConnection(transport("asker"), name)) {
       return asker
           .ask(Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build())

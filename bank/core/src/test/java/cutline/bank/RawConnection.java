@@ -2,6 +2,7 @@ package cutline.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.bank.protocol.BankReplies;
 import cutline.bank.wire.Reply;
 import cutline.bank.wire.Request;
 import cutline.runtime.Connection;
@@ -16,32 +17,32 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-final class RawConnection implements Transport.Dialer, Transport.Receiver, AutoCloseable {
+public final class RawConnection implements Transport.Dialer, Transport.Receiver, AutoCloseable {
 
   private final CompletableFuture<Connection> connected = new CompletableFuture<>();
   private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Connection connection;
 
-  RawConnection(Transport transport, String branch) {
+  public RawConnection(Transport transport, String branch) {
     transport.dial(branch, this);
     connection = connected.orTimeout(MemoryBank.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
-  RawConnection send(Request request) {
+  public RawConnection send(Request request) {
     return send(request.toByteArray());
   }
 
-  RawConnection send(byte[] message) {
+  public RawConnection send(byte[] message) {
     return sendFrame(ControlConnection.frame(message));
   }
 
-  RawConnection sendFrame(byte[] frame) {
+  public RawConnection sendFrame(byte[] frame) {
     connection.send(List.of(frame));
     return this;
   }
 
-  Reply next() {
+  public Reply next() {
     try {
       Reply reply = replies.poll(MemoryBank.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       assertThat(reply).as("a reply").isNotNull();
@@ -51,11 +52,11 @@ final class RawConnection implements Transport.Dialer, Transport.Receiver, AutoC
     }
   }
 
-  Reply ask(Request request) {
+  public Reply ask(Request request) {
     return send(request).next();
   }
 
-  void assertDisconnected() {
+  public void assertDisconnected() {
     try {
       assertThat(closed.await(MemoryBank.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
     } catch (InterruptedException e) {
@@ -77,7 +78,7 @@ final class RawConnection implements Transport.Dialer, Transport.Receiver, AutoC
 
   @Override
   public void received(byte[] frame) throws MalformedException {
-    replies.add(BankMessages.reply(ControlConnection.message(frame)));
+    replies.add(BankReplies.parse(ControlConnection.message(frame)));
   }
 
   @Override

@@ -2,6 +2,8 @@ package cutline.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.bank.config.BankDefinition;
+import cutline.bank.controller.ControllerListener;
 import cutline.bank.domain.BankSnapshot;
 import cutline.core.SnapshotStatus;
 import java.util.ArrayList;
@@ -11,12 +13,12 @@ import java.util.List;
  * Records what a controller reports. This class isn't thread-safe, so read the fields only after
  * the controller has stopped.
  */
-final class RecordingListener implements ControllerListener {
+public final class RecordingListener implements ControllerListener {
 
-  final List<BankSnapshot> snapshots = new ArrayList<>();
-  final List<List<String>> waitings = new ArrayList<>();
-  int begun;
-  boolean attached;
+  public final List<BankSnapshot> snapshots = new ArrayList<>();
+  public final List<List<String>> waitings = new ArrayList<>();
+  public int begun;
+  public boolean attached;
 
   @Override
   public void waiting(List<String> branches) {
@@ -34,18 +36,18 @@ final class RecordingListener implements ControllerListener {
     snapshots.add(snapshot);
   }
 
-  RecordingListener assertExact(int count) {
+  public RecordingListener assertExact(int count) {
     assertThat(snapshots).hasSize(count);
     assertThat(snapshots).allSatisfy(RecordingListener::assertExact);
     return this;
   }
 
-  boolean isExact() {
+  public boolean isExact() {
     assertThat(snapshots).noneMatch(BankSnapshot::isInconsistent);
     return snapshots.stream().allMatch(snapshot -> snapshot.snapshot().isComplete());
   }
 
-  static void assertExact(BankSnapshot snapshot) {
+  public static void assertExact(BankSnapshot snapshot) {
     assertThat(snapshot.snapshot().reason()).isNull();
     assertThat(snapshot.snapshot().status()).isEqualTo(SnapshotStatus.COMPLETE);
     assertThat(snapshot.violation()).isEmpty();
@@ -53,7 +55,7 @@ final class RecordingListener implements ControllerListener {
     assertThat(snapshot.snapshot().markers()).isEqualTo(branches * (branches - 1));
   }
 
-  RecordingListener assertMoneyInFlightIn(double share) {
+  public RecordingListener assertMoneyInFlightIn(double share) {
     long inFlight =
         snapshots.stream().filter(snapshot -> snapshot.inFlightTotal().signum() > 0).count();
     assertThat(inFlight).isGreaterThanOrEqualTo((long) (snapshots.size() * share));

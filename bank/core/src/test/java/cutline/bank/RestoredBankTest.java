@@ -3,7 +3,9 @@ package cutline.bank;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import cutline.bank.BankConnection.RestoreResult;
+import cutline.bank.config.BankDefinition;
+import cutline.bank.controller.BankConnection;
+import cutline.bank.controller.BankConnection.RestoreResult;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.wire.Refused;
 import cutline.bank.wire.Reply;

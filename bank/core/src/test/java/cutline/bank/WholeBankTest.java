@@ -2,7 +2,9 @@ package cutline.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
+import cutline.bank.protocol.BankRequests;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.Status;
 import java.util.ArrayList;
@@ -64,7 +66,10 @@ class WholeBankTest {
         try (RawConnection asker = new RawConnection(branches.transport("asker"), name)) {
           Status status =
               asker
-                  .ask(Request.newBuilder().setInitBranch(bank.initBranch(name)).build())
+                  .ask(
+                      Request.newBuilder()
+                          .setInitBranch(BankRequests.initBranch(bank, name))
+                          .build())
                   .getStatus();
           shares.add(status.getBalance());
         }

@@ -1,6 +1,6 @@
 package cutline.operations;
 
-import cutline.bank.BankAddress;
+import cutline.bank.config.BankAddress;
 import cutline.bank.config.Member;
 import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
@@ -112,7 +112,8 @@ public final class RunningBanks {
   public synchronized void add(BankAddress bank) throws IOException {
     prepare();
     List<String> lines = new ArrayList<>();
-    lines.add("%s %d %s".formatted(bank.id(), bank.total(), TransportProtocol.of(bank.order()).word()));
+    lines.add(
+        "%s %d %s".formatted(bank.id(), bank.total(), TransportProtocol.of(bank.order()).word()));
     for (Member member : bank.members()) {
       lines.add("%s %s %d".formatted(member.name(), member.host(), member.port()));
     }

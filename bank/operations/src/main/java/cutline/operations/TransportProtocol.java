@@ -61,9 +61,7 @@ public enum TransportProtocol {
     } catch (IOException | UncheckedIOException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     } catch (UnsupportedOperationException e) {
-      throw new UnavailableException(
-          "%s; use --transport tcp or, if the temporary directory is mounted noexec, `export CUTLINE_JAVA_OPTS=-Djava.io.tmpdir=$HOME` in each terminal"
-              .formatted(e.getMessage()));
+      throw new UnavailableException(String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -5,4 +5,8 @@ public final class UnavailableException extends Exception {
   public UnavailableException(String message) {
     super(message);
   }
+
+  UnavailableException(String message, Throwable cause) {
+    super(message, cause);
+  }
 }

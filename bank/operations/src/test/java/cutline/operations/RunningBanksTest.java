@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import cutline.bank.BankAddress;
+import cutline.bank.config.BankAddress;
 import cutline.bank.config.Member;
 import cutline.core.ChannelOrder;
 import java.io.IOException;

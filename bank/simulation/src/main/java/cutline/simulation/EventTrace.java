@@ -1,17 +1,17 @@
 package cutline.simulation;
 
-import cutline.bank.EventConverter;
+import cutline.bank.member.EventConverter;
 import cutline.core.Topology;
 import cutline.runtime.ProcessEvent;
 import cutline.simulation.plan.Plan;
 import cutline.trace.Collector;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogReader;
+import cutline.trace.GapDetector;
 import cutline.trace.LocalEvent;
 import cutline.trace.LogHeader;
-import cutline.trace.GapDetector;
 import cutline.trace.ProcessNames;
 import java.util.ArrayList;
 import java.util.List;

@@ -88,7 +88,8 @@ final class OldCopyFault {
     for (int to : world.plan.topology().outgoing(payer.process())) {
       String receiver = world.plan.topology().name(to);
       payer.pay(
-          new Operation.Pay(world.eventQueue.now(), payer.name(), receiver, 1, Operation.Manner.PLAIN));
+          new Operation.Pay(
+              world.eventQueue.now(), payer.name(), receiver, 1, Operation.Manner.PLAIN));
     }
   }
 }

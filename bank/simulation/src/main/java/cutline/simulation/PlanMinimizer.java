@@ -1,8 +1,8 @@
 package cutline.simulation;
 
+import cutline.simulation.plan.NetworkFaults;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
-import cutline.simulation.plan.NetworkFaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -55,10 +55,14 @@ public final class PlanMinimizer {
         List.of(
             all -> NetworkFaults.NONE,
             all -> new NetworkFaults(0, all.late(), all.reordered(), all.duplicated(), all.lost()),
-            all -> new NetworkFaults(all.moneyDelay(), 0, all.reordered(), all.duplicated(), all.lost()),
+            all ->
+                new NetworkFaults(
+                    all.moneyDelay(), 0, all.reordered(), all.duplicated(), all.lost()),
             all -> new NetworkFaults(all.moneyDelay(), all.late(), 0, all.duplicated(), all.lost()),
             all -> new NetworkFaults(all.moneyDelay(), all.late(), all.reordered(), 0, all.lost()),
-            all -> new NetworkFaults(all.moneyDelay(), all.late(), all.reordered(), all.duplicated(), 0));
+            all ->
+                new NetworkFaults(
+                    all.moneyDelay(), all.late(), all.reordered(), all.duplicated(), 0));
     for (UnaryOperator<NetworkFaults> change : calmer) {
       NetworkFaults networkFaults = change.apply(smallest.networkFaults());
       if (!networkFaults.equals(smallest.networkFaults())) {

@@ -38,7 +38,8 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   }
 
   @Override
-  public Effects<ArrivedMessage<TracedTransfer>> effects(Effects<ArrivedMessage<TracedTransfer>> actual) {
+  public Effects<ArrivedMessage<TracedTransfer>> effects(
+      Effects<ArrivedMessage<TracedTransfer>> actual) {
     return world.mutation.effects(
         process,
         new ForwardingEffects<>(actual) {

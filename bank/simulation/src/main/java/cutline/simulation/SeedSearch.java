@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param channels the kind of channels, or {@code null} to let each seed decide
  */
-public record SeedSearch(Set<Fault> faults, @Nullable ChannelMode channels, Supplier<BugInjector> mutation) {
+public record SeedSearch(
+    Set<Fault> faults, @Nullable ChannelMode channels, Supplier<BugInjector> mutation) {
 
   /**
    * The combined result of all worlds.

@@ -5,9 +5,9 @@ import cutline.core.Topology;
 import cutline.runtime.DialFailure;
 import cutline.runtime.Transport;
 import cutline.runtime.node.Endpoint;
+import cutline.simulation.plan.NetworkFaults;
 import cutline.simulation.plan.Operation;
 import cutline.simulation.plan.Plan;
-import cutline.simulation.plan.NetworkFaults;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
@@ -95,7 +95,9 @@ final class SimulatedNetwork {
   }
 
   long moneyDelay(int from) {
-    return networkFaults.moneyDelay() == 0 ? 0 : random[from][from].nextLong(networkFaults.moneyDelay() + 1);
+    return networkFaults.moneyDelay() == 0
+        ? 0
+        : random[from][from].nextLong(networkFaults.moneyDelay() + 1);
   }
 
   void dial(SimulatedProcess from, SimulatedProcess to, Transport.Dialer dialer) {

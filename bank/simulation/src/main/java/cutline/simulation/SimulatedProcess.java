@@ -240,7 +240,9 @@ final class SimulatedProcess implements BugInjector.Site {
     if (current != null && !current.isHalted()) {
       long next = clock.whenShows(current.nextStep());
       if (next < Long.MAX_VALUE) {
-        stepAt(Math.max(next, world.eventQueue.now()) + (reaction > DEFAULT_REACTION ? reaction() : 0));
+        stepAt(
+            Math.max(next, world.eventQueue.now())
+                + (reaction > DEFAULT_REACTION ? reaction() : 0));
       }
     }
   }
@@ -371,7 +373,8 @@ final class SimulatedProcess implements BugInjector.Site {
     }
     return other.unacknowledgedMessages(name).stream()
         .map(message -> ByteString.copyFrom(world.codec.encodeMessage(message)))
-        .map(bytes -> ArrivedMessage.decode(world.oracle.name(sender), 0, List.of(), bytes, world.codec))
+        .map(bytes ->
+            ArrivedMessage.decode(world.oracle.name(sender), 0, List.of(), bytes, world.codec))
         .toList();
   }
 

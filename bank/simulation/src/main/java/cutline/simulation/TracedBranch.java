@@ -19,9 +19,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the bank's {@code BankApplication}, and reports every message and state to the {@link Oracle}. The
- * branch makes only the transfers in the plan, so that the {@link PlanMinimizer} can leave out any of
- * them.
+ * Runs the bank's {@code BankApplication}, and reports every message and state to the {@link
+ * Oracle}. The branch makes only the transfers in the plan, so that the {@link PlanMinimizer} can
+ * leave out any of them.
  */
 final class TracedBranch implements Application<TracedState, TracedTransfer> {
 

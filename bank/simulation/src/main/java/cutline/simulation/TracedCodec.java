@@ -1,7 +1,7 @@
 package cutline.simulation;
 
-import cutline.bank.BankCodec;
 import cutline.bank.domain.BranchState;
+import cutline.bank.protocol.BankCodec;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.simulation.plan.Operation;

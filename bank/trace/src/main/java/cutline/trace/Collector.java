@@ -108,8 +108,8 @@ public final class Collector {
 
   /**
    * Releases the events that were already held back at the previous call. In the log, a {@link
-   * EventDetails.Gap} takes the place of each missing send event. If you call {@code releaseStale} at
-   * regular intervals, no event is held back for more than two intervals.
+   * EventDetails.Gap} takes the place of each missing send event. If you call {@code releaseStale}
+   * at regular intervals, no event is held back for more than two intervals.
    */
   public void releaseStale() {
     Source oldest = oldest(Source::isStale);

@@ -122,7 +122,8 @@ final class LogLine {
       case "marker-send" ->
           new EventDetails.MarkerSend(process("to", processes), text("message"), text("snapshot"));
       case "marker-receive" ->
-          new EventDetails.MarkerReceive(process("from", processes), text("message"), text("snapshot"));
+          new EventDetails.MarkerReceive(
+              process("from", processes), text("message"), text("snapshot"));
       case "channel-closed" ->
           new EventDetails.ChannelClosed(process("from", processes), text("snapshot"));
       case "complete" -> new EventDetails.Complete(text("snapshot"));

@@ -279,7 +279,8 @@ public final class LogVerifier {
       String from = message.channel().from();
       String to = message.channel().to();
       String text =
-          sentence.formatted(EventText.dollars(amount == null ? 0 : amount), from, to, message.id());
+          sentence.formatted(
+              EventText.dollars(amount == null ? 0 : amount), from, to, message.id());
       violations.add(new Violation(law, text, message.id(), from, to));
     }
 

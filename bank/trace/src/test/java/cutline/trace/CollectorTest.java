@@ -191,7 +191,8 @@ class CollectorTest {
     }
     assertThat(events).hasSize(14);
     assertThat(events.getFirst().details())
-        .isEqualTo(new EventDetails.Gap("too many events were waiting for the send event of m1 on A→B"));
+        .isEqualTo(
+            new EventDetails.Gap("too many events were waiting for the send event of m1 on A→B"));
     small.finish();
     assertThat(events).hasSize(20);
   }

@@ -75,7 +75,8 @@ class LocalLogTest {
       // The receiver's clock is behind the sender's, so sorting by time alone would put the receipt
       // of each message before its sending.
       sender.add(new LocalEvent("A", 1_000 + message, new EventDetails.Send("B", id, 1, null)));
-      receiver.add(new LocalEvent("B", message, new EventDetails.Receive("A", id, 1, null, List.of())));
+      receiver.add(
+          new LocalEvent("B", message, new EventDetails.Receive("A", id, 1, null, List.of())));
     }
     EventLog log =
         LocalLog.merge(

@@ -59,9 +59,11 @@ class VerificationTest {
     List<LocalEvent> observations = new ArrayList<>();
     observations.add(new LocalEvent("B", 0, new EventDetails.RecordState("0", null)));
     observations.add(new LocalEvent("B", 1, new EventDetails.Send("C", "m1", 1, null)));
-    observations.add(new LocalEvent("C", 2, new EventDetails.Receive("B", "m1", 1, null, List.of())));
+    observations.add(
+        new LocalEvent("C", 2, new EventDetails.Receive("B", "m1", 1, null, List.of())));
     observations.add(new LocalEvent("C", 3, new EventDetails.Send("D", "m1", 1, null)));
-    observations.add(new LocalEvent("D", 4, new EventDetails.Receive("C", "m1", 1, null, List.of())));
+    observations.add(
+        new LocalEvent("D", 4, new EventDetails.Receive("C", "m1", 1, null, List.of())));
     observations.add(new LocalEvent("D", 5, new EventDetails.RecordState("0", null)));
     observations.add(new LocalEvent("C", 6, new EventDetails.RecordState("0", null)));
     for (String process : List.of("B", "C", "D")) {

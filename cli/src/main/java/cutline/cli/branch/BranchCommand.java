@@ -1,13 +1,14 @@
 package cutline.cli.branch;
 
+import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.Bank;
 import cutline.cli.command.CommandException;
-import cutline.cli.command.ShutdownLatch;
+import cutline.cli.command.DependencyLog;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
-import cutline.cli.command.DependencyLog;
 import cutline.cli.command.ListenAddress;
 import cutline.cli.command.LogOptions;
+import cutline.cli.command.ShutdownLatch;
 import cutline.cli.command.StoreOptions;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
@@ -15,16 +16,15 @@ import cutline.cli.command.Usage;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.operations.TransportProtocol;
-import cutline.operations.member.BranchHost;
-import cutline.operations.member.HostedBranch;
 import cutline.operations.member.AsyncLog;
+import cutline.operations.member.BranchHost;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -116,22 +116,21 @@ public final class BranchCommand implements Callable<Integer> {
       Signals.register("INT", () -> {});
     }
     ShutdownLatch shutdown = new ShutdownLatch();
-    List<HostedBranch> branches = new ArrayList<>();
-    try (AsyncLog lines = AsyncLog.onStandardError();
-        Network network = tls.open(protocol)) {
-      DependencyLog.to(lines::line);
-      for (String each : names()) {
-        String part = names().size() == 1 ? "" : each;
-        Store store = storeOptions.open(each + "-" + port, part, lines::line);
-        branches.add(new HostedBranch(each, store, logOptions.open(part, lines::line)));
-      }
-      BranchHost host = start(branches, network, lines, shutdown);
-      Network.Server server = ListenAddress.listen(network, address, port, host.acceptor());
-      try (server) {
-        String where =
+    try (AsyncLog log = AsyncLog.onStandardError();
+        Network network = tls.open(protocol);
+        BranchHost host =
+            new BranchHost(
+                network,
+                () -> storeOptions.executor(network.executor()),
+                new BranchHost.Settings(bank, quiet, ledger),
+                log::line,
+                shutdown::halted)) {
+      DependencyLog.to(log::line);
+      startBranches(host, log::line);
+      try (Network.Server server = ListenAddress.listen(network, address, port, host.acceptor())) {
+        host.announce(
             protocol.at("" + server.address().getPort())
-                + (address.equals(ListenAddress.ALL) ? ", at all addresses" : "");
-        branches.forEach(branch -> lines.line(branch.greeting(where)));
+                + (address.equals(ListenAddress.ALL) ? ", at all addresses" : ""));
         if (untilEndOfInput) {
           Thread.ofPlatform().daemon().start(() -> awaitEndOfInput(shutdown));
         }
@@ -139,14 +138,28 @@ public final class BranchCommand implements Callable<Integer> {
         return ExitCode.OK;
       } catch (InterruptedException e) {
         return interrupts.exitCode();
-      } finally {
-        branches.forEach(branch -> lines.line(branch.stop()));
-        branches.clear();
-        host.unregister();
       }
-    } finally {
-      branches.forEach(HostedBranch::close);
     }
+  }
+
+  private void startBranches(BranchHost host, Consumer<String> log)
+      throws CommandException, ConfigurationException {
+    for (String each : names()) {
+      Store store = storeOptions.open(each + "-" + port, suffix(each), log);
+      host.add(each, store, logOptions.open(suffix(each), log));
+    }
+    for (String each : names()) {
+      try {
+        host.start(each);
+      } catch (Store.StoreException e) {
+        throw storeOptions.unusable(each + "-" + port, suffix(each), e);
+      }
+    }
+  }
+
+  /** Several branches share --data and --log, so each adds its name to these paths. */
+  private String suffix(String branch) {
+    return names().size() == 1 ? "" : branch;
   }
 
   private List<String> names() {
@@ -173,27 +186,9 @@ public final class BranchCommand implements Callable<Integer> {
     if (bind != null) {
       return ListenAddress.checked(spec, protocol, bind, insecure || tls.isGiven());
     }
-    return insecure || ListenAddress.hasTlsOption(spec) ? ListenAddress.ALL : ListenAddress.LOOPBACK;
-  }
-
-  private BranchHost start(List<HostedBranch> branches, Network network, AsyncLog lines, ShutdownLatch shutdown)
-      throws CommandException {
-    BranchHost host =
-        new BranchHost(
-            network,
-            () -> storeOptions.executor(network.executor()),
-            new BranchHost.Options(bank, quiet, ledger),
-            lines::line,
-            shutdown::halted);
-    for (HostedBranch branch : branches) {
-      try {
-        host.start(branch);
-      } catch (Store.StoreException e) {
-        String part = branches.size() == 1 ? "" : branch.name;
-        throw storeOptions.unusable(branch.name + "-" + port, part, e);
-      }
-    }
-    return host;
+    return insecure || ListenAddress.hasTlsOption(spec)
+        ? ListenAddress.ALL
+        : ListenAddress.LOOPBACK;
   }
 
   private static void awaitEndOfInput(ShutdownLatch shutdown) {

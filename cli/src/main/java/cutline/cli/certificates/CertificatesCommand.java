@@ -1,6 +1,6 @@
 package cutline.cli.certificates;
 
-import cutline.bank.Role;
+import cutline.bank.member.Role;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.FileNames;

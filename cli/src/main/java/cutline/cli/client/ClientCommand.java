@@ -1,19 +1,19 @@
 package cutline.cli.client;
 
-import cutline.bank.BankDefinition;
-import cutline.bank.MemberNode;
-import cutline.bank.MemberEnvironment;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.client.Client;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.ClientsConfig;
 import cutline.bank.config.ClientsFile;
 import cutline.bank.config.Member;
+import cutline.bank.member.MemberEnvironment;
 import cutline.cli.command.CommandException;
-import cutline.cli.command.ShutdownLatch;
-import cutline.cli.command.Interrupts;
 import cutline.cli.command.DependencyLog;
+import cutline.cli.command.FileNames;
+import cutline.cli.command.Interrupts;
 import cutline.cli.command.ListenAddress;
 import cutline.cli.command.LogOptions;
-import cutline.cli.command.FileNames;
+import cutline.cli.command.ShutdownLatch;
 import cutline.cli.command.StoreOptions;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
@@ -24,8 +24,8 @@ import cutline.cli.terminal.Prompt;
 import cutline.cli.terminal.Terminals;
 import cutline.cli.web.BankPage;
 import cutline.cli.web.WebOptions;
-import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
+import cutline.operations.TransportProtocol;
 import cutline.operations.log.LocalLogWriter;
 import cutline.operations.member.ClientLog;
 import cutline.runtime.Network;
@@ -113,7 +113,10 @@ public final class ClientCommand implements Callable<Integer> {
     Usage.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
     ClientsConfig config = ClientsFile.read(file);
     TransportProtocol protocol =
-        transportOptions.chosen().or(() -> config.order().map(TransportProtocol::of)).orElse(TransportProtocol.TCP);
+        transportOptions
+            .chosen()
+            .or(() -> config.order().map(TransportProtocol::of))
+            .orElse(TransportProtocol.TCP);
     Member self = config.member(id, file);
     // The configuration file overrides CUTLINE_TLS, because this variable names the certificate of
     // a program that controls a bank, not of a client.
@@ -123,31 +126,29 @@ public final class ClientCommand implements Callable<Integer> {
     String address = address(protocol, config, self);
     tls.requireOwner(List.of(id));
     SecureRandom random = new SecureRandom();
-    BankDefinition bank = BankDefinition.of(config, random).withOrder(protocol.order());
+    BankDefinition bank = Client.bank(config, random).withOrder(protocol.order());
     Interrupts interrupts = new Interrupts();
     ShutdownLatch shutdown = new ShutdownLatch();
-    try (ClientIo io = io(bank);
+    try (ClientIo io = openIo(bank);
         LocalLogWriter eventLog = logOptions.open("", io::log);
         Store store = storeOptions.open("client-" + id, "", io::log);
         Network network = tls.open(protocol)) {
       DependencyLog.to(io::log);
-      MemberNode process =
-          new MemberNode(
-              id,
-              bank,
-              new MemberEnvironment(
-                  of -> network.transport(of.address().sockets()),
-                  network.order(),
-                  store,
-                  Ticker.system(),
-                  Clock.systemUTC(),
-                  storeOptions.executor(network.executor()),
-                  random::nextLong,
-                  new ClientLog(id, io::log, quiet, shutdown::halted, eventLog),
-                  true,
-                  false));
+      MemberEnvironment environment =
+          new MemberEnvironment(
+              of -> network.transport(of.address().sockets()),
+              network.order(),
+              store,
+              Ticker.system(),
+              Clock.systemUTC(),
+              storeOptions.executor(network.executor()),
+              random::nextLong,
+              new ClientLog(id, io::log, quiet, shutdown::halted, eventLog),
+              true,
+              false);
+      Client client = new Client(id, bank, environment);
       SnapshotArchiver archiver = archiveOptions.archiver(io::log);
-      ClientPrompt prompt = new ClientPrompt(process, timeout, archiver, io);
+      ClientPrompt prompt = new ClientPrompt(client, timeout, archiver, io);
       CompletableFuture<Transport.Acceptor> acceptor = new CompletableFuture<>();
       try (BankPage _ =
               BankPage.open(
@@ -163,9 +164,9 @@ public final class ClientCommand implements Callable<Integer> {
             address.equals(ListenAddress.ALL) ? port + ", at all addresses" : address + ":" + port;
         io.log(
             "Client %s of %d listening on %s. Balance: $%,d"
-                .formatted(id, bank.members().size(), where, process.balance()));
-        acceptor.complete(process.start());
-        return work(process, prompt, io, shutdown, interrupts);
+                .formatted(id, bank.members().size(), where, client.balance()));
+        acceptor.complete(client.start());
+        return runPrompt(client, prompt, io, shutdown, interrupts);
       }
     } catch (Store.StoreException e) {
       throw storeOptions.unusable("client-" + id, "", e);
@@ -187,21 +188,21 @@ public final class ClientCommand implements Callable<Integer> {
     return ListenAddress.ALL;
   }
 
-  private static int work(
-      MemberNode process,
+  private static int runPrompt(
+      Client client,
       ClientPrompt prompt,
       ClientIo io,
       ShutdownLatch shutdown,
       Interrupts interrupts)
       throws CommandException, InterruptedException {
     RunningBanks banks = new RunningBanks();
-    banks.add(process.bank().address(), io::log);
+    banks.add(client.bank().address(), io::log);
     if (io.isInteractive()) {
       io.log("Type snapshot to take a snapshot, or help to list all commands.");
     }
     Thread reader =
         Thread.ofPlatform()
-            .name("console")
+            .name("prompt")
             .daemon()
             .start(() -> {
               try {
@@ -223,14 +224,14 @@ public final class ClientCommand implements Callable<Integer> {
       if (io.isInteractive()) {
         reader.join(READER_TIMEOUT); // The reader's thread restores the terminal.
       }
-      process.close();
-      io.log("Client %s stopped. Balance: $%,d".formatted(process.name(), process.balance()));
+      client.close();
+      io.log("Client %s stopped. Balance: $%,d".formatted(client.id(), client.balance()));
     }
     SnapshotTally tally = prompt.tally();
     return interrupts.wasCaught() ? tally.exitCode(interrupts.exitCode()) : tally.exitCode();
   }
 
-  private static ClientIo io(BankDefinition bank) throws IOException {
+  private static ClientIo openIo(BankDefinition bank) throws IOException {
     return Terminals.isInput() && Terminals.isOutput()
         ? new TerminalIo(
             new Prompt(

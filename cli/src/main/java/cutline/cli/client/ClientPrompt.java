@@ -1,14 +1,14 @@
 package cutline.cli.client;
 
-import cutline.bank.MemberNode;
-import cutline.bank.MemberStatus;
-import cutline.bank.SnapshotJson;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.archive.SnapshotJson;
+import cutline.bank.client.Client;
 import cutline.bank.config.DidYouMean;
 import cutline.bank.config.Durations;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TransferRefusal;
+import cutline.bank.member.MemberStatus;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.text.SnapshotText;
 import cutline.cli.text.TextTable;
@@ -34,7 +34,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command
 final class ClientPrompt {
 
-  private final MemberNode process;
+  private final Client client;
   private final Duration timeout;
   private final SnapshotArchiver archiver;
   private final ClientIo io;
@@ -44,8 +44,8 @@ final class ClientPrompt {
 
   private boolean ended;
 
-  ClientPrompt(MemberNode process, Duration timeout, SnapshotArchiver archiver, ClientIo io) {
-    this.process = process;
+  ClientPrompt(Client client, Duration timeout, SnapshotArchiver archiver, ClientIo io) {
+    this.client = client;
     this.timeout = timeout;
     this.archiver = archiver;
     this.io = io;
@@ -138,7 +138,7 @@ final class ClientPrompt {
   }
 
   private MemberStatus status() {
-    return process.status().join();
+    return client.status().join();
   }
 
   @Command(description = "take a snapshot of the bank; you can start several at once")
@@ -152,12 +152,12 @@ final class ClientPrompt {
       io.log("The snapshot is waiting for " + String.join(", ", away));
     }
     CompletableFuture<Void> taken =
-        process.snapshot(timeout).thenAcceptAsync(snapshot -> show(snapshot, json));
+        client.snapshot(timeout).thenAcceptAsync(snapshot -> show(snapshot, json));
     shown = CompletableFuture.allOf(shown, taken);
   }
 
   private void show(BankSnapshot snapshot, boolean json) {
-    archiver.keep(process.bank().id(), snapshot);
+    archiver.keep(client.bank().id(), snapshot);
     tally.add(snapshot);
     io.result(
         json ? SnapshotJson.line(snapshot) : String.join("\n", SnapshotText.ofClients(snapshot)));
@@ -168,7 +168,7 @@ final class ClientPrompt {
       @Parameters(index = "0", paramLabel = "ID") String to,
       @Parameters(index = "1", paramLabel = "AMOUNT") long amount) {
     DurationRange delay = status().traffic().delay();
-    process
+    client
         .transfer(to, amount)
         .join()
         .ifPresentOrElse(
@@ -191,12 +191,12 @@ final class ClientPrompt {
       case TransferRefusal.UnknownBranch unknown ->
           "no client %s; the clients are %s"
               .formatted(
-                  Untrusted.line(unknown.branch()), String.join(", ", process.bank().names()));
+                  Untrusted.line(unknown.branch()), String.join(", ", client.bank().names()));
       case TransferRefusal.NotConnected away ->
           "Client %s is offline and can't receive money now".formatted(away.branch());
       case TransferRefusal.InsufficientFunds funds ->
           "Client %s has only $%,d, not $%,d"
-              .formatted(process.name(), funds.balance(), funds.amount());
+              .formatted(client.id(), funds.balance(), funds.amount());
       case TransferRefusal.NotNow(String reason) -> reason;
     };
   }
@@ -208,24 +208,24 @@ final class ClientPrompt {
 
   @Command(description = "show this client's balance")
   void balance() {
-    io.result("Client %s: $%,d".formatted(process.name(), status().balance()));
+    io.result("Client %s: $%,d".formatted(client.id(), status().balance()));
   }
 
   @Command(description = "stop automatic transfers")
   void pause() {
-    process.pause(true).join();
-    io.result("Client %s has paused automatic transfers.".formatted(process.name()));
+    client.pause(true).join();
+    io.result("Client %s has paused automatic transfers.".formatted(client.id()));
   }
 
   @Command(description = "resume automatic transfers")
   void resume() {
-    process.pause(false).join();
-    io.result("Client %s has resumed automatic transfers.".formatted(process.name()));
+    client.pause(false).join();
+    io.result("Client %s has resumed automatic transfers.".formatted(client.id()));
   }
 
   @Command(description = "set how long transfers take, for example: delay 0s..2s")
   void delay(@Parameters(index = "0", paramLabel = "TIME") DurationRange delay) {
-    process.changeTraffic(traffic -> traffic.with(delay)).join();
+    client.changeTraffic(traffic -> traffic.with(delay)).join();
     io.result("Transfers now take %s.".formatted(text(delay)));
   }
 

@@ -1,5 +1,7 @@
 package cutline.cli.command;
 
+import cutline.bank.controller.ControllerException;
+
 public final class ExitCode {
 
   public static final int OK = 0;
@@ -23,4 +25,8 @@ public final class ExitCode {
   public static final int TERMINATED = 143;
 
   private ExitCode() {}
+
+  public static int of(ControllerException e) {
+    return e.kind() == ControllerException.Kind.UNREACHABLE ? NETWORK : CONFIGURATION;
+  }
 }

@@ -1,16 +1,16 @@
 package cutline.cli.command;
 
-import cutline.bank.BankAddress;
-import cutline.bank.BankConnection;
-import cutline.bank.ControllerException;
+import cutline.bank.config.BankAddress;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.Member;
+import cutline.bank.controller.BankConnection;
+import cutline.bank.controller.ControllerException;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.ProgressBar;
 import cutline.cli.text.Formats;
-import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
 import cutline.operations.RunningBanks.Running;
+import cutline.operations.TransportProtocol;
 import cutline.operations.remote.BankStatus;
 import cutline.operations.remote.RemoteBank;
 import cutline.runtime.Network;

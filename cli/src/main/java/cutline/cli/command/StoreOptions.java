@@ -52,8 +52,8 @@ public final class StoreOptions {
    * Opens the store of a process.
    *
    * @param name the name of the default directory, which is used if {@code --data} is missing
-   * @param branch the subdirectory of {@code --data} for this branch, or an empty string if only one
-   *     branch uses {@code --data}
+   * @param branch the subdirectory of {@code --data} for this branch, or an empty string if only
+   *     one branch uses {@code --data}
    * @param report receives a line for each problem that was found and repaired
    */
   public Store open(String name, String branch, Consumer<String> report) throws CommandException {
@@ -69,19 +69,20 @@ public final class StoreOptions {
 
   public CommandException unusable(String name, String branch, Store.StoreException e) {
     String where = kind == Kind.memory ? "memory" : directory(name, branch).toString();
-    String reason = e.getMessage() + "; ";
+    String reason = e.getMessage();
+    String hint = "";
     if (e instanceof ChannelOrderException other) {
       TransportProtocol protocol = TransportProtocol.of(other.stored());
-      reason =
-          "it belongs to a bank that uses %s; use --transport %s, or "
-              .formatted(protocol, protocol.word());
+      reason = "it belongs to a bank that uses " + protocol;
+      hint = "use --transport %s, or ".formatted(protocol.word());
     } else if (e instanceof OtherProcessException && data == null) {
-      reason = "it belongs to a bank with other members or opening balances; use its settings, or ";
+      reason = "it belongs to a bank with other members or opening balances";
+      hint = "use its settings, or ";
     }
     // After damage, the saved snapshots may be all that is left.
     boolean isIntact = e instanceof ChannelOrderException || e instanceof OtherProcessException;
-    String advice = isIntact && data == null ? START_OVER : "choose another directory with --data";
-    return new CommandException(ExitCode.CONFIGURATION, where + ": " + reason + advice);
+    hint += isIntact && data == null ? START_OVER : "choose another directory with --data";
+    return new CommandException(ExitCode.CONFIGURATION, where + ": " + reason, hint);
   }
 
   private Path directory(String name, String branch) {

@@ -34,7 +34,8 @@ public final class TlsOptions {
     return directory != null;
   }
 
-  public Network open(TransportProtocol protocol) throws ConfigurationException, UnavailableException {
+  public Network open(TransportProtocol protocol)
+      throws ConfigurationException, UnavailableException {
     return protocol.open(directory);
   }
 
@@ -47,7 +48,7 @@ public final class TlsOptions {
       Identity owner = new Credentials(directory).owner();
       if (!owner.names().containsAll(names)) {
         throw new ConfigurationException(
-            "%s has a certificate for %s, but not for %s; choose another directory with --tls"
+            "%s has a certificate for %s, but not for %s"
                 .formatted(directory, owner, String.join(",", names)));
       }
     } catch (IOException e) {

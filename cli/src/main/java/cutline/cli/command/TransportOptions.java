@@ -10,6 +10,10 @@ import picocli.CommandLine.Spec;
 
 public final class TransportOptions {
 
+  /** What to do if QUIC's native library can't be loaded. */
+  public static final String WITHOUT_UDP =
+      "use --transport tcp or, if the temporary directory is mounted noexec, `export CUTLINE_JAVA_OPTS=-Djava.io.tmpdir=$HOME` in each terminal";
+
   private static final String NAME = "--transport";
 
   @Spec(Spec.Target.MIXEE)

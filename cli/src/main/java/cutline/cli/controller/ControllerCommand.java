@@ -1,16 +1,17 @@
 package cutline.cli.controller;
 
-import cutline.bank.BankDefinition;
-import cutline.bank.ControllerException;
-import cutline.bank.ControllerSettings;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.BranchesFile;
 import cutline.bank.config.ConfigurationException;
+import cutline.bank.controller.ControllerException;
+import cutline.bank.controller.ControllerSettings;
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.CommandException;
+import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
@@ -18,8 +19,8 @@ import cutline.cli.command.Usage;
 import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.web.BankPage;
 import cutline.cli.web.WebOptions;
-import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
+import cutline.operations.TransportProtocol;
 import cutline.operations.UnavailableException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -152,13 +153,13 @@ public final class ControllerCommand implements Callable<Integer> {
                 accounts,
                 TrafficSettings.irregular(every, delay, maxAmount, chosen))
             .withOrder(protocol.order());
-    BankDefinition bank = from == null ? listed : archiveOptions.archive().startFrom(from, listed, heirs());
+    BankDefinition bank = from == null ? listed : startFrom(from, listed);
     ControllerSettings options = new ControllerSettings(count, interval, timeout, chosen);
     try (Publisher publisher = new Publisher()) {
       return new ControllerRunner(System.out, System.err, json, new RunningBanks(), publisher)
           .run(bank, tls.directory(), options, interrupts);
     } catch (ControllerException e) {
-      throw StartAdvice.addTo(e, bank.address(), tls.directory());
+      throw ControllerHints.addTo(e, bank, tls.directory());
     }
   }
 
@@ -190,6 +191,22 @@ public final class ControllerCommand implements Callable<Integer> {
       if (page != null) {
         page.close();
       }
+    }
+  }
+
+  private BankDefinition startFrom(String snapshot, BankDefinition listed)
+      throws ConfigurationException, CommandException {
+    try {
+      return archiveOptions.archive().startFrom(snapshot, listed, heirs());
+    } catch (ConfigurationException e) {
+      if (e.getCause() instanceof BankDefinition.MissingHeirException missing) {
+        throw new CommandException(
+            ExitCode.CONFIGURATION,
+            String.valueOf(e.getMessage()),
+            "name the branch that gets this money, as in ./controller --heir %s=%s"
+                .formatted(missing.branch(), listed.names().getFirst()));
+      }
+      throw e;
     }
   }
 

@@ -1,6 +1,6 @@
 package cutline.cli.demo;
 
-import cutline.bank.RecordJson;
+import cutline.bank.archive.RecordJson;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.RunningBankCommand;

@@ -1,10 +1,10 @@
 package cutline.cli.demo;
 
-import cutline.bank.ControllerException;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.controller.ControllerException;
 import cutline.bank.domain.BankSnapshot;
-import cutline.cli.command.Interrupts;
 import cutline.cli.command.DependencyLog;
+import cutline.cli.command.Interrupts;
 import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.Colors;

@@ -1,7 +1,7 @@
 package cutline.cli.demo;
 
-import cutline.bank.BankDefinition;
-import cutline.bank.ControllerSettings;
+import cutline.bank.config.BankDefinition;
+import cutline.bank.controller.ControllerSettings;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.Interrupts;
@@ -21,8 +21,8 @@ import cutline.console.log.WatchedLog;
 import cutline.operations.TransportProtocol;
 import cutline.operations.log.EventLogWriter;
 import cutline.operations.log.LiveLog;
-import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.LocalBank;
+import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.Supervisor;
 import cutline.trace.LogHeader;
 import java.nio.file.Path;
@@ -136,7 +136,9 @@ public final class DemoCommand implements Callable<Integer> {
     long chosen = seed == null ? ThreadLocalRandom.current().nextLong(1_000_000) : seed;
     BankDefinition bank =
         BankDefinition.ofBranches(
-                total, LocalBank.members(branches), TrafficSettings.irregular(every, delay, 100, chosen))
+                total,
+                LocalBank.members(branches),
+                TrafficSettings.irregular(every, delay, 100, chosen))
             .withOrder(protocol.order());
     if (Terminals.isError()) {
       // End with \r and not with a newline, so that the bank's title overwrites this line.
@@ -151,9 +153,11 @@ public final class DemoCommand implements Callable<Integer> {
     WatchedLog shown = LiveLog.watched("branches", header, opening);
     try (EventLogWriter file = logFile == null ? null : new EventLogWriter(logFile, header, lines);
         MergedBranchLogs logs =
-            new MergedBranchLogs(header, file == null ? shown::add : file.andThen(shown::add), lines);
+            new MergedBranchLogs(
+                header, file == null ? shown::add : file.andThen(shown::add), lines);
         LocalBank processes =
-            new LocalBank(bank, ThisProgram.command(), MergedBranchLogs.OPTIONS, logs::follow, tls);
+            new LocalBank(
+                bank, ThisProgram.command(), MergedBranchLogs.OPTIONS, logs::follow, tls);
         WebPage page = address.serve((at, keys) -> Console.of(at, keys, shown))) {
       if (page != null && open) {
         page.open();

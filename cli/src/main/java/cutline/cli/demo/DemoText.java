@@ -1,6 +1,6 @@
 package cutline.cli.demo;
 
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.ProgressBar;

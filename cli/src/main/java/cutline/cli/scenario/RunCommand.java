@@ -1,6 +1,6 @@
 package cutline.cli.scenario;
 
-import cutline.bank.SnapshotJson;
+import cutline.bank.archive.SnapshotJson;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;

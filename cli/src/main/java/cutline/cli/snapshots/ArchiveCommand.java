@@ -1,8 +1,8 @@
 package cutline.cli.snapshots;
 
-import cutline.bank.RecordJson;
 import cutline.bank.archive.ArchiveName;
 import cutline.bank.archive.ArchivedSnapshot;
+import cutline.bank.archive.RecordJson;
 import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BankSnapshot;

@@ -1,7 +1,7 @@
 package cutline.cli.snapshots;
 
-import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.archive.SnapshotArchive;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import java.nio.file.Path;
@@ -32,6 +32,7 @@ public final class ArchiveOptions {
   public SnapshotArchiver archiver(Consumer<String> warnings) {
     return directory.equals(NONE)
         ? SnapshotArchiver.NONE
-        : new SnapshotArchiver(new SnapshotArchive(directory, SnapshotArchive.MAX_SNAPSHOTS), warnings);
+        : new SnapshotArchiver(
+            new SnapshotArchive(directory, SnapshotArchive.MAX_SNAPSHOTS), warnings);
   }
 }

@@ -1,11 +1,11 @@
 package cutline.cli.snapshots;
 
-import cutline.bank.BankConnection;
-import cutline.bank.BankConnection.RestoreResult;
-import cutline.bank.RecordJson;
 import cutline.bank.archive.ArchivedSnapshot;
+import cutline.bank.archive.RecordJson;
 import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.config.ConfigurationException;
+import cutline.bank.controller.BankConnection;
+import cutline.bank.controller.BankConnection.RestoreResult;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;

@@ -1,8 +1,8 @@
 package cutline.cli.snapshots;
 
-import cutline.bank.BankConnection;
-import cutline.bank.SnapshotProgress;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.controller.BankConnection;
+import cutline.bank.controller.SnapshotProgress;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.RunningBankCommand;

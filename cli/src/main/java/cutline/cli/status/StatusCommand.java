@@ -1,6 +1,6 @@
 package cutline.cli.status;
 
-import cutline.bank.BankConnection;
+import cutline.bank.controller.BankConnection;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.RunningBankCommand;
 import cutline.cli.terminal.Colors;

@@ -1,6 +1,6 @@
 package cutline.cli.text;
 
-import cutline.bank.BankAddress;
+import cutline.bank.config.BankAddress;
 import cutline.operations.TransportProtocol;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package cutline.cli.text;
 
-import cutline.bank.SnapshotJson;
+import cutline.bank.archive.SnapshotJson;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;

@@ -1,7 +1,7 @@
 package cutline.cli.web;
 
-import cutline.bank.BankAddress;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.config.BankAddress;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.TlsOptions;
@@ -35,7 +35,8 @@ public record BankPage(BankView view, WebPage page) implements AutoCloseable {
     if (!choice.address().isWanted()) {
       return null;
     }
-    RemoteBank remote = new RemoteBank(tls.open(TransportProtocol.of(bank.order())), bank, null, timeout);
+    RemoteBank remote =
+        new RemoteBank(tls.open(TransportProtocol.of(bank.order())), bank, null, timeout);
     BankView view = new BankView(remote, members, archiver);
     try {
       view.start();

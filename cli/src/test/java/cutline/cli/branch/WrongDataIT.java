@@ -179,10 +179,10 @@ class WrongDataIT {
     kill(a);
     assertRefused(
         Said.by("branch", "B", "0", "--data", data.toString()),
-        ": it belongs to branch A, not B; choose another directory with --data");
+        ": it belongs to branch A, not B\nhint: choose another directory with --data");
     assertRefused(
         Said.by("branch", "A", "0", "--data", data.toString(), "--transport", "udp"),
-        ": it belongs to a bank that uses TCP; use --transport tcp, or choose another directory"
+        ": it belongs to a bank that uses TCP\nhint: use --transport tcp, or choose another directory"
             + " with --data");
   }
 

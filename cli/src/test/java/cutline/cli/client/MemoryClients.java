@@ -2,14 +2,14 @@ package cutline.cli.client;
 
 import static org.awaitility.Awaitility.await;
 
-import cutline.bank.BankDefinition;
-import cutline.bank.MemberNode;
-import cutline.bank.MemberEnvironment;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.client.Client;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.TransferSchedule;
 import cutline.bank.domain.TrafficSettings;
+import cutline.bank.domain.TransferSchedule;
+import cutline.bank.member.MemberEnvironment;
 import cutline.cli.testing.SocketBank;
 import cutline.core.ChannelOrder;
 import cutline.operations.log.LocalLogWriter;
@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class MemoryClients implements AutoCloseable {
 
   private static final TrafficSettings STILL =
-      new TrafficSettings(new TransferSchedule.Regular(Duration.ofSeconds(10), 0.2), DurationRange.NONE, 100, 1);
+      new TrafficSettings(
+          new TransferSchedule.Regular(Duration.ofSeconds(10), 0.2), DurationRange.NONE, 100, 1);
 
   final Queue<String> logged = new ConcurrentLinkedQueue<>();
   final ClientPrompt prompt;
@@ -47,8 +48,8 @@ final class MemoryClients implements AutoCloseable {
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
   private final AtomicLong nonces = new AtomicLong();
   private final BankDefinition bank;
-  private final Map<String, MemberNode> processes = new TreeMap<>();
-  private final MemberNode first;
+  private final Map<String, Client> processes = new TreeMap<>();
+  private final Client first;
 
   MemoryClients(Duration timeout, String... others) throws Exception {
     List<Member> members = new ArrayList<>();
@@ -68,9 +69,9 @@ final class MemoryClients implements AutoCloseable {
     awaitPeer(id, true);
   }
 
-  private MemberNode start(String id, Queue<String> log) throws Exception {
-    MemberNode process =
-        new MemberNode(
+  private Client start(String id, Queue<String> log) throws Exception {
+    Client process =
+        new Client(
             id,
             bank,
             new MemberEnvironment(
@@ -91,7 +92,7 @@ final class MemoryClients implements AutoCloseable {
 
   void kill(String id) throws Exception {
     network.leave(id);
-    MemberNode process = processes.remove(id);
+    Client process = processes.remove(id);
     if (process != null) {
       process.close();
     }
@@ -155,7 +156,7 @@ final class MemoryClients implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(MemberNode::close);
+    processes.values().forEach(Client::close);
     executor.shutdownNow();
   }
 }

@@ -219,7 +219,8 @@ class FalsePeersIT {
         .isTrue();
   }
 
-  private Program start(TransportProtocol protocol, String name, String... arguments) throws Exception {
+  private Program start(TransportProtocol protocol, String name, String... arguments)
+      throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--transport", protocol.word(), "--tls", "certificates/" + name));
     return Program.start(

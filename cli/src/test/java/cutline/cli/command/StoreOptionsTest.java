@@ -10,10 +10,10 @@ class StoreOptionsTest {
 
   @Test
   void suggestsStartingOverAfterNewSettingsButNotAfterDamage() {
-    StoreOptions choice = new StoreOptions();
-    assertThat(choice.unusable("client-1", "", new OtherProcessException("other")))
-        .hasMessageContaining("rm -r cutline-data");
-    assertThat(choice.unusable("client-1", "", new Store.StoreException("damaged")))
-        .hasMessageNotContaining("rm -r");
+    StoreOptions options = new StoreOptions();
+    assertThat(options.unusable("client-1", "", new OtherProcessException("other")).hint())
+        .contains("rm -r cutline-data");
+    assertThat(options.unusable("client-1", "", new Store.StoreException("damaged")).hint())
+        .doesNotContain("rm -r");
   }
 }

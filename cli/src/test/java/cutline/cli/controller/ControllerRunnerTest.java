@@ -3,10 +3,10 @@ package cutline.cli.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.bank.BankDefinition;
-import cutline.bank.ControllerException;
-import cutline.bank.ControllerSettings;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
+import cutline.bank.controller.ControllerException;
+import cutline.bank.controller.ControllerSettings;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
 import cutline.cli.testing.Snapshots;
@@ -140,7 +140,7 @@ class ControllerRunnerTest {
     exitCode(run(false));
     assertThatThrownBy(() -> run(false).run(branches.of(3_000), null, options(1), new Interrupts()))
         .isInstanceOf(ControllerException.class)
-        .hasMessageContaining(": this bank holds $2,000, not $3,000; use the same settings");
+        .hasMessageContaining(": this bank holds $2,000, not $3,000");
   }
 
   /** Simulates a pipe to {@code head -1}, which stops reading after the first line. */
@@ -175,7 +175,8 @@ class ControllerRunnerTest {
   @Test
   void runsABankEvenIfItCannotBeRegistered(@TempDir Path directory) throws Exception {
     Path file = Files.createFile(directory.resolve("file"));
-    ControllerRunner run = new ControllerRunner(stream(out), stream(err), false, new RunningBanks(file), _ -> {});
+    ControllerRunner run =
+        new ControllerRunner(stream(out), stream(err), false, new RunningBanks(file), _ -> {});
     assertThat(exitCode(run)).isEqualTo(ExitCode.OK);
     assertThat(err())
         .contains(

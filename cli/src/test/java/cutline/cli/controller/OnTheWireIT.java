@@ -267,7 +267,8 @@ class OnTheWireIT {
   }
 
   private static Request request(Seen seen) {
-    return parse(Request.parser(), seen.isToBranch() ? seen.frame().getControl() : ByteString.EMPTY);
+    return parse(
+        Request.parser(), seen.isToBranch() ? seen.frame().getControl() : ByteString.EMPTY);
   }
 
   private static Reply reply(Seen seen) {

@@ -68,7 +68,8 @@ class ProcessesIT {
         .matches(
             "A listening on %s, process %d, waiting for controller"
                 .formatted(
-                    protocol == TransportProtocol.TCP ? "\\d+" : "\\d+ \\(UDP\\)", a.process().pid()));
+                    protocol == TransportProtocol.TCP ? "\\d+" : "\\d+ \\(UDP\\)",
+                    a.process().pid()));
     String file = file("A 127.0.0.1 " + a.port(), "B localhost " + portOfB);
     Said controller =
         Said.by(

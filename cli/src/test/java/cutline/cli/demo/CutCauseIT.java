@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
@@ -16,18 +16,18 @@ import cutline.console.log.Command;
 import cutline.console.log.Notice;
 import cutline.core.ChannelOrder;
 import cutline.operations.remote.BankCommands;
-import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.LocalBank;
+import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.Supervisor;
-import cutline.simulation.EventTrace;
 import cutline.simulation.BugInjector;
+import cutline.simulation.EventTrace;
 import cutline.simulation.SimulatedWorld;
 import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.Fault;
 import cutline.simulation.plan.Plan;
 import cutline.simulation.plan.Planner;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogReader;
 import cutline.trace.LogHeader;
@@ -161,7 +161,8 @@ class CutCauseIT {
         };
     try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, _ -> {});
         LocalBank bank =
-            new LocalBank(definition, Program.command(), MergedBranchLogs.OPTIONS, logs::follow, false)) {
+            new LocalBank(
+                definition, Program.command(), MergedBranchLogs.OPTIONS, logs::follow, false)) {
       bank.initBranches();
       try (Supervisor supervisor = new Supervisor(bank, SocketBank.TIMEOUT, listener)) {
         BankCommands commands = supervisor.commands();

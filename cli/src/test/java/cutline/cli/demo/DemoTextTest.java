@@ -2,7 +2,7 @@ package cutline.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.terminal.Colors;

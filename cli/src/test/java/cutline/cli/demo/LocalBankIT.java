@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
@@ -15,15 +15,15 @@ import cutline.console.log.Notice;
 import cutline.operations.RunningBanks;
 import cutline.operations.remote.BankCommands;
 import cutline.operations.remote.CommandText;
-import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.LocalBank;
+import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.Supervisor;
 import cutline.operations.supervisor.SupervisorSocket;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.LogHeader;
-import cutline.trace.Verdict;
 import cutline.trace.LogVerifier;
+import cutline.trace.Verdict;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -96,7 +96,8 @@ class LocalBankIT implements BankCommands.Listener {
     LogHeader header = definition.address().logHeader();
     try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, told::add);
         LocalBank bank =
-            new LocalBank(definition, Program.command(), MergedBranchLogs.OPTIONS, logs::follow, false)) {
+            new LocalBank(
+                definition, Program.command(), MergedBranchLogs.OPTIONS, logs::follow, false)) {
       bank.initBranches();
       bank.tell(told::add);
       try (Supervisor supervisor = new Supervisor(bank, SocketBank.TIMEOUT, this)) {

@@ -2,8 +2,8 @@ package cutline.cli.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.archive.SnapshotArchive;
+import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.testing.Snapshots;
 import cutline.core.SnapshotStatus;
@@ -33,7 +33,8 @@ class SnapshotArchiverTest {
 
   @Test
   void archivesOnlyCompleteAndConsistentSnapshots() throws Exception {
-    SnapshotArchiver archiver = new SnapshotArchiver(new SnapshotArchive(archive(), 9), warnings::add);
+    SnapshotArchiver archiver =
+        new SnapshotArchiver(new SnapshotArchive(archive(), 9), warnings::add);
     archiver.keep(BANK, new Snapshots().balance("A", 3).complete(4));
     archiver.keep(BANK, new Snapshots().without(SnapshotStatus.INCOMPLETE, "no report from B"));
     assertThat(archive()).doesNotExist();

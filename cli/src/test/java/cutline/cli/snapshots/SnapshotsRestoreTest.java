@@ -2,9 +2,9 @@ package cutline.cli.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.BankDefinition;
 import cutline.bank.archive.ArchiveName;
 import cutline.bank.archive.SnapshotArchive;
+import cutline.bank.config.BankDefinition;
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.Said;
 import cutline.cli.testing.SocketBank;

@@ -2,8 +2,8 @@ package cutline.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.BankAddress;
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankAddress;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;

@@ -2,7 +2,7 @@ package cutline.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.cli.testing.Tmux;

@@ -2,17 +2,17 @@ package cutline.cli.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.BankDefinition;
-import cutline.bank.Branch;
-import cutline.bank.Controller;
-import cutline.bank.ControllerListener;
-import cutline.bank.ControllerSettings;
-import cutline.bank.MemberEnvironment;
-import cutline.bank.MemberListener;
+import cutline.bank.branch.Branch;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
+import cutline.bank.controller.Controller;
+import cutline.bank.controller.ControllerListener;
+import cutline.bank.controller.ControllerSettings;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
+import cutline.bank.member.MemberEnvironment;
+import cutline.bank.member.MemberListener;
 import cutline.netty.ConnectionLimits;
 import cutline.operations.TransportProtocol;
 import cutline.runtime.HaltCause;
@@ -64,7 +64,8 @@ public final class SocketBank implements AutoCloseable {
     this(protocol, count, protocol::open);
   }
 
-  private SocketBank(TransportProtocol protocol, int count, Callable<Network> networks) throws Exception {
+  private SocketBank(TransportProtocol protocol, int count, Callable<Network> networks)
+      throws Exception {
     this.protocol = protocol;
     this.networks = networks;
     this.network = networks.call();
@@ -156,7 +157,7 @@ public final class SocketBank implements AutoCloseable {
                 clock,
                 nonces.incrementAndGet(),
                 new Collector(taken))) {
-      controller.run();
+      controller.takeSnapshots(controller.initBranches());
     }
     return taken;
   }

@@ -1,6 +1,6 @@
 package cutline.cli.testing;
 
-import cutline.bank.BankAddress;
+import cutline.bank.config.BankAddress;
 import cutline.bank.config.Member;
 import cutline.bank.wire.OpenSnapshot;
 import cutline.bank.wire.Peer;

@@ -3,8 +3,8 @@ package cutline.cli.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import cutline.bank.BankDefinition;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.config.BankDefinition;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.Said;

@@ -86,7 +86,8 @@ public final class Cutline<S, M, A extends Application<S, M>> implements AutoClo
   private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
       ConcurrentHashMap.newKeySet();
 
-  private final Map<String, CompletableFuture<DecidedSnapshot<S, M>>> snapshots = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<DecidedSnapshot<S, M>>> snapshots =
+      new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
 
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();

@@ -53,7 +53,9 @@ final class Account implements Application<Account.State, Account.Transfer> {
       sender.send(to, transfer);
       state =
           new State(
-              state.balance() - amount, with(state.sent(), to, transfer.number()), state.received());
+              state.balance() - amount,
+              with(state.sent(), to, transfer.number()),
+              state.received());
     }
   }
 

@@ -6,8 +6,8 @@ import cutline.core.Channel;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
-import cutline.rocksdb.Account.Transfer;
 import cutline.rocksdb.Account.State;
+import cutline.rocksdb.Account.Transfer;
 import cutline.rocksdb.CrashingStore.Crash;
 import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.HaltCause;
@@ -106,8 +106,8 @@ final class DiskSystem implements AutoCloseable {
   }
 
   /**
-   * Checks that no transfer is lost or duplicated, and that all requested snapshots are complete and
-   * exact.
+   * Checks that no transfer is lost or duplicated, and that all requested snapshots are complete
+   * and exact.
    *
    * @return the number of snapshots with money in flight
    */

@@ -6,10 +6,15 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Splits data that doesn't fit into one frame into numbered fragments, and joins the fragments again. */
+/**
+ * Splits data that doesn't fit into one frame into numbered fragments, and joins the fragments
+ * again.
+ */
 public final class Fragments {
 
-  /** Maximum size of a fragment, in bytes. A frame can hold more, but needs room for other fields. */
+  /**
+   * Maximum size of a fragment, in bytes. A frame can hold more, but needs room for other fields.
+   */
   private static final int SIZE = 48 * 1024;
 
   /** Maximum size of the joined data, in bytes. */
@@ -38,7 +43,8 @@ public final class Fragments {
    * Adds one fragment. Adding the same fragment again has no effect.
    *
    * @return the joined data once all fragments are present, otherwise {@code null}
-   * @throws MalformedException if the fragment contradicts earlier fragments or the data is too large
+   * @throws MalformedException if the fragment contradicts earlier fragments or the data is too
+   *     large
    */
   public byte @Nullable [] add(int fragment, int count, byte[] data) throws MalformedException {
     if (count < 1 || count > Math.ceilDiv(MAX_TOTAL, SIZE) || fragment < 0 || fragment >= count) {
@@ -60,7 +66,8 @@ public final class Fragments {
       present++;
       total += data.length;
     } else if (!Arrays.equals(earlier, data)) {
-      throw new MalformedException("fragment " + fragment + " arrived twice with different content");
+      throw new MalformedException(
+          "fragment " + fragment + " arrived twice with different content");
     }
     return present == count ? join() : null;
   }

@@ -24,7 +24,8 @@ class FragmentsTest {
     byte[] whole = new byte[size];
     random.nextBytes(whole);
     List<byte[]> cut = Fragments.split(whole);
-    assertThat(cut).allSatisfy(fragment -> assertThat(fragment).hasSizeLessThan(Connection.MAX_FRAME));
+    assertThat(cut)
+        .allSatisfy(fragment -> assertThat(fragment).hasSizeLessThan(Connection.MAX_FRAME));
     List<Integer> order = new ArrayList<>();
     for (int fragment = 0; fragment < cut.size(); fragment++) {
       order.add(fragment);
@@ -39,7 +40,8 @@ class FragmentsTest {
 
   @Test
   void theLargestDataIsAccepted() throws MalformedException {
-    int count = Math.ceilDiv(Fragments.MAX_TOTAL, Fragments.split(new byte[100_000]).getFirst().length);
+    int count =
+        Math.ceilDiv(Fragments.MAX_TOTAL, Fragments.split(new byte[100_000]).getFirst().length);
     assertThat(fragments.add(count - 1, count, new byte[] {1})).isNull();
     assertThatThrownBy(() -> new Fragments().add(count, count + 1, new byte[] {1}))
         .isInstanceOf(MalformedException.class);

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the expensive steps of TLS handshakes on one thread, so that strangers can't occupy the
- * threads that carry transfers. A connection has at most one waiting task, which is dropped when the
- * connection closes. The limit on connections therefore limits the queue, too.
+ * threads that carry transfers. A connection has at most one waiting task, which is dropped when
+ * the connection closes. The limit on connections therefore limits the queue, too.
  */
 final class TlsTasks {
 

@@ -1,9 +1,9 @@
 package cutline.chaos;
 
-import cutline.bank.BankConnection;
-import cutline.bank.BankDefinition;
-import cutline.bank.ControllerException;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.ConfigurationException;
+import cutline.bank.controller.BankConnection;
+import cutline.bank.controller.ControllerException;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.TrafficSettings;
 import cutline.bank.wire.Status;
@@ -58,7 +58,12 @@ final class Chaos implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private volatile boolean ending;
 
-  Chaos(int branches, TransportProtocol protocol, long total, TrafficSettings traffic, Consumer<String> progress)
+  Chaos(
+      int branches,
+      TransportProtocol protocol,
+      long total,
+      TrafficSettings traffic,
+      Consumer<String> progress)
       throws IOException,
           ConfigurationException,
           UnavailableException,

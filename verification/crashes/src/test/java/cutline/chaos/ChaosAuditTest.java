@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import cutline.bank.BankConnection;
-import cutline.bank.BankDefinition;
-import cutline.bank.MemberNode;
-import cutline.bank.MemberEnvironment;
-import cutline.bank.MemberListener;
+import cutline.bank.client.Client;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
+import cutline.bank.controller.BankConnection;
 import cutline.bank.domain.DurationRange;
-import cutline.bank.domain.TransferSchedule;
 import cutline.bank.domain.TrafficSettings;
+import cutline.bank.domain.TransferSchedule;
+import cutline.bank.member.MemberEnvironment;
+import cutline.bank.member.MemberListener;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Status;
 import cutline.cli.testing.SocketBank;
@@ -51,16 +51,17 @@ class ChaosAuditTest {
       BankDefinition.ofClients(
           List.of(new Member("A", "memory", 1), new Member("B", "memory", 2)),
           List.of(100L, 100L),
-          new TrafficSettings(new TransferSchedule.Regular(Duration.ofDays(1), 0), DurationRange.NONE, 1, 1));
+          new TrafficSettings(
+              new TransferSchedule.Regular(Duration.ofDays(1), 0), DurationRange.NONE, 1, 1));
 
   @AfterEach
   void close() {
     executor.shutdownNow();
   }
 
-  private MemberNode start(String name, Bug bug) throws Exception {
-    MemberNode process =
-        new MemberNode(
+  private Client start(String name, Bug bug) throws Exception {
+    Client process =
+        new Client(
             name,
             bank,
             new MemberEnvironment(
@@ -80,8 +81,8 @@ class ChaosAuditTest {
   }
 
   private ChaosAudit audit(Bug bug) throws Exception {
-    try (MemberNode a = start("A", bug);
-        MemberNode _ = start("B", new Bug(0));
+    try (Client a = start("A", bug);
+        Client _ = start("B", new Bug(0));
         BankConnection connection =
             new BankConnection(
                 bank.address(),

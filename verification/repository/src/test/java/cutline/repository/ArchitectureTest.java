@@ -1,9 +1,11 @@
 package cutline.repository;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -29,9 +31,11 @@ import java.util.concurrent.Executors;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ArchitectureTest {
@@ -184,6 +188,41 @@ class ArchitectureTest {
             "console")
         .whereLayer("backupcli")
         .mayOnlyAccessLayers("backupdemo", "backup")
+        .check(cutline);
+  }
+
+  /** The three programs meet only on the wire, and the bank's rules know none of them. */
+  @ParameterizedTest
+  @CsvSource({
+    "branch, member protocol config domain wire",
+    "client, member config domain",
+    "controller, protocol config domain wire",
+    "member, protocol config domain wire",
+    "protocol, config domain wire",
+    "archive, config domain",
+    "config, domain",
+    "domain, domain"
+  })
+  void theBanksPackagesDependOnlyOn(String name, String allowed) {
+    String[] packages =
+        Stream.of((name + " " + allowed).split(" ", -1))
+            .map("cutline.bank."::concat)
+            .toArray(String[]::new);
+    forbidTypes(
+        "cutline.bank." + name, resideInAnyPackage(BANK).and(not(resideInAnyPackage(packages))));
+    assertThat(cutline.getPackage("cutline.bank").getClasses()).isEmpty();
+  }
+
+  @Test
+  void theRuntimesClassesKeepTheirFieldsToThemselves() {
+    fields()
+        .that()
+        .areNotStatic()
+        .and()
+        .areDeclaredInClassesThat(
+            resideInAnyPackage(RUNTIME).and(JavaClass.Predicates.TOP_LEVEL_CLASSES))
+        .should()
+        .bePrivate()
         .check(cutline);
   }
 

@@ -1,8 +1,8 @@
 package cutline.console.log;
 
 import cutline.core.Channel;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import cutline.trace.EventLog;
 import cutline.trace.LogHeader;
 import cutline.trace.ProcessNames;

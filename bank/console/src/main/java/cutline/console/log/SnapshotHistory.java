@@ -1,7 +1,7 @@
 package cutline.console.log;
 
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,7 +26,8 @@ final class SnapshotHistory {
    */
   @Nullable SnapshotTrack apply(Event event) {
     switch (event.details()) {
-      case EventDetails.Restore _, EventDetails.Gap _ -> tracks.values().forEach(track -> track.apply(event));
+      case EventDetails.Restore _, EventDetails.Gap _ ->
+          tracks.values().forEach(track -> track.apply(event));
       case EventDetails.Receive receive -> {
         for (String snapshot : receive.recorded()) {
           SnapshotTrack track = tracks.get(snapshot);

@@ -2,8 +2,8 @@ package cutline.console.web;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import cutline.console.log.WatchedLog;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +32,7 @@ record BatchAnswer(
   }
 
   private static boolean isTransfer(Event event) {
-    return event.details() instanceof EventDetails.Send || event.details() instanceof EventDetails.Receive;
+    return event.details() instanceof EventDetails.Send
+        || event.details() instanceof EventDetails.Receive;
   }
 }

@@ -103,7 +103,8 @@ final class SimulationApi {
     SimulationRequest wanted = CommandApi.body(request, SimulationRequest.class);
     Origin origin = origin(wanted);
     Long seed = wanted.seed() == null ? origin.seed() : wanted.seed();
-    MessageChanges changes = wanted.changes() == null ? origin.changes() : changes(wanted.changes());
+    MessageChanges changes =
+        wanted.changes() == null ? origin.changes() : changes(wanted.changes());
     if (!changes.byMessage().isEmpty() && !origin.scenario().takesChanges()) {
       throw new BadRequestResponse("In this scenario, only the seed can be changed.");
     }

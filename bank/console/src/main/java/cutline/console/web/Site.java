@@ -11,8 +11,8 @@ import cutline.console.log.SnapshotTrack;
 import cutline.console.log.WatchedLog;
 import cutline.simulation.scenario.MessageChanges;
 import cutline.simulation.scenario.MessageChanges.Change;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.LoggedMessage;
@@ -115,14 +115,16 @@ public final class Site {
           String name =
               "%s~%s-%s"
                   .formatted(id, message.id(), change instanceof Change.Drop ? "drop" : "delay");
-          others.put(name, run(lesson, name, null, new MessageChanges(Map.of(message.id(), change))));
+          others.put(
+              name, run(lesson, name, null, new MessageChanges(Map.of(message.id(), change))));
         }
       }
     }
     data(id + "~", others);
   }
 
-  private static LogAnswers run(Lesson lesson, String id, @Nullable Long seed, MessageChanges changes)
+  private static LogAnswers run(
+      Lesson lesson, String id, @Nullable Long seed, MessageChanges changes)
       throws ConfigurationException {
     Scenario.Run run = lesson.scenario().run(seed, changes);
     Origin origin = new Origin(lesson.id(), lesson.title(), lesson.scenario(), seed, changes);

@@ -82,9 +82,12 @@ class LessonsTest {
   @Test
   void aLessonCanBeRunWithChanges() throws ConfigurationException {
     Lesson lesson = Objects.requireNonNull(LESSONS.get("marker"));
-    assertThat(lesson.scenario().run(7L, MessageChanges.NONE).verification().violations()).isEmpty();
+    assertThat(lesson.scenario().run(7L, MessageChanges.NONE).verification().violations())
+        .isEmpty();
     Scenario.Run lost =
-        lesson.scenario().run(null, new MessageChanges(Map.of("m1", new MessageChanges.Change.Drop())));
+        lesson
+            .scenario()
+            .run(null, new MessageChanges(Map.of("m1", new MessageChanges.Change.Drop())));
     assertThat(lost.outcome()).contains("abandoned");
   }
 }

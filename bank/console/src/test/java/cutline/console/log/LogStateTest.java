@@ -3,8 +3,8 @@ package cutline.console.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.ChannelOrder;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import cutline.trace.LogHeader;
 import cutline.trace.ProcessNames;
 import cutline.trace.VectorClock;

@@ -118,7 +118,8 @@ class LogApiTest {
     TestLogs.observe(collector, "A", 1, new EventDetails.RecordState("A.1.1", 1_000L));
     for (int i = 0; i < transfers; i++) {
       TestLogs.observe(collector, "B", i, new EventDetails.Send("A", "m" + i, 1, null));
-      TestLogs.observe(collector, "A", i, new EventDetails.Receive("B", "m" + i, 1, null, List.of()));
+      TestLogs.observe(
+          collector, "A", i, new EventDetails.Receive("B", "m" + i, 1, null, List.of()));
     }
     TestLogs.observe(collector, "B", transfers, new EventDetails.RecordState("A.1.1", 1_000L));
     try (TestConsole console = TestConsole.launched(log)) {

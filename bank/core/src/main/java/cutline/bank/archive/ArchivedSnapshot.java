@@ -1,6 +1,5 @@
 package cutline.bank.archive;
 
-import cutline.bank.SnapshotJson;
 import cutline.bank.domain.BankSnapshot;
 import cutline.core.SnapshotId;
 import java.util.Objects;

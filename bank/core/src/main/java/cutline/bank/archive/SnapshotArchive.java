@@ -1,6 +1,6 @@
 package cutline.bank.archive;
 
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.ConfigurationException;
 import cutline.runtime.UserKey;
 import cutline.runtime.files.Directories;

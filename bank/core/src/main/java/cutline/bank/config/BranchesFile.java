@@ -53,14 +53,16 @@ public final class BranchesFile {
               .formatted(where, fields.length, fields.length == 1 ? "" : "s"));
     }
     if (!fields[2].matches("-?\\d{1,9}")) {
-      throw new ConfigurationException(where + FilePosition.shown("'" + fields[2] + "' is not a port"));
+      throw new ConfigurationException(
+          where + FilePosition.shown("'" + fields[2] + "' is not a port"));
     }
     try {
       return Stream.of(fields[0].split(",", -1))
           .map(name -> new Member(name, fields[1], Integer.parseInt(fields[2])))
           .toList();
     } catch (IllegalArgumentException e) {
-      throw new ConfigurationException(where + FilePosition.shown(String.valueOf(e.getMessage())), e);
+      throw new ConfigurationException(
+          where + FilePosition.shown(String.valueOf(e.getMessage())), e);
     }
   }
 }

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  *     config.json}
  */
 public record ClientsConfig(
-    List<Client> clients,
+    List<Entry> clients,
     Duration interval,
     double probability,
     DurationRange delay,
@@ -26,11 +26,11 @@ public record ClientsConfig(
     Optional<ChannelOrder> order,
     Optional<String> tls) {
 
-  public record Client(Member member, long balance) {}
+  public record Entry(Member member, long balance) {}
 
   /** Returns the client with this id. {@code file} is for the error message. */
   public Member member(String id, Path file) throws ConfigurationException {
-    List<Member> members = clients.stream().map(Client::member).toList();
+    List<Member> members = clients.stream().map(Entry::member).toList();
     for (Member member : members) {
       if (member.name().equals(id)) {
         return member;

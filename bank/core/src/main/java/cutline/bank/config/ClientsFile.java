@@ -1,6 +1,6 @@
 package cutline.bank.config;
 
-import cutline.bank.config.ClientsConfig.Client;
+import cutline.bank.config.ClientsConfig.Entry;
 import cutline.bank.domain.DurationRange;
 import cutline.core.ChannelOrder;
 import java.math.BigDecimal;
@@ -38,7 +38,8 @@ public final class ClientsFile {
 
   static ClientsConfig parse(String file, String text) throws ConfigurationException {
     if (text.isBlank()) {
-      throw new FilePosition(file, 1, 1).error("the file is empty (it should contain " + CONTENT + ")");
+      throw new FilePosition(file, 1, 1)
+          .error("the file is empty (it should contain " + CONTENT + ")");
     }
     JsonValue root = JsonValue.read(file, text);
     root.requireOnly(KEYS);
@@ -60,17 +61,16 @@ public final class ClientsFile {
     return value.wholeNumber(0, Long.MAX_VALUE);
   }
 
-  private static List<Client> clients(JsonValue array, long openingBalance)
+  private static List<Entry> clients(JsonValue array, long openingBalance)
       throws ConfigurationException {
     MemberList members = new MemberList();
-    List<Client> clients = new ArrayList<>();
+    List<Entry> clients = new ArrayList<>();
     BigInteger together = BigInteger.ZERO;
     for (JsonValue each : array.items()) {
       each.requireOnly(CLIENT_KEYS);
       Member member = member(each);
       members.add(each.place().toString(), each.place().line(), List.of(member));
-      Client client =
-          new Client(member, each.find("balance", ClientsFile::dollars, openingBalance));
+      Entry client = new Entry(member, each.find("balance", ClientsFile::dollars, openingBalance));
       clients.add(client);
       together = together.add(BigInteger.valueOf(client.balance()));
     }

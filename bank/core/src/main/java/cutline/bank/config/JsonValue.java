@@ -119,7 +119,10 @@ public record JsonValue(FilePosition place, String name, @Nullable Object conten
             DidYouMean.closest(key, known)
                 .map("did you mean \"%s\"?"::formatted)
                 .orElse("known keys are " + String.join(", ", known));
-        throw member.getValue().place.error("unknown key " + FilePosition.quoted(key) + "; " + advice);
+        throw member
+            .getValue()
+            .place
+            .error("unknown key " + FilePosition.quoted(key) + "; " + advice);
       }
     }
   }

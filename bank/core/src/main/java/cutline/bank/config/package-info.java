@@ -1,4 +1,4 @@
-/** Reads {@code branches.txt} and {@code config.json}, and explains mistakes in them. */
+/** What a bank consists of, and the files that describe it. */
 @NullMarked
 package cutline.bank.config;
 

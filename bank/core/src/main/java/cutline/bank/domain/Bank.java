@@ -17,6 +17,7 @@ public record Bank(Mode mode, SequencedMap<String, Long> openingBalances, int ac
 
   public static final int MAX_ACCOUNTS = 10_000_000;
 
+  /** Whether the members are branches, which have a controller, or clients. */
   public enum Mode {
 
     /**
@@ -51,6 +52,7 @@ public record Bank(Mode mode, SequencedMap<String, Long> openingBalances, int ac
     }
   }
 
+  /** Splits {@code total} dollars equally. The first branches get $1 of the remainder each. */
   public static List<Long> shares(long total, int branches) {
     if (total < 0 || branches < 1) {
       throw new IllegalArgumentException(

@@ -11,17 +11,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of the bank. Once started, it sends random amounts to random members, at the rate that
- * {@link TrafficSettings} sets.
+ * The bank's rules for one branch or client: its balance, and how it sends and receives money. The
+ * runtime calls these methods one at a time, and commits each call's changes together with the
+ * transfers that it sent. Amounts are whole dollars. The numbers B5 to C2 refer to
+ * docs/requirements.md.
  */
 public final class BankApplication implements Application<BranchState, Transfer> {
 
   /** Maximum number of transfers per tick, so that other work gets its turn. */
-  private static final int BURST = 512;
+  private static final int MAX_TRANSFERS_PER_TICK = 512;
 
   /**
-   * How far a branch may fall behind its schedule, in nanoseconds. If it made up for all missed
-   * transfers, each long tick on an overloaded machine would make the next tick even longer.
+   * On an overloaded machine, making up for all missed transfers would make each tick longer than
+   * the last. So a member falls behind its schedule by at most this many nanoseconds.
    */
   private static final long MAX_LAG = 20_000_000;
 
@@ -37,7 +39,7 @@ public final class BankApplication implements Application<BranchState, Transfer>
   private static final int MIN_PER_CHANNEL = 16;
 
   /** How many random accounts to try in the search for one with money. */
-  private static final int ATTEMPTS = 8;
+  private static final int MAX_ATTEMPTS = 8;
 
   private static final long UNPLANNED = Long.MIN_VALUE;
 
@@ -46,7 +48,7 @@ public final class BankApplication implements Application<BranchState, Transfer>
   private final boolean onlyToConnected;
   private final long total;
   private final RandomGenerator random;
-  private final @Nullable TransferListener log;
+  private final @Nullable TransferListener listener;
   private final @Nullable Ledger ledger;
 
   private TrafficSettings traffic;
@@ -58,12 +60,18 @@ public final class BankApplication implements Application<BranchState, Transfer>
 
   private long nextTransfer = UNPLANNED;
 
+  /**
+   * Creates the member {@code name} with its opening balance.
+   *
+   * @param listener learns of each transfer once it is durable; {@code null} if nobody needs to
+   * @param keepsLedger whether to number the transfers, for an audit with the {@link Ledger}
+   */
   public BankApplication(
       String name,
       Bank bank,
       TrafficSettings traffic,
       RandomGenerator random,
-      @Nullable TransferListener log,
+      @Nullable TransferListener listener,
       boolean keepsLedger,
       ChannelOrder order) {
     this.name = name;
@@ -74,10 +82,15 @@ public final class BankApplication implements Application<BranchState, Transfer>
     this.accounts = new Accounts(bank.openingBalance(name), bank.accounts());
     this.traffic = traffic;
     this.random = random;
-    this.log = log;
+    this.listener = listener;
     this.ledger = keepsLedger ? new Ledger(order) : null;
   }
 
+  /**
+   * Starts the automatic transfers, unless they have already started.
+   *
+   * @param now the monotonic time in nanoseconds, on the same clock as in {@link #tick}
+   */
   public void start(long now) {
     if (!started) {
       started = true;
@@ -93,7 +106,7 @@ public final class BankApplication implements Application<BranchState, Transfer>
     return started;
   }
 
-  /** A paused branch still accepts money. */
+  /** Pauses or resumes the automatic transfers. A paused member still accepts money. */
   public void pause(boolean pause) {
     paused = pause;
     nextTransfer = UNPLANNED;
@@ -113,14 +126,17 @@ public final class BankApplication implements Application<BranchState, Transfer>
     nextTransfer = UNPLANNED;
   }
 
+  /** Returns the sum of this member's accounts. */
   public long balance() {
     return accounts.sum();
   }
 
+  /** Returns the number of transfers sent since this object was created. */
   public long sent() {
     return sent;
   }
 
+  /** Returns the number of transfers received since this object was created. */
   public long received() {
     return received;
   }
@@ -133,6 +149,13 @@ public final class BankApplication implements Application<BranchState, Transfer>
     return transfer(to, 0, 0, amount, sender);
   }
 
+  /**
+   * Sends money to another member. Accounts are numbered from 0.
+   *
+   * @param amount from $1 to the balance of {@code fromAccount}
+   * @return empty if the money is in flight; otherwise, why nothing was sent
+   * @throws IndexOutOfBoundsException if there is no account with one of these numbers
+   */
   public Optional<TransferRefusal> transfer(
       String to, int fromAccount, int toAccount, long amount, Sender<Transfer> sender) {
     Objects.checkIndex(fromAccount, accounts.size());
@@ -142,8 +165,7 @@ public final class BankApplication implements Application<BranchState, Transfer>
   }
 
   /**
-   * Sends money to another branch. The debit and the message are committed together, so that a
-   * crash can't lose or create money.
+   * The debit and the message are committed together, so that a crash can't lose or create money.
    */
   private Optional<TransferRefusal> send(
       String to, int fromAccount, int toAccount, long amount, Sender<Transfer> sender) {
@@ -158,9 +180,9 @@ public final class BankApplication implements Application<BranchState, Transfer>
     }
     accounts.add(fromAccount, -amount, sender);
     sent++;
-    if (log != null) {
+    if (listener != null) {
       long after = balance();
-      sender.afterCommit(() -> log.sent(to, amount, after));
+      sender.afterCommit(() -> listener.sent(to, amount, after));
     }
     return Optional.empty();
   }
@@ -206,12 +228,13 @@ public final class BankApplication implements Application<BranchState, Transfer>
       ledger.applied(from, transfer.number(), sender);
     }
     received++;
-    if (log != null) {
+    if (listener != null) {
       long after = balance();
-      sender.afterCommit(() -> log.received(from, transfer.amount(), after));
+      sender.afterCommit(() -> listener.received(from, transfer.amount(), after));
     }
   }
 
+  /** B5 and C2: makes the automatic transfers that the {@link TransferSchedule} says are due. */
   @Override
   public void tick(long now, Sender<Transfer> sender) {
     if (!isActive()) {
@@ -221,22 +244,23 @@ public final class BankApplication implements Application<BranchState, Transfer>
       plan(now);
     }
     nextTransfer = Math.max(nextTransfer, now - MAX_LAG);
-    boolean able = true;
-    for (int turn = 0; turn < BURST && able && nextTransfer <= now; turn++) {
-      able = !traffic.schedule().drawTransfer(random) || transferAtRandom(sender);
+    boolean couldSend = true;
+    for (int turn = 0; turn < MAX_TRANSFERS_PER_TICK && couldSend && nextTransfer <= now; turn++) {
+      couldSend = !traffic.schedule().drawTransfer(random) || transferAtRandom(sender);
       nextTransfer += traffic.schedule().drawInterval(random);
     }
-    nextTransfer = Math.max(nextTransfer, able ? now : now + RETRY_DELAY);
+    nextTransfer = Math.max(nextTransfer, couldSend ? now : now + RETRY_DELAY);
   }
 
   private boolean isActive() {
     return started && !paused && !others.isEmpty();
   }
 
+  /** Sends a random amount to a random member, and returns whether that was possible. */
   private boolean transferAtRandom(Sender<Transfer> sender) {
     int from = 0;
     long balance = 0;
-    for (int attempt = 0; attempt < ATTEMPTS && balance == 0; attempt++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS && balance == 0; attempt++) {
       from = randomAccount();
       balance = accounts.balance(from, sender);
     }
@@ -244,16 +268,17 @@ public final class BankApplication implements Application<BranchState, Transfer>
     if (max < 1) {
       return false;
     }
-    String to = withRoom(random.nextInt(others.size()), sender);
+    String to = receiverWithRoom(random.nextInt(others.size()), sender);
     return to != null
         && send(to, from, randomAccount(), random.nextLong(max) + 1, sender).isEmpty();
   }
 
   /**
-   * Returns a connected member whose channel has room. Money for a member that is down would only
-   * pile up until the others have none left.
+   * Money for a member that is down would pile up until the others have none left. So this returns
+   * the first connected member whose channel has room, from index {@code first}; {@code null} if
+   * none.
    */
-  private @Nullable String withRoom(int first, Sender<Transfer> sender) {
+  private @Nullable String receiverWithRoom(int first, Sender<Transfer> sender) {
     int max = Math.max(MIN_PER_CHANNEL, MAX_IN_FLIGHT / others.size());
     for (int i = 0; i < others.size(); i++) {
       String to = others.get((first + i) % others.size());
@@ -273,6 +298,7 @@ public final class BankApplication implements Application<BranchState, Transfer>
     return isActive() ? nextTransfer : Long.MAX_VALUE;
   }
 
+  /** B8: returns what a snapshot records of this member. The runtime records the channels. */
   @Override
   public BranchState capture() {
     return new BranchState(balance());

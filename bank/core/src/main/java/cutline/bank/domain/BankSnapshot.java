@@ -2,6 +2,7 @@ package cutline.bank.domain;
 
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
+import cutline.runtime.DecidedSnapshot;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,9 +13,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * {@code expected} is the bank's total in dollars. {@code took} is the time from the snapshot's
- * initiation to its decision. {@code disputed} names the branches that returned a part that differs
- * from the initiator's copy. {@code tag} tells a complete snapshot from all others with its id.
+ * A decided snapshot of a bank, with the totals that show whether it is exact.
+ *
+ * @param expected the bank's total, in dollars
+ * @param took the time from the snapshot's initiation to its decision
+ * @param tag tells a complete snapshot from all others with its id
+ * @param disputed the branches that returned a part that differs from the initiator's copy
  */
 public record BankSnapshot(
     SnapshotResult<BranchState, Transfer> snapshot,
@@ -33,6 +37,12 @@ public record BankSnapshot(
     this(snapshot, expected, startedAt, took, tag, List.of());
   }
 
+  public static BankSnapshot of(
+      DecidedSnapshot<BranchState, Transfer> decided, long expected, Instant startedAt) {
+    return new BankSnapshot(decided.snapshot(), expected, startedAt, decided.took(), decided.tag());
+  }
+
+  /** Returns the result of a snapshot that couldn't start. */
   public static BankSnapshot none(
       String initiator, SnapshotStatus status, String reason, long expected, Instant startedAt) {
     return new BankSnapshot(
@@ -63,6 +73,7 @@ public record BankSnapshot(
     return balanceTotal().add(inFlightTotal());
   }
 
+  /** Says why the snapshot isn't exact; empty if it is. Only meaningful for a complete snapshot. */
   public Optional<String> violation() {
     if (!disputed.isEmpty()) {
       return Optional.of(

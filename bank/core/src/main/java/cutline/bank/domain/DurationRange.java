@@ -2,6 +2,7 @@ package cutline.bank.domain;
 
 import java.time.Duration;
 
+/** A range of durations, including both ends, between zero and one day. */
 public record DurationRange(Duration min, Duration max) {
 
   public static final DurationRange NONE = new DurationRange(Duration.ZERO, Duration.ZERO);

@@ -3,8 +3,12 @@ package cutline.bank.domain;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Settings for automatic transfers. {@code delay} is how long money stays in flight. */
-public record TrafficSettings(TransferSchedule schedule, DurationRange delay, long maxAmount, long seed) {
+/**
+ * Settings for automatic transfers. {@code delay} is how long money stays in flight, and {@code
+ * maxAmount} is in dollars.
+ */
+public record TrafficSettings(
+    TransferSchedule schedule, DurationRange delay, long maxAmount, long seed) {
 
   public TrafficSettings {
     if (maxAmount < 1) {
@@ -13,7 +17,8 @@ public record TrafficSettings(TransferSchedule schedule, DurationRange delay, lo
     }
   }
 
-  public static TrafficSettings irregular(Duration every, DurationRange delay, long maxAmount, long seed) {
+  public static TrafficSettings irregular(
+      Duration every, DurationRange delay, long maxAmount, long seed) {
     return new TrafficSettings(new TransferSchedule.Irregular(every), delay, maxAmount, seed);
   }
 
@@ -21,6 +26,7 @@ public record TrafficSettings(TransferSchedule schedule, DurationRange delay, lo
     return new TrafficSettings(schedule, otherDelay, maxAmount, seed);
   }
 
+  /** Returns a random delay for one transfer, in nanoseconds. */
   public long drawDelay(RandomGenerator random) {
     return delay.isNone() ? 0 : random.nextLong(delay.min().toNanos(), delay.max().toNanos() + 1);
   }

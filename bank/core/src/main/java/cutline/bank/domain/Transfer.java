@@ -1,8 +1,9 @@
 package cutline.bank.domain;
 
 /**
- * {@code amount} is in dollars. Accounts are numbered from 0. The transfers in a channel are
- * numbered from 1. If the branches keep no {@link Ledger}, {@code number} is 0.
+ * The message that carries money from one member to another. {@code amount} is in dollars. Accounts
+ * are numbered from 0. The transfers in a channel are numbered from 1. If the branches keep no
+ * {@link Ledger}, {@code number} is 0.
  */
 public record Transfer(long amount, int fromAccount, int toAccount, long number) {
 

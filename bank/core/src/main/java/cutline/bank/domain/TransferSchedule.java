@@ -3,10 +3,13 @@ package cutline.bank.domain;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Decides when a branch makes its automatic transfers. */
+/**
+ * Decides when a member makes its automatic transfers: {@link Irregular} for branches (B5), and
+ * {@link Regular} for clients (C2).
+ */
 public sealed interface TransferSchedule {
 
-  /** Returns the mean time between two turns. In each turn, the branch may make a transfer. */
+  /** Returns the mean time between two turns. In each turn, the member may make a transfer. */
   Duration every();
 
   /** Returns the time until the next turn, in nanoseconds. */

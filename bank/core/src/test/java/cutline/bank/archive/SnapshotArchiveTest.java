@@ -3,7 +3,7 @@ package cutline.bank.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
@@ -236,7 +236,8 @@ class SnapshotArchiveTest {
     ArchiveName name = archive().add(Archived.number(7));
     String json = Archived.number(7).json();
     assertThat(json).contains(parts[0]);
-    Files.write(directory.resolve(name.file()), JsonChecksum.seal(json.replace(parts[0], parts[1])));
+    Files.write(
+        directory.resolve(name.file()), JsonChecksum.seal(json.replace(parts[0], parts[1])));
     assertRefused(name, "is not a complete and consistent snapshot");
   }
 
@@ -346,7 +347,8 @@ class SnapshotArchiveTest {
   void aNewBankDoesNotStartFromAnAmbiguousId() throws Exception {
     snapshotsOfTwoBanks();
     TrafficSettings traffic = TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
-    BankDefinition bank = BankDefinition.ofBranches(1_000, List.of(new Member("A", "one", 1)), traffic);
+    BankDefinition bank =
+        BankDefinition.ofBranches(1_000, List.of(new Member("A", "one", 1)), traffic);
     assertThatThrownBy(() -> archive().startFrom("A.1.1", bank, Map.of()))
         .hasMessageEndingWith("aade64b1-A.1.1, 01234567-A.1.1");
   }

@@ -3,7 +3,7 @@ package cutline.bank.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.bank.config.ClientsConfig.Client;
+import cutline.bank.config.ClientsConfig.Entry;
 import cutline.bank.domain.DurationRange;
 import cutline.core.ChannelOrder;
 import java.io.IOException;
@@ -36,9 +36,9 @@ class ClientsFileTest {
     ClientsConfig example =
         new ClientsConfig(
             List.of(
-                new Client(new Member("1", "127.0.0.1", 9101), 1_000),
-                new Client(new Member("2", "127.0.0.1", 9102), 1_000),
-                new Client(new Member("3", "127.0.0.1", 9103), 1_000)),
+                new Entry(new Member("1", "127.0.0.1", 9101), 1_000),
+                new Entry(new Member("2", "127.0.0.1", 9102), 1_000),
+                new Entry(new Member("3", "127.0.0.1", 9103), 1_000)),
             Duration.ofSeconds(10),
             0.2,
             new DurationRange(Duration.ofSeconds(5), Duration.ofSeconds(5)),
@@ -83,9 +83,9 @@ class ClientsFileTest {
         .isEqualTo(
             new ClientsConfig(
                 List.of(
-                    new Client(new Member("Zürich", "::1", 65_535), Long.MAX_VALUE - 10),
-                    new Client(new Member("7", "h", 9101), 0),
-                    new Client(new Member("--A", "h", 1), 10)),
+                    new Entry(new Member("Zürich", "::1", 65_535), Long.MAX_VALUE - 10),
+                    new Entry(new Member("7", "h", 9101), 0),
+                    new Entry(new Member("--A", "h", 1), 10)),
                 Duration.ofMillis(250),
                 1,
                 new DurationRange(Duration.ZERO, Duration.ofSeconds(5)),

@@ -17,7 +17,13 @@ class LedgerTest {
 
   private static BankApplication branch(boolean keepsLedger, ChannelOrder order) {
     return new BankApplication(
-        "A", Banks.ofBranches(50, 50, 50), TRAFFIC, new SplittableRandom(1), null, keepsLedger, order);
+        "A",
+        Banks.ofBranches(50, 50, 50),
+        TRAFFIC,
+        new SplittableRandom(1),
+        null,
+        keepsLedger,
+        order);
   }
 
   private void deliver(long... numbers) {

@@ -226,7 +226,13 @@ class TrafficTest {
     TrafficSettings traffic = TrafficSettings.irregular(EVERY, DurationRange.NONE, 100, 1);
     BankApplication branch =
         new BankApplication(
-            "A", Banks.ofBranches(10), traffic, new SplittableRandom(1), null, false, ChannelOrder.FIFO);
+            "A",
+            Banks.ofBranches(10),
+            traffic,
+            new SplittableRandom(1),
+            null,
+            false,
+            ChannelOrder.FIFO);
     branch.start(0);
     branch.tick(MILLI * 1_000, sender);
     assertThat(sender.sent).isEmpty();
@@ -237,7 +243,8 @@ class TrafficTest {
   void delaysAreInTheirRange() {
     SplittableRandom random = new SplittableRandom(1);
     Duration min = Duration.ofNanos(3);
-    TrafficSettings traffic = TrafficSettings.irregular(EVERY, new DurationRange(min, Duration.ofNanos(5)), 1, 1);
+    TrafficSettings traffic =
+        TrafficSettings.irregular(EVERY, new DurationRange(min, Duration.ofNanos(5)), 1, 1);
     List<Long> delays = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       delays.add(traffic.drawDelay(random));
@@ -250,7 +257,8 @@ class TrafficTest {
   @Test
   void theLongestIntervalsAndDelaysCanBeDrawn() {
     Duration day = Duration.ofDays(1);
-    TrafficSettings traffic = TrafficSettings.irregular(day, new DurationRange(day, day), Long.MAX_VALUE, 1);
+    TrafficSettings traffic =
+        TrafficSettings.irregular(day, new DurationRange(day, day), Long.MAX_VALUE, 1);
     SplittableRandom random = new SplittableRandom(1);
     assertThat(traffic.schedule().drawInterval(random)).isBetween(0L, 2 * day.toNanos());
     assertThat(traffic.drawDelay(random)).isEqualTo(day.toNanos());
@@ -275,7 +283,8 @@ class TrafficTest {
 
   private static BankApplication client(double probability, long balance) {
     TrafficSettings traffic =
-        new TrafficSettings(new TransferSchedule.Regular(EVERY, probability), DurationRange.NONE, 100, 1);
+        new TrafficSettings(
+            new TransferSchedule.Regular(EVERY, probability), DurationRange.NONE, 100, 1);
     BankApplication branch =
         new BankApplication(
             "A",

@@ -1,9 +1,9 @@
 package cutline.operations.log;
 
-import cutline.bank.BankDefinition;
-import cutline.bank.EventConverter;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
+import cutline.bank.member.EventConverter;
 import cutline.runtime.ProcessObserver;
 import cutline.trace.EventDetails;
 import cutline.trace.EventJson;

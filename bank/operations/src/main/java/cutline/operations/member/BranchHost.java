@@ -1,7 +1,11 @@
 package cutline.operations.member;
 
-import cutline.bank.MemberEnvironment;
+import cutline.bank.branch.Branch;
+import cutline.bank.config.BankDefinition;
+import cutline.bank.config.Member;
+import cutline.bank.member.MemberEnvironment;
 import cutline.operations.RunningBanks;
+import cutline.operations.log.LocalLogWriter;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
@@ -14,77 +18,131 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one or more branches in this process. They share a port, and reach each other in memory. */
-public final class BranchHost {
+public final class BranchHost implements AutoCloseable {
 
   /**
-   * {@code onlyBank} is the id of the only bank that the branches may join, or {@code null} for any
-   * bank.
+   * {@code onlyBank} is the id of the only bank that the branches may join; {@code null} for any.
    */
-  public record Options(@Nullable String onlyBank, boolean quiet, boolean keepsLedger) {}
+  public record Settings(@Nullable String onlyBank, boolean quiet, boolean keepsLedger) {}
+
+  private record Storage(Store store, LocalLogWriter eventLog) {}
 
   private final Network network;
   private final Supplier<ScheduledExecutorService> newThread;
-  private final Options options;
+  private final Settings settings;
   private final Consumer<String> lines;
   private final BiConsumer<HaltCause, String> halted;
-  private final NarrationLimit stories;
+  private final NarrationLimit narrationLimit;
   private final MemoryNetwork inside = new MemoryNetwork();
   private final RunningBanks banks = new RunningBanks();
   private final List<ScheduledExecutorService> threads = new ArrayList<>();
-  private final SequencedMap<String, Transport.Acceptor> acceptors = new LinkedHashMap<>();
+  private final Map<String, Storage> storages = new LinkedHashMap<>();
+  private final Map<String, Branch> branches = new LinkedHashMap<>();
+  private boolean isAnnounced;
 
   public BranchHost(
       Network network,
       Supplier<ScheduledExecutorService> newThread,
-      Options options,
+      Settings settings,
       Consumer<String> lines,
       BiConsumer<HaltCause, String> halted) {
     this.network = network;
     this.newThread = newThread;
-    this.options = options;
+    this.settings = settings;
     this.lines = lines;
-    this.stories = new NarrationLimit(lines, Ticker.system());
+    this.narrationLimit = new NarrationLimit(lines, Ticker.system());
     this.halted = halted;
   }
 
-  public void start(HostedBranch branch) throws Store.StoreException {
+  /** Adds a branch. The host closes its store and its event log in the end. */
+  public void add(String name, Store store, LocalLogWriter eventLog) {
+    storages.put(name, new Storage(store, eventLog));
+  }
+
+  /** Starts a branch that has been {@linkplain #add added}. See {@link Branch#start}. */
+  public void start(String name) throws Store.StoreException {
     // More threads than processors would only compete with each other.
     if (threads.size() < Runtime.getRuntime().availableProcessors()) {
       threads.add(newThread.get());
     }
+    Storage storage = Objects.requireNonNull(storages.get(name));
     MemberEnvironment environment =
         new MemberEnvironment(
-            joined -> branch.transport(joined, inside, network),
+            bank -> transport(name, bank),
             network.order(),
-            branch.store,
+            storage.store(),
             Ticker.system(),
             Clock.systemUTC(),
-            threads.get(acceptors.size() % threads.size()),
+            threads.get(branches.size() % threads.size()),
             new SecureRandom()::nextLong,
             new BranchLog(
-                branch.name, lines, options.quiet(), stories, banks, halted, branch.eventLog),
-            !options.quiet(),
-            options.keepsLedger());
-    Transport.Acceptor acceptor = branch.start(environment, options.onlyBank());
-    inside.listen(branch.name, acceptor);
-    acceptors.put(branch.name, acceptor);
+                name, lines, settings.quiet(), narrationLimit, banks, halted, storage.eventLog()),
+            !settings.quiet(),
+            settings.keepsLedger());
+    Branch branch = Branch.start(name, environment, settings.onlyBank());
+    inside.listen(name, branch.acceptor());
+    branches.put(name, branch);
+  }
+
+  /** Reaches the branches with the same address in memory, and all others over the network. */
+  private Transport transport(String name, BankDefinition bank) {
+    Member self = bank.members().get(bank.names().indexOf(name));
+    Set<String> neighbors =
+        bank.members().stream()
+            .filter(each -> each.host().equals(self.host()) && each.port() == self.port())
+            .map(Member::name)
+            .collect(Collectors.toSet());
+    Transport near = inside.transport(name);
+    Transport far = network.transport(bank.address().sockets());
+    return (peer, dialer) -> (neighbors.contains(peer) ? near : far).dial(peer, dialer);
   }
 
   /** Accepts connections for all branches that have been started. */
   public Transport.Acceptor acceptor() {
+    SequencedMap<String, Transport.Acceptor> acceptors = new LinkedHashMap<>();
+    branches.forEach((name, branch) -> acceptors.put(name, branch.acceptor()));
     return new SharedAddress(acceptors);
   }
 
-  /** Removes this process from the list of running banks. */
-  public void unregister() {
+  /** Logs where the branches are listening. */
+  public void announce(String port) {
+    isAnnounced = true;
+    long pid = ProcessHandle.current().pid();
+    branches.forEach((name, branch) -> {
+      String state = branch.hasJoined() ? "resuming" : "waiting for controller";
+      lines.accept("%s listening on %s, process %d, %s".formatted(name, port, pid, state));
+    });
+  }
+
+  /** Stops the branches. If they were announced, logs their final balances. */
+  @Override
+  public void close() {
+    storages.forEach((name, storage) -> {
+      Branch branch = branches.get(name);
+      if (branch != null) {
+        branch.close();
+      }
+      storage.store().close();
+      storage.eventLog().close();
+      if (branch != null && isAnnounced) {
+        OptionalLong balance = branch.lastBalance();
+        String last = balance.isEmpty() ? "" : ". Balance: $%,d".formatted(balance.getAsLong());
+        lines.accept(name + " stopped" + last);
+      }
+    });
     banks.remove();
   }
 }

@@ -1,6 +1,6 @@
 package cutline.operations.member;
 
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.core.SnapshotId;
 import cutline.operations.RunningBanks;

@@ -1,9 +1,9 @@
 package cutline.operations.member;
 
-import cutline.bank.BankDefinition;
-import cutline.bank.MemberListener;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
+import cutline.bank.member.MemberListener;
 import cutline.core.SnapshotId;
 import cutline.operations.log.LocalLogWriter;
 import cutline.runtime.HaltCause;

@@ -1,7 +1,7 @@
 package cutline.operations.remote;
 
-import cutline.bank.BankAddress;
-import cutline.bank.BankConnection;
+import cutline.bank.config.BankAddress;
+import cutline.bank.controller.BankConnection;
 import cutline.bank.domain.BankSnapshot;
 import cutline.console.log.Command;
 import cutline.console.log.CommandHandler;

@@ -1,6 +1,6 @@
 package cutline.operations.remote;
 
-import cutline.bank.BankConnection;
+import cutline.bank.controller.BankConnection;
 import java.time.Duration;
 import java.util.SequencedMap;
 import java.util.TreeMap;

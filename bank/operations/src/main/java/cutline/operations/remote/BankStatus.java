@@ -1,7 +1,7 @@
 package cutline.operations.remote;
 
-import cutline.bank.BankAddress;
-import cutline.bank.BankConnection;
+import cutline.bank.config.BankAddress;
+import cutline.bank.controller.BankConnection;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Status;
 import cutline.runtime.Ticker;

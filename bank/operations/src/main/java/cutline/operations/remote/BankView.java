@@ -1,7 +1,7 @@
 package cutline.operations.remote;
 
-import cutline.bank.EventFetcher;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.controller.EventFetcher;
 import cutline.bank.domain.BankSnapshot;
 import cutline.console.log.Notice;
 import cutline.console.log.WatchedLog;

@@ -1,6 +1,6 @@
 package cutline.operations.remote;
 
-import cutline.bank.EventFetcher;
+import cutline.bank.controller.EventFetcher;
 import cutline.core.SnapshotId;
 import cutline.operations.log.LocalLogWriter;
 import cutline.trace.EventDetails;
@@ -79,7 +79,8 @@ final class MemberView implements EventFetcher.Sink {
   @Override
   public void event(LocalEvent event) {
     switch (event.details()) {
-      case EventDetails.Restore(String snapshot, Long after) -> restored(event.at(), snapshot, after);
+      case EventDetails.Restore(String snapshot, Long after) ->
+          restored(event.at(), snapshot, after);
       case EventDetails details -> add(event.at(), details);
     }
   }

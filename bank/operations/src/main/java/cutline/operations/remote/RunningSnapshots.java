@@ -1,8 +1,8 @@
 package cutline.operations.remote;
 
-import cutline.bank.BankAddress;
-import cutline.bank.BankConnection;
-import cutline.bank.SnapshotProgress;
+import cutline.bank.config.BankAddress;
+import cutline.bank.controller.BankConnection;
+import cutline.bank.controller.SnapshotProgress;
 import cutline.bank.domain.BankSnapshot;
 import cutline.console.log.Notice;
 import cutline.core.SnapshotId;

@@ -1,6 +1,6 @@
 package cutline.operations.remote;
 
-import cutline.bank.RecordJson;
+import cutline.bank.archive.RecordJson;
 import cutline.bank.config.Member;
 import cutline.bank.wire.OpenSnapshot;
 import cutline.bank.wire.Status;

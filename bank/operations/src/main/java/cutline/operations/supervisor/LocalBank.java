@@ -1,18 +1,18 @@
 package cutline.operations.supervisor;
 
-import cutline.bank.BankAddress;
-import cutline.bank.BankConnection;
-import cutline.bank.BankDefinition;
-import cutline.bank.Controller;
-import cutline.bank.ControllerException;
-import cutline.bank.ControllerListener;
-import cutline.bank.ControllerSettings;
-import cutline.bank.Role;
+import cutline.bank.config.BankAddress;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.Member;
+import cutline.bank.controller.BankConnection;
+import cutline.bank.controller.Controller;
+import cutline.bank.controller.ControllerException;
+import cutline.bank.controller.ControllerListener;
+import cutline.bank.controller.ControllerSettings;
+import cutline.bank.member.Role;
 import cutline.netty.CertificateAuthority;
-import cutline.operations.TransportProtocol;
 import cutline.operations.RunningBanks;
+import cutline.operations.TransportProtocol;
 import cutline.operations.UnavailableException;
 import cutline.operations.remote.BankConnector;
 import cutline.operations.remote.RemoteBank;
@@ -179,7 +179,8 @@ public final class LocalBank implements BankConnector, AutoCloseable {
       all.addAll(List.of("--tls", data.resolve("certificates").resolve(branch).toString()));
     }
     BranchSubprocess process =
-        BranchSubprocess.start(program, branch, port, TransportProtocol.of(bank.order()), List.copyOf(all));
+        BranchSubprocess.start(
+            program, branch, port, TransportProtocol.of(bank.order()), List.copyOf(all));
     processes.put(branch, process);
     follower.accept(process);
     process.whenEnded(how -> ended(process, how));

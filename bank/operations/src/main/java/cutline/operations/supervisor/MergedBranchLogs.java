@@ -2,8 +2,8 @@ package cutline.operations.supervisor;
 
 import cutline.operations.log.LiveLog;
 import cutline.operations.log.LocalLogWriter;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import cutline.trace.EventLogException;
 import cutline.trace.LocalEvent;
 import cutline.trace.LocalLogReader;

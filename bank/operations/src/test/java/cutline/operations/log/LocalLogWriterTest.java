@@ -3,7 +3,7 @@ package cutline.operations.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;

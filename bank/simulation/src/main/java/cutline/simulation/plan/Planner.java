@@ -50,7 +50,8 @@ public final class Planner {
   private final List<Operation.Initiate> snapshots = new ArrayList<>();
 
   private Planner(long seed, Set<Fault> faults, ChannelMode channels) {
-    this.random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + EnumNames.of(channels).hashCode());
+    this.random =
+        new SplittableRandom(seed * 0x9E3779B97F4A7C15L + EnumNames.of(channels).hashCode());
     this.faults = faults;
     this.topology = topology(channels);
     this.size = topology.size();

@@ -125,7 +125,8 @@ public record CourseScenario(String topology, String events, List<String> snapsh
       ScenarioTopology topology, Script script, @Nullable Bug bug) throws ConfigurationException {
     Script mistaken = new Script(script.steps(), bug);
     Delays delays = Delays.read(Delays.COS418);
-    return ScenarioRun.changed("", topology, mistaken, delays, null, MessageChanges.NONE).snapshots();
+    return ScenarioRun.changed("", topology, mistaken, delays, null, MessageChanges.NONE)
+        .snapshots();
   }
 
   private static List<String> texts(List<SnapshotResult<BranchState, Transfer>> snapshots) {

@@ -101,7 +101,8 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
     return Bug.parse(line.get(1).text());
   }
 
-  private static Step step(LineWords line, ScenarioTopology topology) throws ConfigurationException {
+  private static Step step(LineWords line, ScenarioTopology topology)
+      throws ConfigurationException {
     return switch (line.get(0).text()) {
       case "send" -> {
         line.requireCount(4, 4, "send FROM TO AMOUNT");

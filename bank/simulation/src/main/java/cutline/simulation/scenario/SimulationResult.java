@@ -26,7 +26,8 @@ public record SimulationResult(
 
   record Violation(long seed, String invariant, String sentence) {}
 
-  public static String json(@Nullable SeedSearch search, @Nullable Bug bug, SeedSearch.Result result) {
+  public static String json(
+      @Nullable SeedSearch search, @Nullable Bug bug, SeedSearch.Result result) {
     SeedSearch.Finding first = result.first();
     return JsonMapper.shared()
         .writeValueAsString(

@@ -109,7 +109,8 @@ final class TickProcess implements Effects<Tokens> {
   void receive(int from, TickChannel.MarkerMessage message) {
     Marker marker = message.marker();
     observe(
-        new EventDetails.MarkerReceive(topology.name(from), message.id(), world.number(marker.id())));
+        new EventDetails.MarkerReceive(
+            topology.name(from), message.id(), world.number(marker.id())));
     machine.markerArrived(from, countsMessages ? marker : withMatchingCount(from, marker.id()));
   }
 
@@ -153,7 +154,8 @@ final class TickProcess implements Effects<Tokens> {
   public void deliver(int from, Tokens message) {
     tokens += message.amount();
     observe(
-        new EventDetails.Receive(topology.name(from), message.id(), message.amount(), tokens, recorded));
+        new EventDetails.Receive(
+            topology.name(from), message.id(), message.amount(), tokens, recorded));
     recorded.clear();
   }
 

@@ -17,7 +17,12 @@ class ChangesTest {
     ScenarioTopology topology = ScenarioTopology.parse("t.top", TOPOLOGY);
     Script script = Script.parse("t.events", "send A B 4\nsnapshot A\nsend B A 3\n", topology);
     return ScenarioRun.changed(
-        "t", topology, script, Delays.parse("t.delays", "1 1 1 1"), null, new MessageChanges(changes));
+        "t",
+        topology,
+        script,
+        Delays.parse("t.delays", "1 1 1 1"),
+        null,
+        new MessageChanges(changes));
   }
 
   @Test

@@ -1,8 +1,8 @@
 package cutline.simulation.scenario;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import java.util.List;
 
 final class TextScenario {

@@ -1,8 +1,8 @@
 package cutline.trace.export;
 
 import cutline.trace.Cut;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -134,7 +134,10 @@ final class Columns {
 
   private boolean isDrawn(EventDetails details) {
     return switch (details) {
-      case EventDetails.ChannelClosed _, EventDetails.Complete _, EventDetails.Connect _, EventDetails.Disconnect _ ->
+      case EventDetails.ChannelClosed _,
+          EventDetails.Complete _,
+          EventDetails.Connect _,
+          EventDetails.Disconnect _ ->
           false;
       case EventDetails.MarkerSend _, EventDetails.MarkerReceive _ -> withMarkers;
       default -> true;

@@ -5,14 +5,14 @@ import static java.util.stream.Collectors.toMap;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import cutline.trace.Cut;
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import cutline.trace.EventLog;
+import cutline.trace.EventText;
+import cutline.trace.LogVerifier;
 import cutline.trace.LoggedMessage;
 import cutline.trace.LoggedMessages;
-import cutline.trace.EventText;
 import cutline.trace.Verdict;
-import cutline.trace.LogVerifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -108,7 +108,8 @@ public record SpaceTimeDiagram(
     }
     Map<String, Long> caused = new HashMap<>();
     for (Event event : part) {
-      if (event.details() instanceof EventDetails.RecordState(String _, Long _, EventDetails.Cause cause)
+      if (event.details()
+              instanceof EventDetails.RecordState(String _, Long _, EventDetails.Cause cause)
           && cause != null) {
         // A transfer can cause several cuts. Its arrow ends at the first of them.
         caused.putIfAbsent(

@@ -2,8 +2,8 @@ package cutline.trace.export;
 
 import static java.util.stream.Collectors.joining;
 
-import cutline.trace.EventDetails;
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import cutline.trace.EventLog;
 import cutline.trace.EventText;
 import cutline.trace.Verdict;

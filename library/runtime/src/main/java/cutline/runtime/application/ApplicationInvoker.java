@@ -1,13 +1,5 @@
 package cutline.runtime.application;
 
-import cutline.runtime.Sender;
-
-
-
-import cutline.runtime.keyed.KeyedMaps;
-
-import cutline.runtime.keyed.KeyedState;
-
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
@@ -17,13 +9,15 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
+import cutline.runtime.Sender;
 import cutline.runtime.Store;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.BufferedStore;
-import cutline.runtime.channel.Outbox;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.keyed.KeyedMaps;
+import cutline.runtime.keyed.KeyedState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -267,7 +261,8 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   private String whyFull(Peer peer) {
     if (!peer.isBacklogFull()) {
-      return "messages to %s lead to more messages on a channel that is full".formatted(peer.name());
+      return "messages to %s lead to more messages on a channel that is full"
+          .formatted(peer.name());
     }
     String stopReason = peer.stopReason();
     return "channel %s is full: %s has not acknowledged %d messages%s"

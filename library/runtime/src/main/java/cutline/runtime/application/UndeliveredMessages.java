@@ -1,10 +1,5 @@
 package cutline.runtime.application;
 
-import java.util.function.BiConsumer;
-
-
-
-
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.Channel;
@@ -17,8 +12,8 @@ import cutline.runtime.SetAsideMessage;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
@@ -31,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +40,9 @@ public final class UndeliveredMessages<M> {
 
   public static final String REPLAY = "replay";
 
-  /** Maximum length of {@link ArrivedMessage#inFlight}. Older snapshots are dropped from the list. */
+  /**
+   * Maximum length of {@link ArrivedMessage#inFlight}. Older snapshots are dropped from the list.
+   */
   private static final int MAX_IN_FLIGHT = 16;
 
   private record Held<M>(long place, ArrivedMessage<M> arrival) {}
@@ -65,7 +63,8 @@ public final class UndeliveredMessages<M> {
 
   private long lastPlace;
 
-  public UndeliveredMessages(NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, EventReporter<?, M> events) {
+  public UndeliveredMessages(
+      NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, EventReporter<?, M> events) {
     this.invoker = invoker;
     this.events = events;
     this.context = context;

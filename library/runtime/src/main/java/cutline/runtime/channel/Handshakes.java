@@ -1,6 +1,5 @@
 package cutline.runtime.channel;
 
-
 import static cutline.runtime.Invariant.check;
 
 import cutline.runtime.DialFailure;
@@ -34,7 +33,6 @@ public final class Handshakes {
 
     void connected(Peer peer);
   }
-
 
   /**
    * How long a newly started process waits for peers to connect before it trusts its stored state.

@@ -113,7 +113,8 @@ sealed interface HelloVerdict {
               .formatted(peer.name(), hello.getAcknowledged(), received.highest()));
     } else if (!hasForgotten && hello.getReceivedDigest() != outbox.digestOf(heard)) {
       return new Outdated(
-          peer, "%s has received entries that differ from those it was sent".formatted(peer.name()));
+          peer,
+          "%s has received entries that differ from those it was sent".formatted(peer.name()));
     } else if (hasForgotten) {
       return new Refused(
           Refusal.Code.OUTDATED,

@@ -25,7 +25,10 @@ public sealed interface Mail {
 
   /** {@code last} is the last acknowledgement; {@code null} if none has arrived. */
   record Arrived(
-      Session session, List<Numbered> entries, SequenceSet acknowledged, @Nullable Acknowledgement last)
+      Session session,
+      List<Numbered> entries,
+      SequenceSet acknowledged,
+      @Nullable Acknowledgement last)
       implements Mail {}
 
   record Numbered(Entry entry, long digest, int bytes) {}

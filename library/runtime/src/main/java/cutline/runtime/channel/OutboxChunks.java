@@ -56,7 +56,8 @@ final class OutboxChunks {
     return chunk;
   }
 
-  void readAll(BufferedStore store, BufferedStore.Reader<List<OutboxEntry>> reader) throws Store.StoreException {
+  void readAll(BufferedStore store, BufferedStore.Reader<List<OutboxEntry>> reader)
+      throws Store.StoreException {
     store.scan(prefix, SavedEntries.parser(), (key, saved) -> reader.read(key, decode(saved)));
   }
 

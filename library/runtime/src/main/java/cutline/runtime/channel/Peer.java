@@ -1,17 +1,15 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.Transport;
-
-import cutline.core.SnapshotId;
-
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.ChannelOrder;
+import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
+import cutline.runtime.Transport;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;

@@ -164,8 +164,7 @@ public final class PeerSet implements Iterable<Peer> {
     for (Peer peer : peers) {
       peer.checkInvariants(machine);
       check(
-          outdatedReason == null || !peer.isConnected(),
-          "an outdated process has no connections");
+          outdatedReason == null || !peer.isConnected(), "an outdated process has no connections");
     }
   }
 }

@@ -97,7 +97,8 @@ public final class Session implements Transport.Receiver {
         acknowledged.addAll(SequenceSet.of(more.getReceived(), more.getReceivedAbove()));
       }
       case CONTROL ->
-          throw new MalformedException("a process sent a frame that only control connections may carry");
+          throw new MalformedException(
+              "a process sent a frame that only control connections may carry");
       case KIND_NOT_SET -> throw new MalformedException("a frame of an unknown kind");
     }
   }

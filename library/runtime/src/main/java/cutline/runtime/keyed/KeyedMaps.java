@@ -1,7 +1,5 @@
 package cutline.runtime.keyed;
 
-
-
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import java.util.AbstractMap;
@@ -97,7 +95,9 @@ public final class KeyedMaps {
     emptied.clear();
   }
 
-  /** Lets only this thread use the maps, or none if it is {@code null}. Returns the previous one. */
+  /**
+   * Lets only this thread use the maps, or none if it is {@code null}. Returns the previous one.
+   */
   public @Nullable Thread admit(@Nullable Thread thread) {
     Thread previous = caller;
     caller = thread;

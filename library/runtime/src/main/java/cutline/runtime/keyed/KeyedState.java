@@ -1,6 +1,5 @@
 package cutline.runtime.keyed;
 
-
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
@@ -260,7 +259,8 @@ public final class KeyedState {
    * Returns the next few entries at a cut, starting after the given key; {@code null} if the cut is
    * no longer kept.
    */
-  public KeyedPiece.@Nullable Builder piece(SnapshotId id, String after) throws Store.StoreException {
+  public KeyedPiece.@Nullable Builder piece(SnapshotId id, String after)
+      throws Store.StoreException {
     Reading reading = readings.remove(id);
     Long cut = cuts.get(id.toString());
     NavigableMap<String, byte @Nullable []> old =
@@ -340,8 +340,8 @@ public final class KeyedState {
     if (saved.size() > entries.size() + MAX_SURPLUS) {
       addCut("no snapshot " + newestCut);
     }
-    unsaved.forEach((cut, old) ->
-        store.put(cutKey(OLD, cut) + " " + old.getEntries(0).getKey(), old.build()));
+    unsaved.forEach(
+        (cut, old) -> store.put(cutKey(OLD, cut) + " " + old.getEntries(0).getKey(), old.build()));
     unsaved.clear();
     if (changed.isEmpty()) {
       return false;

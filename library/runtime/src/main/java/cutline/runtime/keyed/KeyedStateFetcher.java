@@ -1,11 +1,9 @@
 package cutline.runtime.keyed;
 
-
-
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
-import cutline.runtime.MalformedException;
 import cutline.runtime.Fragments;
+import cutline.runtime.MalformedException;
 import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
@@ -33,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches the keyed state of a complete snapshot from all processes, and answers their requests for
- * it. A process requests a few pieces at a time from each process, so a fetch neither fills
- * a connection nor holds up other work.
+ * it. A process requests a few pieces at a time from each process, so a fetch neither fills a
+ * connection nor holds up other work.
  *
  * <p>Requests and pieces bypass the channel's log, which would write the whole state to disk once
  * more. Instead, a request is repeated on each new connection. So a process that crashes answers
@@ -136,7 +134,11 @@ public final class KeyedStateFetcher {
   }
 
   private static KeyedRequest request(SnapshotId id, String after, int more) {
-    return KeyedRequest.newBuilder().setSnapshot(WireMessages.id(id)).setAfter(after).setMore(more).build();
+    return KeyedRequest.newBuilder()
+        .setSnapshot(WireMessages.id(id))
+        .setAfter(after)
+        .setMore(more)
+        .build();
   }
 
   private KeyedPiece.Builder piece(SnapshotId id, String after) {

@@ -1,6 +1,5 @@
 package cutline.runtime.keyed;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;

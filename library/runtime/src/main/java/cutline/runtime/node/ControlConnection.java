@@ -14,8 +14,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A connection from a program that sends requests to this process but isn't its peer, such as a
- * controller. This class is thread-safe. */
+/**
+ * A connection from a program that sends requests to this process but isn't its peer, such as a
+ * controller. This class is thread-safe.
+ */
 public final class ControlConnection {
 
   /** Reading pauses while more than this many bytes of requests are waiting. */
@@ -79,8 +81,8 @@ public final class ControlConnection {
   }
 
   /**
-   * Queues a request. A connection's requests run in order and one at a time, so that it can't hold up
-   * the others. When the connection ends, its waiting requests are dropped.
+   * Queues a request. A connection's requests run in order and one at a time, so that it can't hold
+   * up the others. When the connection ends, its waiting requests are dropped.
    *
    * @param process a method that runs an action between two messages, such as {@link Node#post}
    * @param bytes the size of the request
@@ -89,7 +91,8 @@ public final class ControlConnection {
   public <A> void ask(Consumer<Consumer<A>> process, int bytes, Consumer<A> action)
       throws MalformedException {
     Request request =
-        new Request(() -> process.accept(access -> handle(action, access)), ReadThrottle.weight(bytes));
+        new Request(
+            () -> process.accept(access -> handle(action, access)), ReadThrottle.weight(bytes));
     throttle.add(request.weight());
     boolean isNext;
     synchronized (waiting) {
@@ -165,8 +168,8 @@ public final class ControlConnection {
   public interface Handler {
 
     /**
-     * Handles a request. If this method throws a {@link MalformedException}, the
-     * connection is closed.
+     * Handles a request. If this method throws a {@link MalformedException}, the connection is
+     * closed.
      */
     void received(ControlConnection control, byte[] message) throws MalformedException;
 

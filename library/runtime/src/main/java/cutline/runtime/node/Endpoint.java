@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts connections from peers, and {@link ControlConnection}s. A branch creates its {@link Node} only
- * when a controller asks for it, so control connections are accepted before the node exists.
+ * Accepts connections from peers, and {@link ControlConnection}s. A branch creates its {@link Node}
+ * only when a controller asks for it, so control connections are accepted before the node exists.
  */
 public final class Endpoint implements Transport.Acceptor {
 
@@ -28,7 +28,10 @@ public final class Endpoint implements Transport.Acceptor {
 
   static final int MAX_CONTROL_CONNECTIONS = 64;
 
-  /** Maximum number of control connections per certificate, so that one user can't keep out all others. */
+  /**
+   * Maximum number of control connections per certificate, so that one user can't keep out all
+   * others.
+   */
   static final int MAX_PER_IDENTITY = 16;
 
   private final ControlConnection.Handler handler;
@@ -45,7 +48,10 @@ public final class Endpoint implements Transport.Acceptor {
     this.handler = handler;
   }
 
-  /** Returns an endpoint that connects other processes to this node, but accepts no control connections. */
+  /**
+   * Returns an endpoint that connects other processes to this node, but accepts no control
+   * connections.
+   */
   public static Endpoint of(Node<?, ?> node) {
     Endpoint endpoint =
         new Endpoint((control, message) -> {

@@ -1,10 +1,10 @@
 package cutline.runtime.node;
 
+import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Session;
-import cutline.runtime.application.UndeliveredMessages;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BiConsumer;

@@ -9,15 +9,11 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
-import cutline.runtime.channel.Outbox;
-import cutline.runtime.channel.Peer;
-import cutline.runtime.channel.Session;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.snapshot.RestoreProtocol;
-import cutline.runtime.application.UndeliveredMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +154,8 @@ public final class Node<S, M> {
   void step(long time, List<Mail> mail) {
     step(
         time,
-        () -> mail.stream().takeWhile(unused -> !isHalted()).forEach(item -> state.handle(item, now)),
+        () ->
+            mail.stream().takeWhile(unused -> !isHalted()).forEach(item -> state.handle(item, now)),
         () -> false);
   }
 
@@ -193,8 +190,6 @@ public final class Node<S, M> {
       startEpoch(decision, isOutOfTime);
     }
   }
-
-  
 
   private long nextTick() {
     return state.mayTick()

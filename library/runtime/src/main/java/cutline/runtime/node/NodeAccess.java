@@ -1,12 +1,9 @@
 package cutline.runtime.node;
 
-import cutline.runtime.channel.Peer;
-
 import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
-import cutline.core.SnapshotMachine;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeListener;
@@ -17,13 +14,9 @@ import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import cutline.runtime.SetAsideMessage;
 import cutline.runtime.TaggedId;
-import cutline.runtime.channel.NodeContext;
-import cutline.runtime.channel.Outbox;
-import cutline.runtime.channel.WireMessages;
-import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.application.UndeliveredMessages;
+import cutline.runtime.channel.Peer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -108,8 +101,6 @@ public final class NodeAccess<S, M> implements Sender<M> {
     }
   }
 
-  
-
   /** Returns how long a snapshot or restore with this timeout may take if messages are delayed. */
   public Duration totalTimeout(Duration timeout) {
     return state.get().totalTimeout(timeout);
@@ -178,10 +169,10 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   private void unblock(Consumer<UndeliveredMessages<M>> action) {
     try {
- state.get().unblock(action);
- } catch (AssertionError e) {
- throw remember(e);
- }
+      state.get().unblock(action);
+    } catch (AssertionError e) {
+      throw remember(e);
+    }
   }
 
   /** Throws a {@link RefusedException} if this process knows that its state is outdated. */
@@ -224,8 +215,8 @@ public final class NodeAccess<S, M> implements Sender<M> {
    */
   public List<M> unacknowledgedMessages(String to) {
     try {
- return state.get().unacknowledgedMessages(to);
- } catch (MalformedException e) {
+      return state.get().unacknowledgedMessages(to);
+    } catch (MalformedException e) {
       throw new AssertionError("our own frame is invalid", e);
     }
   }
@@ -243,13 +234,13 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   private Sender<M> sender() {
- return state.get().sender();
- }
+    return state.get().sender();
+  }
 
- /** For tests. */
- Peer peer(String name) {
- return state.get().peer(name);
- }
+  /** For tests. */
+  Peer peer(String name) {
+    return state.get().peer(name);
+  }
 
   @Override
   public void send(String to, M message) {

@@ -1,72 +1,52 @@
 package cutline.runtime.node;
 
-import cutline.runtime.ProcessEvent;
-
-import java.time.Duration;
-
-import java.util.ArrayList;
-
-import cutline.core.Initiation;
-
-import cutline.runtime.TaggedId;
-
 import com.google.protobuf.ByteString;
-
-import java.util.OptionalInt;
-
-import cutline.runtime.channel.Mailbox;
-
-import java.util.function.Consumer;
-
-import java.util.Optional;
-
-import java.util.concurrent.CompletableFuture;
-
-import cutline.runtime.Transport;
-
-import java.util.SortedMap;
-
-import org.jspecify.annotations.Nullable;
-
+import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
-
-import cutline.runtime.PeerStatus;
-
-import cutline.runtime.OpenSnapshot;
-
-import cutline.runtime.SetAsideMessage;
-
-import cutline.runtime.Sender;
-
-import cutline.runtime.channel.Handshakes;
-
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.HaltCause;
 import cutline.runtime.MalformedException;
+import cutline.runtime.OpenSnapshot;
+import cutline.runtime.PeerStatus;
+import cutline.runtime.ProcessEvent;
+import cutline.runtime.Sender;
+import cutline.runtime.SetAsideMessage;
 import cutline.runtime.Store;
+import cutline.runtime.TaggedId;
+import cutline.runtime.Transport;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.NodeContext;
+import cutline.runtime.application.ApplicationInvoker;
+import cutline.runtime.application.EventReporter;
+import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Mail;
+import cutline.runtime.channel.Mailbox;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
 import cutline.runtime.channel.WireMessages;
-import cutline.runtime.application.ApplicationInvoker;
-import cutline.runtime.application.EventReporter;
-import cutline.runtime.snapshot.Initiator;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.keyed.KeyedStateFetcher;
+import cutline.runtime.snapshot.Initiator;
 import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.snapshot.SnapshotParticipant;
-import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.wire.Entry;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that a {@link Node} holds in memory. It passes each event to the component that
@@ -105,7 +85,8 @@ final class NodeState<S, M> {
     KeyedState keyed = new KeyedState(context.store());
     invoker = new ApplicationInvoker<>(context, peers, this::machine, events, keyed);
     undelivered = new UndeliveredMessages<>(context, invoker, events);
-    snapshots = new SnapshotParticipant<>(context, local, peers, events, keyed, invoker, undelivered);
+    snapshots =
+        new SnapshotParticipant<>(context, local, peers, events, keyed, invoker, undelivered);
     initiator = new Initiator<>(context, local, peers, snapshots, nonce);
     restores = new RestoreProtocol(context, local, peers, snapshots, initiator);
     fetcher = new KeyedStateFetcher(context, peers, snapshots::piece);
@@ -206,10 +187,7 @@ final class NodeState<S, M> {
    */
   boolean commit(long now) throws Store.StoreException {
     boolean applicationChanged = invoker.save();
-    if (!applicationChanged
-        && !restores.isDecided()
-        && peers.mayWait(now)
-        && events.mayWait(now)) {
+    if (!applicationChanged && !restores.isDecided() && peers.mayWait(now) && events.mayWait(now)) {
       return false;
     }
     BufferedStore store = context.store();

@@ -9,13 +9,12 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.DecidedSnapshot;
-import cutline.runtime.MalformedException;
 import cutline.runtime.Fragments;
+import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.Outbox;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
@@ -164,7 +163,8 @@ public final class Initiator<S, M> {
     return snapshot == null ? 0 : snapshot.assembly().reports().size();
   }
 
-  public void reportArrived(String member, ReportFragment fragment, long now) throws MalformedException {
+  public void reportArrived(String member, ReportFragment fragment, long now)
+      throws MalformedException {
     SnapshotId id = WireMessages.id(fragment.getSnapshot());
     if (!id.initiator().equals(context.name())) {
       throw new MalformedException("a report on " + id + ", which another process initiated");
@@ -363,7 +363,8 @@ public final class Initiator<S, M> {
     save(now);
   }
 
-  private static <S, M> DecidedSnapshot<S, M> decided(SavedInitiation saved, Assembly<S, M> assembly) {
+  private static <S, M> DecidedSnapshot<S, M> decided(
+      SavedInitiation saved, Assembly<S, M> assembly) {
     SnapshotStatus status = SnapshotStatus.valueOf(saved.getDecision().getStatus().name());
     String reason = status == SnapshotStatus.COMPLETE ? null : saved.getDecision().getReason();
     return new DecidedSnapshot<>(

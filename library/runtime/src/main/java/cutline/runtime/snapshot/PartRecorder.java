@@ -1,7 +1,5 @@
 package cutline.runtime.snapshot;
 
-import cutline.runtime.keyed.KeyedState;
-
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
@@ -14,8 +12,9 @@ import cutline.runtime.ArrivedMessage;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.channel.NodeContext;
+import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedResult;

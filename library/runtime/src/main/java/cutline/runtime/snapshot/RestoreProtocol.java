@@ -1,7 +1,5 @@
 package cutline.runtime.snapshot;
 
-import cutline.runtime.channel.Handshakes;
-
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.SnapshotId;
@@ -10,9 +8,10 @@ import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.LocalProcess;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
@@ -164,8 +163,6 @@ public final class RestoreProtocol implements Handshakes.Restores {
     check(
         snapshots.isStored(attempt.snapshot()), "a process that is ready to restore has its part");
   }
-
-  
 
   private static @Nullable Attempt attempt(State state) {
     return switch (state) {

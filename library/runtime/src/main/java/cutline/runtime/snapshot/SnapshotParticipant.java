@@ -1,13 +1,5 @@
 package cutline.runtime.snapshot;
 
-import cutline.runtime.application.EventReporter;
-
-import cutline.runtime.application.UndeliveredMessages;
-
-import cutline.runtime.application.ApplicationInvoker;
-
-import cutline.runtime.keyed.KeyedState;
-
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.Channel;
@@ -19,18 +11,21 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.ArrivedMessage;
-import cutline.runtime.MalformedException;
 import cutline.runtime.Fragments;
+import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.NodeContext;
+import cutline.runtime.application.ApplicationInvoker;
+import cutline.runtime.application.EventReporter;
+import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.Outbox;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.KeyedPiece;
@@ -105,7 +100,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> ids) {
     List<SnapshotId> carried = withoutPast(ids);
     ArrivedMessage<M> arrival =
-        ArrivedMessage.decode(peer.name(), entry.getNumber(), carried, entry.getMessage(), context.codec());
+        ArrivedMessage.decode(
+            peer.name(), entry.getNumber(), carried, entry.getMessage(), context.codec());
     int waiting = undelivered.count(peer.name());
     carried.forEach(this::declineIfOverloaded);
     events.startReceipt(arrival);
@@ -176,8 +172,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       }
       if (!peer.backlogFitsIntoSnapshot()) {
         return "channel %s has a backlog of %,d messages, which is too large for a snapshot"
-            .formatted(
-                new Channel(context.name(), peer.name()), peer.backlog());
+            .formatted(new Channel(context.name(), peer.name()), peer.backlog());
       }
     }
     return null;

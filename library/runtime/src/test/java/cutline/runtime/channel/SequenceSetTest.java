@@ -26,7 +26,8 @@ class SequenceSetTest {
     assertThat(cursor.highest())
         .isEqualTo(numbers.isEmpty() ? base : Math.max(base, numbers.last()));
     LongStream samples =
-        LongStream.iterate(Math.max(1, base - 3), n -> n < base + 2L * SequenceSet.SPAN, n -> n + 7);
+        LongStream.iterate(
+            Math.max(1, base - 3), n -> n < base + 2L * SequenceSet.SPAN, n -> n + 7);
     assertThat(samples.filter(n -> cursor.contains(n) != (n <= base || numbers.contains(n))))
         .isEmpty();
   }
@@ -122,7 +123,8 @@ class SequenceSetTest {
 
   @Test
   void cursorsThatAreFarApartCanBeMerged() {
-    for (long distance : new long[] {1, 2, SequenceSet.SPAN - 1, SequenceSet.SPAN, SequenceSet.SPAN + 1}) {
+    for (long distance :
+        new long[] {1, 2, SequenceSet.SPAN - 1, SequenceSet.SPAN, SequenceSet.SPAN + 1}) {
       SequenceSet one = of(100, 102, 105);
       one.addAll(of(100 + distance, 100 + distance + 2));
       assertThat(one.highest()).isEqualTo(Math.max(105, 100 + distance + 2));
@@ -156,7 +158,8 @@ class SequenceSetTest {
         .isInstanceOf(MalformedException.class);
     assertThatThrownBy(() -> SequenceSet.of(Long.MAX_VALUE, ByteString.EMPTY))
         .isInstanceOf(MalformedException.class);
-    assertThatThrownBy(() -> SequenceSet.of(1, ByteString.copyFrom(new byte[SequenceSet.SPAN / 8 + 1])))
+    assertThatThrownBy(
+            () -> SequenceSet.of(1, ByteString.copyFrom(new byte[SequenceSet.SPAN / 8 + 1])))
         .isInstanceOf(MalformedException.class);
   }
 }

@@ -1,6 +1,5 @@
 package cutline.runtime.keyed;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 

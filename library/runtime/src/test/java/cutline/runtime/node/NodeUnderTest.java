@@ -1,9 +1,5 @@
 package cutline.runtime.node;
 
-import cutline.runtime.channel.Outboxes;
-
-import cutline.runtime.channel.Outbox;
-
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
 import cutline.core.Initiation;
@@ -16,6 +12,8 @@ import cutline.runtime.ProcessObserver;
 import cutline.runtime.RefusedException;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
+import cutline.runtime.channel.Outbox;
+import cutline.runtime.channel.Outboxes;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;

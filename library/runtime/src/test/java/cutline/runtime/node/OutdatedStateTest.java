@@ -1,7 +1,5 @@
 package cutline.runtime.node;
 
-import cutline.runtime.channel.Handshakes;
-
 import static cutline.runtime.node.PlayedPeer.acknowledgement;
 import static cutline.runtime.node.PlayedPeer.coins;
 import static cutline.runtime.node.PlayedPeer.hello;
@@ -12,9 +10,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.runtime.DialFailure;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.SequenceSet;
-import cutline.runtime.channel.LogDigest;
+import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.Link;
+import cutline.runtime.channel.LogDigest;
+import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;

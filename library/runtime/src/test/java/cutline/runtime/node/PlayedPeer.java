@@ -5,8 +5,8 @@ import cutline.core.SnapshotId;
 import cutline.runtime.Connection;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Transport;
-import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Outbox;
+import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.wire.Acknowledgement;
@@ -141,7 +141,9 @@ final class PlayedPeer implements Connection {
         Entry.newBuilder()
             .setNumber(number)
             .setMarker(
-                Marker.newBuilder().setSnapshot(WireMessages.id(id)).setMessagesBefore(messagesBefore)));
+                Marker.newBuilder()
+                    .setSnapshot(WireMessages.id(id))
+                    .setMessagesBefore(messagesBefore)));
   }
 
   static Frame decision(long number, SnapshotId id) {

@@ -36,7 +36,8 @@ class RestoreCoordinatorTest extends RestoreScene {
     assertThat(a.restore("back", FIRST, TIMEOUT)).isEmpty();
     assertThat(b.entries().getLast().getRestorePrepare().getAttempt()).isEqualTo(ATTEMPT);
     assertThat(b.entries().getLast().getRestorePrepare().getEpoch()).isOne();
-    assertThat(b.entries().getLast().getRestorePrepare().getSnapshot()).isEqualTo(WireMessages.id(FIRST));
+    assertThat(b.entries().getLast().getRestorePrepare().getSnapshot())
+        .isEqualTo(WireMessages.id(FIRST));
     assertThat(c.entries().getLast().hasRestorePrepare()).isTrue();
     b.says(vote(3, ATTEMPT, ""));
     assertThat(a.access().epoch()).isZero();
@@ -181,7 +182,8 @@ class RestoreCoordinatorTest extends RestoreScene {
     assertThat(a.access().restoring()).isEmpty();
     b.says(decision(4, ofB));
     assertThat(a.access().restoring()).contains(ofB);
-    assertThat(c.entries().getLast().getRestorePrepare().getSnapshot()).isEqualTo(WireMessages.id(ofB));
+    assertThat(c.entries().getLast().getRestorePrepare().getSnapshot())
+        .isEqualTo(WireMessages.id(ofB));
   }
 
   private SnapshotId planRestore() {

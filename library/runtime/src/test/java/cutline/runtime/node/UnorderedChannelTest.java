@@ -256,7 +256,8 @@ class UnorderedChannelTest {
     PlayedPeer peer = PlayedPeer.accepts(node, "B");
     peer.says(
         hello(
-            peer.greeting().setReceivedAbove(ByteString.copyFrom(new byte[SequenceSet.SPAN / 8 + 1]))));
+            peer.greeting()
+                .setReceivedAbove(ByteString.copyFrom(new byte[SequenceSet.SPAN / 8 + 1]))));
     assertThat(peer.heard().getLast().getRefusal().getReason())
         .startsWith("its cursor is invalid: ");
   }

@@ -16,10 +16,10 @@ import cutline.runtime.Sender;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.Untrusted;
-import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Outbox;
+import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Session;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.memory.MemoryNetwork;
@@ -83,8 +83,8 @@ final class World {
       };
 
   /**
-   * The probabilities of transfers, requests and faults in one turn of {@link #run}, in thousandths.
-   * {@code padding} is the maximum number of extra bytes in a message.
+   * The probabilities of transfers, requests and faults in one turn of {@link #run}, in
+   * thousandths. {@code padding} is the maximum number of extra bytes in a message.
    */
   record Mix(int pay, int snapshot, int restore, int cut, int crash, int padding) {
 
@@ -465,8 +465,8 @@ final class World {
     SavedProcess saved = Objects.requireNonNull(epochs.get(epoch));
     return restoreRequests.stream()
         .map(Restore::snapshot)
-        .filter(
-            snapshot -> WireMessages.id(Objects.requireNonNull(snapshot.id())).equals(saved.getRestored()))
+        .filter(snapshot ->
+            WireMessages.id(Objects.requireNonNull(snapshot.id())).equals(saved.getRestored()))
         .findFirst()
         .orElseThrow();
   }

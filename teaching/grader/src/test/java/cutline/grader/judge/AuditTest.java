@@ -3,8 +3,8 @@ package cutline.grader.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.grader.traffic.Message;
-import cutline.trace.Verdict;
 import cutline.trace.LogVerifier;
+import cutline.trace.Verdict;
 import cutline.trace.Violation;
 import java.util.List;
 import org.junit.jupiter.api.Test;

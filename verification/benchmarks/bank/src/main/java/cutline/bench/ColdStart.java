@@ -1,8 +1,8 @@
 package cutline.bench;
 
-import cutline.bank.BankConnection;
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
+import cutline.bank.controller.BankConnection;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.ThisProgram;
@@ -63,7 +63,10 @@ final class ColdStart {
       double start = perProcess(began);
       BankDefinition bank =
           BankDefinition.ofBranches(
-                  4_000, members, 1, TrafficSettings.irregular(INTERVAL, DurationRange.NONE, 100, 1))
+                  4_000,
+                  members,
+                  1,
+                  TrafficSettings.irregular(INTERVAL, DurationRange.NONE, 100, 1))
               .withOrder(setting.protocol().order());
       LocalBank.initBranches(bank, network);
       try (BankConnection client =
@@ -79,7 +82,8 @@ final class ColdStart {
     }
   }
 
-  private static Child branch(String name, TransportProtocol protocol, Path directory) throws IOException {
+  private static Child branch(String name, TransportProtocol protocol, Path directory)
+      throws IOException {
     String launcher = ThisProgram.repository().orElseThrow().resolve("branch").toString();
     return new Child(
         name,

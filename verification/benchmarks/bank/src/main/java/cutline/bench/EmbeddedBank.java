@@ -1,11 +1,11 @@
 package cutline.bench;
 
-import cutline.bank.BankDefinition;
-import cutline.bank.MemberNode;
-import cutline.bank.MemberEnvironment;
-import cutline.bank.MemberListener;
-import cutline.bank.MemberStatus;
+import cutline.bank.client.Client;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
+import cutline.bank.member.MemberEnvironment;
+import cutline.bank.member.MemberListener;
+import cutline.bank.member.MemberStatus;
 import cutline.operations.TransportProtocol;
 import cutline.rocksdb.RocksDbStore;
 import cutline.runtime.DialFailure;
@@ -40,7 +40,7 @@ final class EmbeddedBank implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofNanos(200_000);
 
-  final List<MemberNode> branches = new ArrayList<>();
+  final List<Client> branches = new ArrayList<>();
   final FrameCounter frames = new FrameCounter();
   final StepTimer steps = new StepTimer();
 
@@ -82,7 +82,7 @@ final class EmbeddedBank implements AutoCloseable {
             .withOrder(protocol.order());
     for (int i = 0; i < size; i++) {
       branches.add(
-          new MemberNode(
+          new Client(
               members.get(i).name(), bank, environment(networks.get(i), directory, received)));
     }
     // A branch dials those with later names, so start the last one first.
@@ -117,7 +117,7 @@ final class EmbeddedBank implements AutoCloseable {
     int to = (from + ThreadLocalRandom.current().nextInt(1, branches.size())) % branches.size();
     return branches
         .get(from)
-        .transfer(branches.get(to).name(), 1)
+        .transfer(branches.get(to).id(), 1)
         .thenAccept(refusal ->
             refusal.ifPresent(reason -> {
               throw new IllegalStateException("a transfer was refused: " + reason);
@@ -131,10 +131,10 @@ final class EmbeddedBank implements AutoCloseable {
 
   /** Waits until no money is in flight, and checks the balances. Stop all transfers first. */
   void readBalances() throws Exception {
-    List<MemberStatus> all = ask(MemberNode::status);
+    List<MemberStatus> all = ask(Client::status);
     while (all.stream().mapToLong(each -> each.sent() - each.received()).sum() > 0) {
       Thread.sleep(POLL_INTERVAL);
-      all = ask(MemberNode::status);
+      all = ask(Client::status);
     }
     long sum = all.stream().mapToLong(MemberStatus::balance).sum();
     if (sum != TOTAL) {
@@ -143,7 +143,7 @@ final class EmbeddedBank implements AutoCloseable {
   }
 
   /** Asks all branches at once, and waits for their answers. */
-  List<MemberStatus> ask(Function<MemberNode, CompletableFuture<MemberStatus>> question)
+  List<MemberStatus> ask(Function<Client, CompletableFuture<MemberStatus>> question)
       throws Exception {
     List<MemberStatus> answers = new ArrayList<>();
     for (var answer : branches.stream().map(question).toList()) {
@@ -154,7 +154,7 @@ final class EmbeddedBank implements AutoCloseable {
 
   @Override
   public void close() {
-    branches.forEach(MemberNode::close);
+    branches.forEach(Client::close);
     networks.forEach(Network::close);
     stores.forEach(Store::close);
   }

@@ -46,7 +46,9 @@ final class FigureOutput {
           rounded(value),
           unit,
           samples,
-          protocol == TransportProtocol.TCP ? "" : ",\"transport\":\"%s\"".formatted(protocol.word()),
+          protocol == TransportProtocol.TCP
+              ? ""
+              : ",\"transport\":\"%s\"".formatted(protocol.word()),
           isRange ? ",\"low\":%s,\"high\":%s".formatted(rounded(min), rounded(max)) : "");
     } else {
       out.printf(

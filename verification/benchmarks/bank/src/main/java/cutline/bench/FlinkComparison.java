@@ -1,7 +1,7 @@
 package cutline.bench;
 
-import cutline.bank.MemberNode;
-import cutline.bank.MemberStatus;
+import cutline.bank.client.Client;
+import cutline.bank.member.MemberStatus;
 import cutline.cli.command.ThisProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ final class FlinkComparison {
           new Loaded(
               "peers.cutline.loaded",
               bank::snapshot,
-              () -> bank.ask(MemberNode::status).stream().mapToLong(MemberStatus::received).sum(),
+              () -> bank.ask(Client::status).stream().mapToLong(MemberStatus::received).sum(),
               () -> load(bank)));
     }
   }

@@ -1,8 +1,8 @@
 package cutline.bench;
 
-import cutline.bank.BankConnection;
-import cutline.bank.BankDefinition;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
+import cutline.bank.controller.BankConnection;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 final class MeasuredBank implements AutoCloseable {
 
-  static final TrafficSettings IDLE = TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 1);
-  static final TrafficSettings FULL_LOAD = TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
+  static final TrafficSettings IDLE =
+      TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 1);
+  static final TrafficSettings FULL_LOAD =
+      TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
   static final TrafficSettings BUSY =
       TrafficSettings.irregular(Duration.ofNanos(100_000), DurationRange.NONE, 1, 1);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -1,6 +1,6 @@
 package cutline.bench;
 
-import cutline.bank.MemberNode;
+import cutline.bank.client.Client;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -40,14 +40,14 @@ final class SteadyTransfers {
         };
     try (EmbeddedBank bank =
         new EmbeddedBank(setting.protocol(), 2, setting.directory(), 1, received)) {
-      MemberNode a = bank.branches.get(0);
-      MemberNode b = bank.branches.get(1);
+      Client a = bank.branches.get(0);
+      Client b = bank.branches.get(1);
       long start = System.nanoTime();
       origin.set(start);
       for (long amount = 1; amount <= warmUp + measured; amount++) {
         Thread.sleep(Duration.ofNanos(Math.max(0, start + amount * INTERVAL - System.nanoTime())));
-        var _ = a.transfer(b.name(), amount);
-        var _ = b.transfer(a.name(), amount);
+        var _ = a.transfer(b.id(), amount);
+        var _ = b.transfer(a.id(), amount);
         if (amount == warmUp) {
           cpu = cpuNanos();
         }

@@ -1,6 +1,6 @@
 package cutline.bench;
 
-import cutline.bank.MemberNode;
+import cutline.bank.client.Client;
 import cutline.operations.TransportProtocol;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -80,7 +80,7 @@ final class Teller implements PostgresComparison.Server, AutoCloseable {
 
   private record Session(Socket socket, int amount, AtomicInteger inFlight) {
 
-    void serve(List<MemberNode> branches) {
+    void serve(List<Client> branches) {
       try (DataInputStream in =
           new DataInputStream(new BufferedInputStream(socket.getInputStream()))) {
         while (true) {
@@ -91,7 +91,7 @@ final class Teller implements PostgresComparison.Server, AutoCloseable {
                 branches
                     .get(from / ACCOUNTS)
                     .transfer(
-                        branches.get(to / ACCOUNTS).name(), from % ACCOUNTS, to % ACCOUNTS, amount);
+                        branches.get(to / ACCOUNTS).id(), from % ACCOUNTS, to % ACCOUNTS, amount);
           }
         }
       } catch (IOException e) {

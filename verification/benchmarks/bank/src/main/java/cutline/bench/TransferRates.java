@@ -83,7 +83,8 @@ final class TransferRates {
   private void overUdp() throws Exception {
     try (MeasuredBank udp = warmBank(setting.with(TransportProtocol.UDP), 2, setting.directory())) {
       udp.load(false);
-      try (MeasuredBank tcp = warmBank(setting.with(TransportProtocol.TCP), 2, setting.directory())) {
+      try (MeasuredBank tcp =
+          warmBank(setting.with(TransportProtocol.TCP), 2, setting.directory())) {
         tcp.load(false);
         printRatio(
             "transfers.udp-ratio",

@@ -51,7 +51,8 @@ class ArchiveFuzzTest {
       return; // The archive turns any exception into a one-line error.
     }
     String written = read.json();
-    assertThat(ArchivedSnapshot.read(JsonChecksum.open("again", JsonChecksum.seal(written)))).isEqualTo(read);
+    assertThat(ArchivedSnapshot.read(JsonChecksum.open("again", JsonChecksum.seal(written))))
+        .isEqualTo(read);
     ArchiveName name = ArchiveName.of(read);
     assertThat(ArchiveName.parse(name.file())).contains(name);
   }

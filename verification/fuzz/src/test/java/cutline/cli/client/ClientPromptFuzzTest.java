@@ -3,13 +3,13 @@ package cutline.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import cutline.bank.BankDefinition;
-import cutline.bank.MemberNode;
-import cutline.bank.MemberEnvironment;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.client.Client;
+import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
+import cutline.bank.member.MemberEnvironment;
 import cutline.core.ChannelOrder;
 import cutline.fuzz.Texts;
 import cutline.operations.log.LocalLogWriter;
@@ -37,7 +37,7 @@ class ClientPromptFuzzTest implements ClientIo {
 
   private final Queue<String> typed = new ArrayDeque<>();
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
-  private MemberNode process;
+  private Client process;
   private ClientPrompt prompt;
 
   @BeforeEach
@@ -50,7 +50,7 @@ class ClientPromptFuzzTest implements ClientIo {
     ClientLog log = new ClientLog("1", _ -> {}, true, (_, _) -> {}, LocalLogWriter.NONE);
     MemoryNetwork network = new MemoryNetwork();
     process =
-        new MemberNode(
+        new Client(
             "1",
             bank,
             new MemberEnvironment(

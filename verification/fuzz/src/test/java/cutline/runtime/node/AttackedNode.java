@@ -2,13 +2,13 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.BankCodec;
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankApplication;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.bank.domain.Transfer;
+import cutline.bank.protocol.BankCodec;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.fuzz.Texts;
@@ -49,7 +49,8 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
     LinkedHashMap<String, Long> balances = new LinkedHashMap<>();
     NAMES.forEach(name -> balances.put(name, SHARE));
     Bank bank = new Bank(Bank.Mode.CONTROLLER, balances, 1);
-    branch = new BankApplication("B", bank, NO_TRAFFIC, new Random(1), null, false, ChannelOrder.FIFO);
+    branch =
+        new BankApplication("B", bank, NO_TRAFFIC, new Random(1), null, false, ChannelOrder.FIFO);
     NodeConfig config =
         NodeConfig.of(SYSTEM, "B", Topology.complete(NAMES, ChannelOrder.FIFO), () -> 7);
     node = new Node<>(config, branch, new BankCodec(bank.total()), store, (_, _) -> {}, this, now);

@@ -1,9 +1,9 @@
 package cutline.runtime.node;
 
 import com.google.protobuf.ByteString;
-import cutline.bank.BankCodec;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
+import cutline.bank.protocol.BankCodec;
 import cutline.core.SnapshotId;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.ChannelState;

@@ -1,0 +1,275 @@
+package cutline.bank.controller;
+
+import static java.util.Objects.requireNonNull;
+
+import cutline.bank.config.BankDefinition;
+import cutline.bank.config.Durations;
+import cutline.bank.config.Member;
+import cutline.bank.controller.ControllerException.Kind;
+import cutline.bank.domain.BankSnapshot;
+import cutline.bank.protocol.BankRequests;
+import cutline.bank.wire.Inquiry;
+import cutline.bank.wire.Refused;
+import cutline.bank.wire.Reply;
+import cutline.bank.wire.Request;
+import cutline.bank.wire.Start;
+import cutline.bank.wire.Status;
+import cutline.runtime.Ticker;
+import cutline.runtime.Transport;
+import cutline.runtime.Untrusted;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The controller, which {@code ./controller} runs: it turns branches into a bank with {@link
+ * #initBranches}, and then calls {@link #takeSnapshots}. The numbers B3 to B10 refer to
+ * docs/requirements.md.
+ *
+ * <p>All its requests are idempotent, so you can kill a controller at any time. The next one
+ * finishes its work.
+ */
+public final class Controller implements AutoCloseable {
+
+  private static final Request INQUIRY =
+      Request.newBuilder().setInquiry(Inquiry.newBuilder().setMembers(true)).build();
+  private static final Request START =
+      Request.newBuilder().setStart(Start.getDefaultInstance()).build();
+
+  /** The initiator has a copy of every part, so the wait for a branch's own copy is short. */
+  private static final Duration RETRIEVAL_TIMEOUT = Duration.ofSeconds(2);
+
+  private final BankDefinition bank;
+  private final ControllerSettings settings;
+  private final ControllerListener listener;
+  private final Ticker ticker;
+  private final MemberConnections connections;
+  private final InstantSource clock;
+  private final long nonce;
+  private final SplittableRandom random;
+
+  /** The branches that had no bank when this controller first asked. */
+  private List<String> fresh = List.of();
+
+  /** {@code nonce} is a random number that makes this controller's request ids unique. */
+  public Controller(
+      BankDefinition bank,
+      ControllerSettings settings,
+      Transport transport,
+      Ticker ticker,
+      InstantSource clock,
+      long nonce,
+      ControllerListener listener) {
+    this.bank = bank;
+    this.settings = settings;
+    this.listener = listener;
+    this.ticker = ticker;
+    this.connections = new MemberConnections(bank.names(), transport, ticker);
+    this.clock = clock;
+    this.nonce = nonce;
+    this.random = new SplittableRandom(settings.seed());
+  }
+
+  /**
+   * B3: gives each branch its opening balance and the list of all branches. Then starts their
+   * transfers (B5). If the bank already exists, only tells its branches their current addresses.
+   *
+   * @return the bank, with the id that its branches hold
+   * @throws ControllerException if a branch doesn't answer in time, or can't be part of this bank
+   */
+  public BankDefinition initBranches() throws ControllerException, InterruptedException {
+    Map<String, Status> found = ask(bank.names(), _ -> INQUIRY);
+    fresh = namesInPhase(found, Status.Phase.FRESH);
+    List<String> started = namesInPhase(found, Status.Phase.STARTED);
+    BankDefinition agreed = agreeOnId(found);
+    if (!started.isEmpty()) {
+      requireNoLostState();
+    }
+    requireOneBank(sendInitBranch(bank.names(), agreed));
+    bank.members().stream().filter(member -> hasMoved(member, found)).forEach(listener::moved);
+    ask(bank.names(), _ -> START);
+    listener.running(agreed, started.size() == bank.members().size());
+    return agreed;
+  }
+
+  /**
+   * B6: takes snapshots periodically, as many and as often as the settings say, and passes each to
+   * the listener, which prints it (B10).
+   *
+   * @param running the result of {@link #initBranches}
+   */
+  public void takeSnapshots(BankDefinition running) throws InterruptedException {
+    SnapshotTaker taker =
+        new SnapshotTaker(running.address(), connections, settings.timeout(), ticker, clock, nonce);
+    Integer count = settings.count();
+    Duration pause = untilMoneyMoves();
+    for (int number = 1; count == null || number <= count; number++) {
+      connections.pause(ticker.nanos() + pause.toNanos(), (_, _) -> false);
+      // B6: InitSnapshot goes to one branch. The branches then run the algorithm (B7, B8).
+      String initiator = bank.names().get(random.nextInt(bank.members().size()));
+      BankSnapshot decided = taker.take(initiator, listener.taking());
+      listener.snapshot(decided.snapshot().isComplete() ? retrieve(decided) : decided);
+      pause = settings.interval();
+    }
+  }
+
+  /** B9: sends {@code RetrieveSnapshot} to every branch, and returns what they recorded. */
+  private BankSnapshot retrieve(BankSnapshot decided) throws InterruptedException {
+    SnapshotRetrieval retrieval = new SnapshotRetrieval(decided);
+    BankSnapshot retrieved =
+        retrieval.run(connections, Collections.min(List.of(RETRIEVAL_TIMEOUT, settings.timeout())));
+    if (!retrieval.missing().isEmpty()) {
+      listener.notRetrieved(retrieved, retrieval.missing());
+    }
+    return retrieved;
+  }
+
+  private Duration untilMoneyMoves() {
+    Duration firstArrival = bank.traffic().schedule().every().plus(bank.traffic().delay().max());
+    return firstArrival.compareTo(settings.interval()) < 0 ? firstArrival : settings.interval();
+  }
+
+  /**
+   * Transfers start only once all branches have their shares. So if some have started, a fresh
+   * branch has lost its state. But another controller may have given it a share since we asked, so
+   * we ask again.
+   */
+  private void requireNoLostState() throws ControllerException, InterruptedException {
+    List<String> lost = namesInPhase(ask(fresh, _ -> INQUIRY), Status.Phase.FRESH);
+    if (!lost.isEmpty()) {
+      throw new ControllerException(
+          Kind.LOST_STATE,
+          String.join(", ", lost) + " has lost its state, but the bank is running");
+    }
+  }
+
+  /**
+   * Proposes this controller's random id to one branch, and adopts the id that this branch then
+   * holds. If all branches are fresh, every controller chooses the same one, so that two
+   * controllers can't create two banks at the same time.
+   */
+  private BankDefinition agreeOnId(Map<String, Status> found)
+      throws ControllerException, InterruptedException {
+    String first = requireOneBank(found).orElse(Collections.min(bank.names()));
+    try {
+      return bank.withId(requireNonNull(sendInitBranch(List.of(first), bank).get(first)).getBank());
+    } catch (IllegalArgumentException e) {
+      throw new ControllerException(Kind.CONFLICT, first + ": " + e.getMessage());
+    }
+  }
+
+  private static boolean hasMoved(Member member, Map<String, Status> found) {
+    return found.values().stream()
+        .flatMap(status -> status.getMembersList().stream())
+        .filter(known -> known.getName().equals(member.name()))
+        .anyMatch(
+            known -> !known.getHost().equals(member.host()) || known.getPort() != member.port());
+  }
+
+  /** Returns a branch that belongs to a bank; empty if all are fresh. */
+  private Optional<String> requireOneBank(Map<String, Status> found) throws ControllerException {
+    Map<String, String> branchByBank = new LinkedHashMap<>();
+    new TreeMap<>(found)
+        .forEach((branch, status) -> branchByBank.putIfAbsent(status.getBank(), branch));
+    branchByBank.remove("");
+    if (branchByBank.size() > 1) {
+      throw new ControllerException(
+          Kind.CONFLICT,
+          "these branches belong to different banks: %s. Check their addresses and their data directories"
+              .formatted(describe(List.copyOf(branchByBank.values()))));
+    }
+    return branchByBank.values().stream().findFirst();
+  }
+
+  private Map<String, Status> sendInitBranch(List<String> branches, BankDefinition definition)
+      throws ControllerException, InterruptedException {
+    return ask(
+        branches,
+        branch ->
+            Request.newBuilder()
+                .setInitBranch(BankRequests.initBranch(definition, branch))
+                .build());
+  }
+
+  private static List<String> namesInPhase(Map<String, Status> found, Status.Phase phase) {
+    return found.values().stream()
+        .filter(status -> status.getPhase() == phase)
+        .map(Status::getName)
+        .toList();
+  }
+
+  private Map<String, Status> ask(List<String> branches, Function<String, Request> requests)
+      throws ControllerException, InterruptedException {
+    Map<String, Status> statuses = new LinkedHashMap<>();
+    List<ControllerException> refusals = new ArrayList<>();
+    long deadline = ticker.nanos() + settings.timeout().toNanos();
+    List<String> missing =
+        connections.ask(
+            branches,
+            requests,
+            (branch, reply) -> {
+              refusal(branch, reply).ifPresent(refusals::add);
+              statuses.put(branch, reply.getStatus());
+              return reply.hasStatus() || reply.hasRefused();
+            },
+            () -> deadline,
+            new MemberConnections.PeriodicAction(Duration.ofSeconds(1), listener::waiting));
+    if (!refusals.isEmpty()) {
+      throw refusals.getFirst();
+    }
+    if (!missing.isEmpty()) {
+      String message =
+          "no answer within %s from %s"
+              .formatted(Durations.text(settings.timeout()), describe(missing));
+      throw new ControllerException(
+          Kind.UNREACHABLE,
+          message,
+          missing.stream().filter(connections::isAbsent).findFirst().orElse(null));
+    }
+    return statuses;
+  }
+
+  private Optional<ControllerException> refusal(String branch, Reply reply) {
+    if (reply.hasRefused()) {
+      Refused refused = reply.getRefused();
+      Kind otherBank = fresh.contains(branch) ? Kind.RESERVED : Kind.OTHER_SETTINGS;
+      Kind kind = refused.getCode() == Refused.Code.OTHER_BANK ? otherBank : Kind.CONFLICT;
+      String reason = Untrusted.line(refused.getReason());
+      return Optional.of(new ControllerException(kind, branch + ": " + reason));
+    }
+    String name = reply.getStatus().getName();
+    if (reply.hasStatus() && !name.equals(branch)) {
+      String reason = describe(List.of(branch)) + ": this is branch " + Untrusted.line(name);
+      return Optional.of(new ControllerException(Kind.CONFLICT, reason));
+    }
+    return Optional.empty();
+  }
+
+  private String describe(List<String> branches) {
+    return String.join(
+        ", ",
+        bank.members().stream()
+            .filter(member -> branches.contains(member.name()))
+            .map(this::describe)
+            .toList());
+  }
+
+  private String describe(Member member) {
+    String where = "%s (%s:%d)".formatted(member.name(), member.host(), member.port());
+    String failure = connections.failure(member.name());
+    return failure.isEmpty() ? where : where + ": " + failure;
+  }
+
+  @Override
+  public void close() {
+    connections.close();
+  }
+}

@@ -1,0 +1,44 @@
+package cutline.bank.controller;
+
+import org.jspecify.annotations.Nullable;
+
+/** Thrown if branches can't be reached, or can't form the bank that was asked for. */
+public final class ControllerException extends Exception {
+
+  private static final long serialVersionUID = 1L;
+
+  public enum Kind {
+    /** A branch didn't answer in time. */
+    UNREACHABLE,
+    /** A branch has no state, although the others are running. */
+    LOST_STATE,
+    /** A branch belongs to a bank with another total or other branches. */
+    OTHER_SETTINGS,
+    /** A branch belongs to no bank yet, but refuses to join this one. */
+    RESERVED,
+    /** Any other refusal or contradiction, such as a branch with an unexpected name. */
+    CONFLICT
+  }
+
+  private final Kind kind;
+  private final @Nullable String absent;
+
+  public ControllerException(Kind kind, String message) {
+    this(kind, message, null);
+  }
+
+  ControllerException(Kind kind, String message, @Nullable String absent) {
+    super(message);
+    this.absent = absent;
+    this.kind = kind;
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  /** Returns a branch at whose address nothing listens, or {@code null} if there is none. */
+  public @Nullable String absent() {
+    return absent;
+  }
+}

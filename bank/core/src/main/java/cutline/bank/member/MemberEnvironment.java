@@ -1,0 +1,32 @@
+package cutline.bank.member;
+
+import cutline.bank.config.BankDefinition;
+import cutline.core.ChannelOrder;
+import cutline.runtime.Store;
+import cutline.runtime.Ticker;
+import cutline.runtime.Transport;
+import java.time.InstantSource;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * The network, store, clocks and settings that a branch or a client uses.
+ *
+ * @param executor a single thread, ideally the thread that receives the member's messages
+ * @param nonce returns random numbers that cannot be guessed
+ * @param logsTransfers whether {@code listener} also receives each transfer
+ * @param keepsLedger whether the member keeps a {@code Ledger}. All members must always use the
+ *     same value
+ */
+public record MemberEnvironment(
+    Function<BankDefinition, Transport> transport,
+    ChannelOrder order,
+    Store store,
+    Ticker ticker,
+    InstantSource clock,
+    ScheduledExecutorService executor,
+    LongSupplier nonce,
+    MemberListener listener,
+    boolean logsTransfers,
+    boolean keepsLedger) {}

@@ -1,0 +1,74 @@
+package cutline.cli.controller;
+
+import cutline.bank.config.BankDefinition;
+import cutline.bank.config.Member;
+import cutline.bank.controller.ControllerException;
+import cutline.cli.command.CommandException;
+import cutline.cli.command.ExitCode;
+import cutline.cli.command.FileNames;
+import cutline.cli.command.TransportOptions;
+import cutline.operations.TransportProtocol;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the user what to do about branches that the controller can't reach or can't use. */
+final class ControllerHints {
+
+  private ControllerHints() {}
+
+  static CommandException addTo(ControllerException e, BankDefinition bank, @Nullable Path tls) {
+    String absent = e.absent();
+    String hint =
+        switch (e.kind()) {
+          case UNREACHABLE -> absent == null ? null : howToStart(absent, bank, tls);
+          case LOST_STATE ->
+              "start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches with new directories, and then a new bank from a snapshot (./controller --from ID)";
+          case OTHER_SETTINGS -> howToStartOver(bank);
+          case RESERVED -> "if you started this branch with ./branch --bank-id, start it without";
+          case CONFLICT -> null;
+        };
+    return new CommandException(ExitCode.of(e), String.valueOf(e.getMessage()), hint);
+  }
+
+  private static String howToStartOver(BankDefinition bank) {
+    // A bank that starts from a snapshot needs the archive in cutline-data, so that must stay.
+    String step =
+        bank.origin().isEmpty()
+            ? "run `rm -r cutline-data` (this deletes all balances and saved snapshots;"
+                + " if you use ./branch --data, delete those directories instead)"
+            : "give each a new directory (./branch --data DIR)";
+    return "use the same settings to resume it. To start a new bank, stop all branches, %s, and start them again"
+        .formatted(step);
+  }
+
+  private static String howToStart(String absent, BankDefinition bank, @Nullable Path tls) {
+    Member branch = bank.members().get(bank.names().indexOf(absent));
+    String names =
+        bank.members().stream()
+            .filter(each -> each.host().equals(branch.host()) && each.port() == branch.port())
+            .map(Member::name)
+            .collect(Collectors.joining(","));
+    String command = "./branch %s %d".formatted(quoted(names), branch.port());
+    if (tls != null) {
+      command += " --tls " + quoted(tls.resolveSibling(FileNames.of(names)).toString());
+    } else if (!branch.isLoopback()) {
+      command += " --insecure";
+    }
+    if (branch.isLoopback()
+        && (tls != null || !branch.host().matches("127\\.0\\.0\\.1|localhost"))) {
+      command += " --bind " + quoted(branch.host());
+    }
+    command += TransportOptions.option(TransportProtocol.of(bank.order()));
+    String risk =
+        tls == null && !branch.isLoopback()
+            ? " (anyone can then connect; see docs/use/machines.md)"
+            : "";
+    return "start each branch, as in `%s`%s; if it is already running, compare its options"
+        .formatted(command, risk);
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[\\w.,:/%-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

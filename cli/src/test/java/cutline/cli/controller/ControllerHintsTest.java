@@ -1,0 +1,59 @@
+package cutline.cli.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.bank.config.BankDefinition;
+import cutline.bank.config.Member;
+import cutline.bank.controller.ControllerException;
+import cutline.bank.controller.ControllerException.Kind;
+import cutline.bank.domain.DurationRange;
+import cutline.bank.domain.TrafficSettings;
+import cutline.cli.command.CommandException;
+import cutline.cli.command.ExitCode;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ControllerHintsTest {
+
+  private static final BankDefinition BANK =
+      BankDefinition.ofBranches(
+          10,
+          List.of(new Member("A", "localhost", 9091)),
+          TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1));
+
+  private static String hint(Kind kind, BankDefinition bank) {
+    CommandException e = ControllerHints.addTo(new ControllerException(kind, "why"), bank, null);
+    assertThat(e).hasMessage("why");
+    assertThat(e.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+    return String.valueOf(e.hint());
+  }
+
+  @Test
+  void otherSettingsCanBeResumedOrDeleted() {
+    assertThat(hint(Kind.OTHER_SETTINGS, BANK))
+        .isEqualTo(
+            "use the same settings to resume it. To start a new bank, stop all branches, run `rm -r cutline-data` (this deletes all balances and saved snapshots;"
+                + " if you use ./branch --data, delete those directories instead), and start them again");
+  }
+
+  @Test
+  void theArchiveThatABankStartsFromIsNeverDeleted() {
+    assertThat(hint(Kind.OTHER_SETTINGS, BANK.withOrigin("00000000-A.1.1", List.of(10L))))
+        .contains("give each a new directory")
+        .doesNotContain("rm -r");
+  }
+
+  @Test
+  void lostStateIsPutBackOrReplacedByASnapshot() {
+    assertThat(hint(Kind.LOST_STATE, BANK))
+        .isEqualTo(
+            "start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches"
+                + " with new directories, and then a new bank from a snapshot (./controller --from ID)");
+  }
+
+  @Test
+  void aReservedBranchIsReleased() {
+    assertThat(hint(Kind.RESERVED, BANK)).contains("--bank-id");
+  }
+}
