@@ -149,7 +149,7 @@ class LocalBankIT implements BankCommands.Listener {
                 .orElseThrow();
     assertThat(SupervisorSocket.ask(socket, "restart b"))
         .matches(
-            "B recovered from its journal, with \\d+ transfers? waiting for it\\. Balance now: .*");
+            "B recovered from its store, with \\d+ transfers? waiting for it\\. Balance now: .*");
     assertThat(SupervisorSocket.ask(socket, "restart B")).isEqualTo("no: B is running");
     assertThat(SupervisorSocket.ask(socket, "kill Z")).isEqualTo("no: No branch Z. Branches: A B");
     assertThat(SupervisorSocket.ask(socket, "pause"))

@@ -110,7 +110,7 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
     }
 
     List<String> disconnected = disconnected(status);
-    return "%s recovered from its journal, with %,d transfer%s waiting for it%s. Balance now: $%,d"
+    return "%s recovered from its store, with %,d transfer%s waiting for it%s. Balance now: $%,d"
         .formatted(
             branch,
             waiting,

@@ -36,9 +36,9 @@ public final class SequenceSet {
     if (above.size() > SPAN / Byte.SIZE) {
       throw new MalformedException("a cursor with a bit set of " + above.size() + " bytes");
     }
-    SequenceSet cursor = new SequenceSet(upTo);
-    BitSet.valueOf(above.toByteArray()).stream().forEach(bit -> cursor.add(upTo + 1 + bit));
-    return cursor;
+    SequenceSet set = new SequenceSet(upTo);
+    BitSet.valueOf(above.toByteArray()).stream().forEach(bit -> set.add(upTo + 1 + bit));
+    return set;
   }
 
   public long upTo() {
