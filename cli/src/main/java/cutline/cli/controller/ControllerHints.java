@@ -18,7 +18,7 @@ final class ControllerHints {
   private ControllerHints() {}
 
   static CommandException addTo(ControllerException e, BankDefinition bank, @Nullable Path tls) {
-    String absent = e.absent();
+    String absent = e.branch();
     String hint =
         switch (e.kind()) {
           case UNREACHABLE -> absent == null ? null : howToStart(absent, bank, tls);

@@ -56,8 +56,7 @@ public final class Controller implements AutoCloseable {
   private final long nonce;
   private final SplittableRandom random;
 
-  /** The branches that had no bank when this controller first asked. */
-  private List<String> fresh = List.of();
+  
 
   /** {@code nonce} is a random number that makes this controller's request ids unique. */
   public Controller(
@@ -87,11 +86,11 @@ public final class Controller implements AutoCloseable {
    */
   public BankDefinition initBranches() throws ControllerException, InterruptedException {
     Map<String, Status> found = ask(bank.names(), _ -> INQUIRY);
-    fresh = namesInPhase(found, Status.Phase.FRESH);
+    
     List<String> started = namesInPhase(found, Status.Phase.STARTED);
     BankDefinition agreed = agreeOnId(found);
     if (!started.isEmpty()) {
-      requireNoLostState();
+      requireNoLostState(namesInPhase(found, Status.Phase.FRESH));
     }
     requireOneBank(sendInitBranch(bank.names(), agreed));
     bank.members().stream().filter(member -> hasMoved(member, found)).forEach(listener::moved);
@@ -142,8 +141,8 @@ public final class Controller implements AutoCloseable {
    * branch has lost its state. But another controller may have given it a share since we asked, so
    * we ask again.
    */
-  private void requireNoLostState() throws ControllerException, InterruptedException {
-    List<String> lost = namesInPhase(ask(fresh, _ -> INQUIRY), Status.Phase.FRESH);
+  private void requireNoLostState(List<String> fresh) throws ControllerException, InterruptedException {
+    List<String> lost = stillFresh(fresh);
     if (!lost.isEmpty()) {
       throw new ControllerException(
           Kind.LOST_STATE,
@@ -191,12 +190,18 @@ public final class Controller implements AutoCloseable {
 
   private Map<String, Status> sendInitBranch(List<String> branches, BankDefinition definition)
       throws ControllerException, InterruptedException {
-    return ask(
-        branches,
-        branch ->
-            Request.newBuilder()
-                .setInitBranch(BankRequests.initBranch(definition, branch))
-                .build());
+    try {
+      return ask(branches, branch -> Request.newBuilder().setInitBranch(BankRequests.initBranch(definition, branch)).build());
+    } catch (ControllerException e) {
+      if (e.kind() == Kind.OTHER_SETTINGS && !stillFresh(List.of(requireNonNull(e.branch()))).isEmpty()) {
+        throw new ControllerException(Kind.RESERVED, String.valueOf(e.getMessage()));
+      }
+      throw e;
+    }
+  }
+
+  private List<String> stillFresh(List<String> branches) throws ControllerException, InterruptedException {
+    return namesInPhase(ask(branches, _ -> INQUIRY), Status.Phase.FRESH);
   }
 
   private static List<String> namesInPhase(Map<String, Status> found, Status.Phase phase) {
@@ -240,10 +245,10 @@ public final class Controller implements AutoCloseable {
   private Optional<ControllerException> refusal(String branch, Reply reply) {
     if (reply.hasRefused()) {
       Refused refused = reply.getRefused();
-      Kind otherBank = fresh.contains(branch) ? Kind.RESERVED : Kind.OTHER_SETTINGS;
-      Kind kind = refused.getCode() == Refused.Code.OTHER_BANK ? otherBank : Kind.CONFLICT;
+      
+      Kind kind = refused.getCode() == Refused.Code.OTHER_BANK ? Kind.OTHER_SETTINGS : Kind.CONFLICT;
       String reason = Untrusted.line(refused.getReason());
-      return Optional.of(new ControllerException(kind, branch + ": " + reason));
+      return Optional.of(new ControllerException(kind, branch + ": " + reason, branch));
     }
     String name = reply.getStatus().getName();
     if (reply.hasStatus() && !name.equals(branch)) {

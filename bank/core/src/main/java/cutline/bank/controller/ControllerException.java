@@ -21,15 +21,15 @@ public final class ControllerException extends Exception {
   }
 
   private final Kind kind;
-  private final @Nullable String absent;
+  private final @Nullable String branch;
 
   public ControllerException(Kind kind, String message) {
     this(kind, message, null);
   }
 
-  ControllerException(Kind kind, String message, @Nullable String absent) {
+  ControllerException(Kind kind, String message, @Nullable String branch) {
     super(message);
-    this.absent = absent;
+    this.branch = branch;
     this.kind = kind;
   }
 
@@ -37,8 +37,8 @@ public final class ControllerException extends Exception {
     return kind;
   }
 
-  /** Returns a branch at whose address nothing listens, or {@code null} if there is none. */
-  public @Nullable String absent() {
-    return absent;
+  /** Returns the branch that has refused, or one at whose address nothing listens; {@code null} if there is none. */
+  public @Nullable String branch() {
+    return branch;
   }
 }

@@ -122,6 +122,18 @@ class DurableBranchTest {
   }
 
   @Test
+  void theControllerTellsAReservedBranchFromOneWithOtherSettings() {
+    try (MemoryBank other = new MemoryBank("A")) {
+      other.kill("A");
+      other.restart("A", "another");
+      assertThatThrownBy(() -> other.take(other.of(10), 1))
+          .isInstanceOfSatisfying(
+              ControllerException.class,
+              e -> assertThat(e.kind()).isEqualTo(ControllerException.Kind.RESERVED));
+    }
+  }
+
+  @Test
   void aBranchThatIsReservedForOneBankJoinsNoOther() throws Exception {
     Request init = Request.newBuilder().setInitBranch(BankRequests.initBranch(bank, "A")).build();
     try (MemoryBank other = new MemoryBank()) {

@@ -1,5 +1,7 @@
 package cutline.bank.controller;
 
+import cutline.bank.controller.ControllerException.Kind;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,11 +48,11 @@ class SecondControllerTest {
   /**
    * The message starts with the name of the branch that answered first, so any name is accepted.
    */
-  private static void assertOtherBank(String message, ThrowingCallable run) {
+  private static void assertRefused(Kind kind, String message, ThrowingCallable run) {
     assertThatThrownBy(run)
         .isInstanceOfSatisfying(
             ControllerException.class,
-            e -> assertThat(e.kind()).isEqualTo(ControllerException.Kind.OTHER_SETTINGS))
+            e -> assertThat(e.kind()).isEqualTo(kind))
         .hasMessageMatching("[ABCD]" + Pattern.quote(message));
   }
 
@@ -63,7 +65,7 @@ class SecondControllerTest {
   @Test
   void anotherTotalIsRefused() throws Exception {
     branches.take(bank, 1);
-    assertOtherBank(
+    assertRefused(Kind.OTHER_SETTINGS, 
         ": this bank holds $4,000, not $8,000", () -> branches.take(branches.of(8_000), 1));
   }
 
@@ -78,14 +80,13 @@ class SecondControllerTest {
         "this bank has a different number of accounts, or started with different balances",
         BankDefinition.ofBranches(4_000, bank.members(), 2, OTHER_TRAFFIC));
     differences.forEach(
-        (difference, other) -> assertOtherBank(": " + difference, () -> branches.take(other, 1)));
+        (difference, other) -> assertRefused(Kind.OTHER_SETTINGS, ": " + difference, () -> branches.take(other, 1)));
   }
 
   @Test
   void swappedAddressesAreNoticed() {
     BankDefinition confused = branches.of(4_000, List.of("A", "B"));
-    assertOtherBank(
-        " (memory:2): this is branch A",
+    assertRefused(Kind.CONFLICT, " (memory:2): this is branch A",
         () -> {
           RecordingListener taken = new RecordingListener();
           try (Controller controller =
@@ -132,7 +133,7 @@ class SecondControllerTest {
           assertThat(e)
               .cause()
               .isInstanceOf(ControllerException.class)
-              .hasMessageMatching("[ABC]: this bank holds \\$[36],000, not \\$[36],000; .*");
+              .hasMessageMatching("[ABC]: this bank holds \\$[36],000, not \\$[36],000");
         }
       }
       assertThat(winners).isEqualTo(1);

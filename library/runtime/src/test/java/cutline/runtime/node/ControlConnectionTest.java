@@ -25,9 +25,9 @@ class ControlConnectionTest implements ControlConnection.Handler {
   private int paused;
 
   @Override
-  public void received(ControlConnection client, byte[] message) throws MalformedException {
+  public void received(ControlConnection control, byte[] message) throws MalformedException {
     String request = new String(message, UTF_8);
-    client.ask(
+    control.ask(
         process::add,
         bytes,
         _ -> {
@@ -38,12 +38,12 @@ class ControlConnectionTest implements ControlConnection.Handler {
         });
   }
 
-  private Transport.Receiver client() {
+  private Transport.Receiver control() {
     return endpoint.accepted(new Silent());
   }
 
-  private static void ask(Transport.Receiver client, String request) throws MalformedException {
-    client.received(ControlConnection.frame(request.getBytes(UTF_8)));
+  private static void ask(Transport.Receiver control, String request) throws MalformedException {
+    control.received(ControlConnection.frame(request.getBytes(UTF_8)));
   }
 
   private void step() {
@@ -53,12 +53,12 @@ class ControlConnectionTest implements ControlConnection.Handler {
   }
 
   @Test
-  void otherClientsWaitForOnlyOneRequest() throws MalformedException {
-    Transport.Receiver greedy = client();
+  void otherConnectionsWaitForOnlyOneRequest() throws MalformedException {
+    Transport.Receiver greedy = control();
     for (int request = 1; request <= 1_000; request++) {
       ask(greedy, "greedy " + request);
     }
-    ask(client(), "modest");
+    ask(control(), "modest");
     step();
     assertThat(handled).containsExactly("greedy 1", "modest");
     step();
@@ -68,34 +68,34 @@ class ControlConnectionTest implements ControlConnection.Handler {
 
   @Test
   void nothingIsScheduledOnceAllRequestsAreHandled() throws MalformedException {
-    Transport.Receiver client = client();
-    ask(client, "1");
-    ask(client, "2");
+    Transport.Receiver control = control();
+    ask(control, "1");
+    ask(control, "2");
     step();
     step();
     assertThat(process).isEmpty();
-    ask(client, "3");
+    ask(control, "3");
     step();
     assertThat(handled).containsExactly("1", "2", "3");
   }
 
   @Test
   void aFailedRequestDoesNotBlockOthers() throws MalformedException {
-    Transport.Receiver client = client();
-    ask(client, FAILS);
-    ask(client, "2");
+    Transport.Receiver control = control();
+    ask(control, FAILS);
+    ask(control, "2");
     assertThatThrownBy(this::step).isInstanceOf(IllegalStateException.class);
     step();
     assertThat(handled).containsExactly("2");
   }
 
   @Test
-  void requestsOfADisconnectedClientAreDropped() throws MalformedException {
-    Transport.Receiver client = client();
-    ask(client, "1");
-    ask(client, "2");
+  void requestsOfAClosedConnectionAreDropped() throws MalformedException {
+    Transport.Receiver control = control();
+    ask(control, "1");
+    ask(control, "2");
     step();
-    client.closed();
+    control.closed();
     step();
     assertThat(handled).containsExactly("1");
     assertThat(process).isEmpty();
@@ -103,12 +103,12 @@ class ControlConnectionTest implements ControlConnection.Handler {
 
   @Test
   void readingPausesWhileTooManyRequestsWait() throws MalformedException {
-    Transport.Receiver client = client();
+    Transport.Receiver control = control();
     for (int request = 1; request <= 1_024; request++) {
-      ask(client, "again");
+      ask(control, "again");
     }
     assertThat(paused).isZero();
-    ask(client, "again");
+    ask(control, "again");
     assertThat(paused).isOne();
     step();
     assertThat(paused).isZero();
@@ -120,22 +120,22 @@ class ControlConnectionTest implements ControlConnection.Handler {
   @Test
   void requestsThatArriveDespiteThePauseHaveACommonLimit() throws MalformedException {
     bytes = 64 * 1024;
-    List<Transport.Receiver> clients = new ArrayList<>();
+    List<Transport.Receiver> controls = new ArrayList<>();
     for (int each = 0; each < 3; each++) {
-      clients.add(client());
+      controls.add(control());
       for (int request = 1; request <= 170; request++) {
-        ask(clients.get(each), "again");
+        ask(controls.get(each), "again");
       }
     }
     for (int request = 1; request <= 3; request++) {
-      ask(clients.getFirst(), "the last");
+      ask(controls.getFirst(), "the last");
     }
-    assertThatThrownBy(() -> ask(clients.getFirst(), "one too many"))
+    assertThatThrownBy(() -> ask(controls.getFirst(), "one too many"))
         .isInstanceOf(MalformedException.class)
         .hasMessage("it sends requests too fast: 173 are waiting");
-    ask(client(), "modest");
-    clients.getFirst().closed();
-    ask(clients.getLast(), "there is room again");
+    ask(control(), "modest");
+    controls.getFirst().closed();
+    ask(controls.getLast(), "there is room again");
   }
 
   private final class Silent implements Connection {

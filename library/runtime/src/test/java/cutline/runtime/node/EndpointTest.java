@@ -96,18 +96,18 @@ class EndpointTest implements ControlConnection.Handler {
   }
 
   @Override
-  public void received(ControlConnection client, byte[] message) throws MalformedException {
+  public void received(ControlConnection control, byte[] message) throws MalformedException {
     String text = new String(message, StandardCharsets.UTF_8);
     if (text.equals("nonsense")) {
       throw new MalformedException("nonsense");
     }
     said.add(text);
-    client.send(List.of(("not " + text).getBytes(StandardCharsets.UTF_8)));
+    control.send(List.of(("not " + text).getBytes(StandardCharsets.UTF_8)));
   }
 
   @Override
-  public void closed(ControlConnection client) {
-    said.add("(gone: " + client.remote() + ")");
+  public void closed(ControlConnection control) {
+    said.add("(gone: " + control.remote() + ")");
   }
 
   private NodeUnderTest attachNode() {
@@ -124,7 +124,7 @@ class EndpointTest implements ControlConnection.Handler {
     assertThat(said).isEmpty();
   }
 
-  private static byte[] client(String text) {
+  private static byte[] control(String text) {
     return ControlConnection.frame(text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -154,9 +154,9 @@ class EndpointTest implements ControlConnection.Handler {
   }
 
   @Test
-  void clientsMayConnectBeforeThereIsANode() throws MalformedException {
-    receiver.received(client("hello"));
-    receiver.received(client("again"));
+  void controllersMayConnectBeforeThereIsANode() throws MalformedException {
+    receiver.received(control("hello"));
+    receiver.received(control("again"));
     receiver.batchEnd();
     receiver.closed();
     assertThat(said).containsExactly("hello", "again", "(gone: somewhere)");
@@ -184,8 +184,8 @@ class EndpointTest implements ControlConnection.Handler {
   }
 
   @Test
-  void theFirstFrameMustIdentifyAProcessOrClient() {
-    String what = "the first frame must be a hello or a client's message";
+  void theFirstFrameMustBeAHelloOrARequest() {
+    String what = "the first frame must be a hello or a request";
     assertMalformed(entry(1), what);
     assertMalformed(frame(PlayedPeer.acknowledgement(1).toBuilder()), what);
     assertMalformed(frame(PlayedPeer.refusal(Refusal.Code.FENCED, "stop").toBuilder()), what);
@@ -195,29 +195,29 @@ class EndpointTest implements ControlConnection.Handler {
   }
 
   @Test
-  void aClientCannotTurnIntoAProcess() throws MalformedException {
+  void aControllerCannotTurnIntoAPeer() throws MalformedException {
     attachNode();
-    receiver.received(client("hello"));
+    receiver.received(control("hello"));
     answers.clear();
     said.clear();
-    assertMalformed(hello(), "a client received a frame meant for a process");
+    assertMalformed(hello(), "a control connection received a frame meant for a process");
   }
 
   @Test
-  void aProcessMayHaveNoClients() throws MalformedException {
+  void aProcessMayAcceptNoControlConnections() throws MalformedException {
     Transport.Receiver stranger =
         Endpoint.of(NodeUnderTest.named("B").node).accepted(new Answers());
-    assertThatThrownBy(() -> stranger.received(client("hello")))
+    assertThatThrownBy(() -> stranger.received(control("hello")))
         .isInstanceOf(MalformedException.class);
     stranger.closed();
     assertThat(said).isEmpty();
   }
 
   @Test
-  void aProcessCannotTurnIntoAClient() throws MalformedException {
+  void aPeerCannotTurnIntoAController() throws MalformedException {
     attachNode();
     receiver.received(hello());
-    assertMalformed(client("hello"), "a process sent a frame that only clients may send");
+    assertMalformed(control("hello"), "a process sent a frame that only control connections may carry");
     assertMalformed(hello(), "a second hello");
     assertMalformed(new byte[0], "a frame of an unknown kind");
   }
@@ -241,11 +241,11 @@ class EndpointTest implements ControlConnection.Handler {
   }
 
   @Test
-  void invalidClientMessagesAreMalformed() throws MalformedException {
-    receiver.received(client("hello"));
+  void invalidRequestsAreMalformed() throws MalformedException {
+    receiver.received(control("hello"));
     answers.clear();
     said.clear();
-    assertMalformed(client("nonsense"), "nonsense");
+    assertMalformed(control("nonsense"), "nonsense");
   }
 
   @Test
@@ -259,26 +259,26 @@ class EndpointTest implements ControlConnection.Handler {
   }
 
   @Test
-  void theLeastRecentlyActiveClientMakesRoomForANewOne() throws MalformedException {
-    receiver.received(client("first"));
+  void theLeastRecentlyActiveConnectionMakesRoomForANewOne() throws MalformedException {
+    receiver.received(control("first"));
     Transport.Receiver second = endpoint.accepted(new Other());
-    second.received(client("second"));
-    receiver.received(client("first again"));
-    for (int client = 3; client <= Endpoint.MAX_CONTROL_CONNECTIONS; client++) {
-      endpoint.accepted(new Other()).received(client("another"));
+    second.received(control("second"));
+    receiver.received(control("first again"));
+    for (int count = 3; count <= Endpoint.MAX_CONTROL_CONNECTIONS; count++) {
+      endpoint.accepted(new Other()).received(control("another"));
     }
     assertThat(others).isZero();
-    endpoint.accepted(new Other()).received(client("one too many"));
+    endpoint.accepted(new Other()).received(control("one too many"));
     assertThat(others).isEqualTo(1);
     assertThat(closed).isFalse();
   }
 
   @Test
-  void clientsWithTheSameIdentityOnlyReplaceEachOther() throws MalformedException {
-    receiver.received(client("somebody else"));
+  void connectionsWithTheSameIdentityOnlyReplaceEachOther() throws MalformedException {
+    receiver.received(control("somebody else"));
     Identity bob = new Identity(Set.of("bob"), Set.of());
-    for (int client = 1; client <= Endpoint.MAX_CONTROL_CONNECTIONS; client++) {
-      endpoint.accepted(new Other(bob)).received(client("bob"));
+    for (int count = 1; count <= Endpoint.MAX_CONTROL_CONNECTIONS; count++) {
+      endpoint.accepted(new Other(bob)).received(control("bob"));
     }
     assertThat(others).isEqualTo(Endpoint.MAX_CONTROL_CONNECTIONS - Endpoint.MAX_PER_IDENTITY);
     assertThat(closed).isFalse();

@@ -220,7 +220,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     assertThat(b.isClosed()).isTrue();
     assertThat(a.told.warnings)
         .containsExactly(
-            "A closed the connection to B (B's address): entry 3: part 0 arrived twice with"
+            "A closed the connection to B (B's address): entry 3: fragment 0 arrived twice with"
                 + " different content");
   }
 
