@@ -130,7 +130,7 @@ public final class Main implements Runnable {
         .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8))
         .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
         .setExecutionStrategy(Main::execute)
-        .setParameterExceptionHandler(Main::misused)
+        .setParameterExceptionHandler(Main::printUsageError)
         .setExecutionExceptionHandler((e, command, _) -> failed(e, command));
     int exitCode;
     try {
@@ -207,15 +207,15 @@ public final class Main implements Runnable {
     return number.longValue();
   }
 
-  private static int misused(ParameterException e, String... args) {
+  private static int printUsageError(ParameterException e, String... args) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    command.getErr().println(Untrusted.line(name + ": " + e.getMessage() + guess(e)));
+    command.getErr().println(Untrusted.line(name + ": " + e.getMessage() + suggestion(e)));
     command.getErr().println("See ./" + name + " --help");
     return ExitCode.USAGE;
   }
 
-  private static String guess(ParameterException e) {
+  private static String suggestion(ParameterException e) {
     if (!(e instanceof UnmatchedArgumentException unmatched)
         || unmatched.getUnmatched().isEmpty()) {
       return "";

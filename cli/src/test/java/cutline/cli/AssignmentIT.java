@@ -3,7 +3,7 @@ package cutline.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.command.ExitCode;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.testing.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,8 +38,8 @@ class AssignmentIT {
   @ParameterizedTest
   @MethodSource("logs")
   void onlyTheRightLogsPass(Path logs) {
-    Said check =
-        Said.by("check", logs.resolve("A.ndjson").toString(), logs.resolve("B.ndjson").toString());
+    CommandResult check =
+        CommandResult.run("check", logs.resolve("A.ndjson").toString(), logs.resolve("B.ndjson").toString());
     assertThat(check.exitCode())
         .as("%s", check)
         .isEqualTo(logs.endsWith("right") ? ExitCode.OK : ExitCode.INCONSISTENT);
@@ -62,8 +62,8 @@ class AssignmentIT {
         directory.resolve(solution),
         StandardCopyOption.REPLACE_EXISTING);
     String program = "PATH=%s/bin:$PATH %s/".formatted(System.getProperty("java.home"), directory);
-    Said grade =
-        Said.by(
+    CommandResult grade =
+        CommandResult.run(
             "grade",
             "--ordered-channels",
             "--branch",

@@ -3,7 +3,7 @@ package cutline.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.command.ExitCode;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.testing.Prerequisite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,10 +24,10 @@ class CompletionIT {
 
   @BeforeEach
   void script() throws IOException {
-    Said said = Said.by("generate-completion");
-    assertThat(said.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(said.err()).isEmpty();
-    Files.writeString(directory.resolve("script"), said.out());
+    CommandResult result = CommandResult.run("generate-completion");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(result.err()).isEmpty();
+    Files.writeString(directory.resolve("script"), result.out());
   }
 
   private List<String> offered(String... words) throws Exception {
@@ -52,9 +52,9 @@ class CompletionIT {
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .start();
-    String said = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(bash.waitFor()).as(said).isZero();
-    return said.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+    String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(bash.waitFor()).as(output).isZero();
+    return output.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
   }
 
   @ParameterizedTest

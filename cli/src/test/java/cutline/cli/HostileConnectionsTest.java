@@ -54,13 +54,13 @@ class HostileConnectionsTest {
             return taken;
           };
       List<byte[]> messages = messages(bank);
-      Future<Integer> meanwhile = threads.submit(run);
+      Future<Integer> controllerRun = threads.submit(run);
       for (int batch = 0; batch < CONNECTIONS / AT_ONCE; batch++) {
         attack(branches.address("B" + batch % 3), messages);
       }
       List<BankSnapshot> after = branches.takeExact(bank, 10);
-      assertThat(meanwhile.isDone()).as("the snapshots meanwhile").isFalse();
-      meanwhile.cancel(true);
+      assertThat(controllerRun.isDone()).as("the snapshots meanwhile").isFalse();
+      controllerRun.cancel(true);
       assertThat(after).hasSize(10);
       assertThat(branches.halted).isEmpty();
       assertThat(logged).isNotEmpty().noneMatch(line -> line.contains("bug"));
@@ -154,9 +154,9 @@ class HostileConnectionsTest {
   }
 
   private static byte[] greeted(byte... bytes) throws IOException {
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    said.write(new byte[] {'C', 'U', 'T', 'L', 4});
-    said.write(bytes);
-    return said.toByteArray();
+    ByteArrayOutputStream stream = new ByteArrayOutputStream();
+    stream.write(new byte[] {'C', 'U', 'T', 'L', 4});
+    stream.write(bytes);
+    return stream.toByteArray();
   }
 }

@@ -166,7 +166,7 @@ class MachinesDocIT {
     return block(heading, 1)
         .lines()
         .map(line -> line.split(" +# on ", 2))
-        .map(parts -> new Step(parts[0] + options, parts[1]))
+        .map(fields -> new Step(fields[0] + options, fields[1]))
         .toList();
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.bank.config.BankAddress;
 import cutline.bank.config.BankDefinition;
 import cutline.cli.command.ExitCode;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import cutline.operations.RunningBanks;
 import cutline.operations.TransportProtocol;
@@ -48,30 +48,30 @@ class RunningBankCommandsTest {
     return "127.0.0.1:" + bank.members().get(number).port();
   }
 
-  private static Said succeeded(Said said) {
-    assertThat(said.err()).isEmpty();
-    assertThat(said.exitCode()).isEqualTo(ExitCode.OK);
-    return said;
+  private static CommandResult succeeded(CommandResult result) {
+    assertThat(result.err()).isEmpty();
+    assertThat(result.exitCode()).isEqualTo(ExitCode.OK);
+    return result;
   }
 
-  private static void assertFailed(Said said, int exitCode, String line) {
-    assertThat(said.out()).isEmpty();
-    assertThat(said.err()).isEqualTo(line + "\n");
-    assertThat(said.exitCode()).isEqualTo(exitCode);
+  private static void assertFailed(CommandResult result, int exitCode, String line) {
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).isEqualTo(line + "\n");
+    assertThat(result.exitCode()).isEqualTo(exitCode);
   }
 
   @Test
   void findsTheWholeBankThroughAnyMember() {
     for (int number = 0; number < 3; number++) {
-      Said said = succeeded(Said.by("status", "--bank", member(number)));
-      assertThat(said.out()).startsWith("Bank of 3 members · total $4,000\n");
+      CommandResult result = succeeded(CommandResult.run("status", "--bank", member(number)));
+      assertThat(result.out()).startsWith("Bank of 3 members · total $4,000\n");
     }
   }
 
   @Test
   void findsTheOnlyBankWithoutAnOption() throws Exception {
     banks.add(address());
-    assertThat(succeeded(Said.by("status")).out()).startsWith("Bank of 3 members");
+    assertThat(succeeded(CommandResult.run("status")).out()).startsWith("Bank of 3 members");
   }
 
   @Test
@@ -80,10 +80,10 @@ class RunningBankCommandsTest {
       BankDefinition other = unordered.of(7);
       unordered.takeExact(other, 1);
       String member = "127.0.0.1:" + other.members().getFirst().port();
-      Said said = succeeded(Said.by("snapshot", "--bank", member, "--transport", "udp"));
-      assertThat(said.out()).endsWith("total      $7  ✓ exact\n");
+      CommandResult result = succeeded(CommandResult.run("snapshot", "--bank", member, "--transport", "udp"));
+      assertThat(result.out()).endsWith("total      $7  ✓ exact\n");
       banks.add(other.address());
-      assertThat(succeeded(Said.by("status")).out()).contains(member + " (UDP)  started");
+      assertThat(succeeded(CommandResult.run("status")).out()).contains(member + " (UDP)  started");
     }
   }
 
@@ -96,12 +96,12 @@ class RunningBankCommandsTest {
         Files.createDirectories(other).resolve("bank"), List.of("f00d 7 udp", "X ::1 9091"));
     try {
       assertFailed(
-          Said.by("status"),
+          CommandResult.run("status"),
           ExitCode.USAGE,
           "cutline status: you are running several banks here; choose one:"
               + " --bank [::1]:9091 --transport udp ($7, 1 member), --bank %s ($4,000, 3 members)"
                   .formatted(member(0)));
-      succeeded(Said.by("status", "--bank", member(1)));
+      succeeded(CommandResult.run("status", "--bank", member(1)));
     } finally {
       RunningBanks.delete(other);
     }
@@ -112,7 +112,7 @@ class RunningBankCommandsTest {
     try (SocketBank fresh = new SocketBank(1)) {
       String where = "127.0.0.1:" + fresh.members().getFirst().port();
       assertFailed(
-          Said.by("snapshot", "--bank", where),
+          CommandResult.run("snapshot", "--bank", where),
           ExitCode.CONFIGURATION,
           "cutline snapshot: B0 is waiting for a controller and isn't part of a bank yet");
     }
@@ -122,13 +122,13 @@ class RunningBankCommandsTest {
   void reportsThatAStoppedBankDoesNotAnswer() throws Exception {
     banks.add(address());
     branches.close();
-    Said status = Said.by("status");
+    CommandResult status = CommandResult.run("status");
     assertThat(status.exitCode()).isEqualTo(ExitCode.NETWORK);
     assertThat(status.out())
         .contains("B0      %s  not reachable (nothing is listening at %<s)".formatted(member(0)))
         .endsWith("balances add up to $0 of $4,000, without B0, B1, B2\n");
     assertFailed(
-        Said.by("snapshot"),
+        CommandResult.run("snapshot"),
         ExitCode.NETWORK,
         "cutline snapshot: no member of the bank answered: B0: nothing is listening at %s, B1: nothing is listening at %s, B2: nothing is listening at %s"
             .formatted(member(0), member(1), member(2)));
@@ -136,25 +136,25 @@ class RunningBankCommandsTest {
 
   @Test
   void takesAnExactSnapshot() {
-    Said said = succeeded(Said.by("snapshot", "--bank", member(0)));
-    assertThat(said.out()).startsWith("Snapshot B0.1.1 from B0 took ").contains(" and 6 markers");
-    assertThat(said.out()).endsWith("total      $4,000  ✓ exact\n");
+    CommandResult result = succeeded(CommandResult.run("snapshot", "--bank", member(0)));
+    assertThat(result.out()).startsWith("Snapshot B0.1.1 from B0 took ").contains(" and 6 markers");
+    assertThat(result.out()).endsWith("total      $4,000  ✓ exact\n");
   }
 
   @Test
   void takesSeveralSnapshotsFromAChosenMember() {
-    Said said = succeeded(Said.by("snapshot", "--bank", member(0), "--from", "B2", "--count", "3"));
-    assertThat(said.out().lines().filter(line -> line.startsWith("Snapshot ")))
+    CommandResult result = succeeded(CommandResult.run("snapshot", "--bank", member(0), "--from", "B2", "--count", "3"));
+    assertThat(result.out().lines().filter(line -> line.startsWith("Snapshot ")))
         .hasSize(3)
         .allMatch(line -> line.contains(" from B2 "));
-    assertThat(said.out().lines().filter(line -> line.endsWith("✓ exact"))).hasSize(3);
+    assertThat(result.out().lines().filter(line -> line.endsWith("✓ exact"))).hasSize(3);
   }
 
   @Test
   void printsASnapshotAsOneLineOfJson() {
-    Said said = succeeded(Said.by("snapshot", "--bank", member(0), "--json"));
-    assertThat(said.out().lines()).hasSize(1);
-    assertThat(said.out())
+    CommandResult result = succeeded(CommandResult.run("snapshot", "--bank", member(0), "--json"));
+    assertThat(result.out().lines()).hasSize(1);
+    assertThat(result.out())
         .startsWith("{\"schema\":\"cutline.snapshot/1\",\"id\":\"B0.")
         .contains("\"total\":4000,\"expected\":4000,\"consistent\":true");
   }
@@ -162,16 +162,16 @@ class RunningBankCommandsTest {
   @Test
   void refusesAnUnknownInitiator() {
     assertFailed(
-        Said.by("snapshot", "--bank", member(0), "--from", "Z"),
+        CommandResult.run("snapshot", "--bank", member(0), "--from", "Z"),
         ExitCode.USAGE,
         "cutline snapshot: --from Z: no such member; the members are B0, B1, B2");
   }
 
   @Test
   void printsTheStatusAsOneJsonObject() {
-    Said said = succeeded(Said.by("status", "--bank", member(0), "--json"));
-    assertThat(said.out().lines()).hasSize(1);
-    assertThat(said.out())
+    CommandResult result = succeeded(CommandResult.run("status", "--bank", member(0), "--json"));
+    assertThat(result.out().lines()).hasSize(1);
+    assertThat(result.out())
         .startsWith(
             "{\"schema\":\"cutline.status/1\",\"bank\":\"%s\",\"total\":4000,\"transport\":\"tcp\",\"members\":[{\"name\":\"B0\",\"host\":\"127.0.0.1\","
                 .formatted(bank.id()))
@@ -184,9 +184,9 @@ class RunningBankCommandsTest {
     String line =
         "cutline demo %s: only the branches of a demo can be killed and restarted"
             .formatted(command);
-    assertFailed(Said.by("demo", command, "B1", "--bank", member(0)), ExitCode.USAGE, line);
+    assertFailed(CommandResult.run("demo", command, "B1", "--bank", member(0)), ExitCode.USAGE, line);
     banks.add(address());
-    assertFailed(Said.by("demo", command, "B1"), ExitCode.USAGE, line);
+    assertFailed(CommandResult.run("demo", command, "B1"), ExitCode.USAGE, line);
   }
 
   private SupervisorSocket supervisor() throws IOException {
@@ -201,16 +201,16 @@ class RunningBankCommandsTest {
   @ValueSource(strings = {"kill", "restart"})
   void printsTheAnswerOfTheDemo(String command) throws Exception {
     try (SupervisorSocket _ = supervisor()) {
-      assertThat(succeeded(Said.by("demo", command, "B1")).out())
+      assertThat(succeeded(CommandResult.run("demo", command, "B1")).out())
           .isEqualTo("done: \"%s B1\"\n".formatted(command));
-      assertThat(succeeded(Said.by("demo", command, "B1", "--bank", member(2))).out())
+      assertThat(succeeded(CommandResult.run("demo", command, "B1", "--bank", member(2))).out())
           .isEqualTo("done: \"%s B1\"\n".formatted(command));
-      assertThat(succeeded(Said.by("demo", command, "B1", "--json")).out())
+      assertThat(succeeded(CommandResult.run("demo", command, "B1", "--json")).out())
           .isEqualTo(
               "{\"schema\":\"cutline.command/1\",\"command\":\"%s\",\"branch\":\"B1\",\"answer\":\"done: \\\"%<s B1\\\"\"}\n"
                   .formatted(command));
       assertFailed(
-          Said.by("demo", command, "Z", "--json"),
+          CommandResult.run("demo", command, "Z", "--json"),
           ExitCode.USAGE,
           "cutline demo %s: no branch is called Z".formatted(command));
     }

@@ -3,7 +3,7 @@ package cutline.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.command.ExitCode;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.simulation.bug.Bug;
 import cutline.simulation.plan.EnumNames;
 import cutline.simulation.plan.Fault;
@@ -22,16 +22,16 @@ class SimulateTest {
 
   @Test
   void findsNothingWithoutABug() {
-    Said said = Said.by("simulate", SEEDS, "--json");
-    assertThat(said.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(said.err()).isEmpty();
-    assertThat(said.out())
+    CommandResult result = CommandResult.run("simulate", SEEDS, "--json");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(result.err()).isEmpty();
+    assertThat(result.out())
         .matches(
             "\\{\"schema\":\"cutline.simulation/1\",\"schedules\":50,\"snapshotsCompleted\":\\d+,"
                 + "\"withMoneyInFlight\":\\d+,\"violations\":0,\"firstViolation\":null,"
                 + "\"events\":\\d+,\"digest\":\"[0-9a-f]{16}\",\"faults\":\"all\","
                 + "\"channels\":\"by seed\",\"bug\":null}\n");
-    assertThat(Said.by("simulate", SEEDS).out())
+    assertThat(CommandResult.run("simulate", SEEDS).out())
         .matches(
             "50 schedules · [\\d,]+ events · [\\d,]+ snapshots completed, \\d+% of them with money"
                 + " in flight\nNo law was broken.\n");
@@ -40,40 +40,40 @@ class SimulateTest {
   @Test
   void theSameSeedsPrintTheSameOutput() {
     String[] command = {"simulate", SEEDS, "--json"};
-    assertThat(Said.by(command).out()).isEqualTo(Said.by(command).out());
+    assertThat(CommandResult.run(command).out()).isEqualTo(CommandResult.run(command).out());
   }
 
   @Test
   void findsABugAndPrintsACommandThatReproducesIt() {
-    Said said = Said.by("simulate", SEEDS, "--bug=channels-not-recorded");
-    assertThat(said.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
-    assertThat(said.out())
+    CommandResult result = CommandResult.run("simulate", SEEDS, "--bug=channels-not-recorded");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
+    assertThat(result.out())
         .contains("breaks the law channel-state-exact:\n  in snapshot ")
         .contains(" is missing: ")
         .contains("Minimized to ")
         .contains(" for snapshot ");
     String again =
-        said.out().lines().filter(line -> line.startsWith("Reproduce: ")).toList().getFirst();
+        result.out().lines().filter(line -> line.startsWith("Reproduce: ")).toList().getFirst();
     assertThat(again)
         .matches(
             "Reproduce: cutline simulate --seeds \\d+\\.\\.\\d+ --faults all --channels"
                 + " (fifo|mixed|non-fifo)"
                 + " --bug channels-not-recorded");
-    Said repeated = Said.by(again.substring("Reproduce: cutline ".length()).split(" "));
+    CommandResult repeated = CommandResult.run(again.substring("Reproduce: cutline ".length()).split(" "));
     assertThat(repeated.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
-    assertThat(repeated.out().lines().skip(2)).isEqualTo(said.out().lines().skip(2).toList());
+    assertThat(repeated.out().lines().skip(2)).isEqualTo(result.out().lines().skip(2).toList());
   }
 
   @Test
   void writesALogThatCanBeReplayed(@TempDir Path directory) {
     String log = directory.resolve("events.ndjson").toString();
-    assertThat(Said.by("simulate", "--seeds=7..7", "--faults=none", "--log=" + log).exitCode())
+    assertThat(CommandResult.run("simulate", "--seeds=7..7", "--faults=none", "--log=" + log).exitCode())
         .isEqualTo(ExitCode.OK);
-    Said clean = Said.by("check", "--events", log);
+    CommandResult clean = CommandResult.run("check", "--events", log);
     assertThat(clean.exitCode()).isEqualTo(ExitCode.OK);
     assertThat(clean.out()).contains("✓ consistent").doesNotContain("✗");
-    Said.by("simulate", SEEDS, "--bug=state-recorded-late", "--channels=fifo", "--log=" + log);
-    Said guilty = Said.by("check", "--events", log);
+    CommandResult.run("simulate", SEEDS, "--bug=state-recorded-late", "--channels=fifo", "--log=" + log);
+    CommandResult guilty = CommandResult.run("check", "--events", log);
     assertThat(guilty.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     assertThat(guilty.out()).contains("✗ inconsistent");
   }
@@ -82,12 +82,12 @@ class SimulateTest {
   void savesAViolationAsAFileThatReproducesIt(@TempDir Path directory) throws Exception {
     String world = directory.resolve("a.world").toString();
     Path log = directory.resolve("a.ndjson");
-    Said found =
-        Said.by(
+    CommandResult found =
+        CommandResult.run(
             "simulate", SEEDS, "--bug=recording-not-durable", "--save=" + world, "--log=" + log);
     assertThat(found.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     String logged = Files.readString(log);
-    Said again = Said.by("simulate", "--world=" + world, "--log=" + log);
+    CommandResult again = CommandResult.run("simulate", "--world=" + world, "--log=" + log);
     assertThat(again.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     assertThat(again.err()).isEmpty();
     assertThat(again.out()).endsWith("\n\nBroken law: channel-state-exact\n");
@@ -95,7 +95,7 @@ class SimulateTest {
     assertThat(story).hasSizeGreaterThan(10);
     assertThat(found.out()).contains("\n" + String.join("\n", story) + "\n");
     assertThat(log).content().isEqualTo(logged);
-    Said json = Said.by("simulate", "--world=" + world, "--json");
+    CommandResult json = CommandResult.run("simulate", "--world=" + world, "--json");
     assertThat(json.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     assertThat(json.err()).isEqualTo(again.out());
     assertThat(json.out())
@@ -106,10 +106,10 @@ class SimulateTest {
   @Test
   void reportsAnotherResultThanTheFile(@TempDir Path directory) throws Exception {
     Path world = directory.resolve("a.json");
-    Said.by("simulate", SEEDS, "--bug=recording-not-durable", "--save=" + world);
+    CommandResult.run("simulate", SEEDS, "--bug=recording-not-durable", "--save=" + world);
     String saved = Files.readString(world);
     Files.writeString(world, saved.replace("\"bug\": \"recording-not-durable\"", "\"bug\": null"));
-    Said unmet = Said.by("simulate", "--world=" + world);
+    CommandResult unmet = CommandResult.run("simulate", "--world=" + world);
     assertThat(unmet.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     assertThat(unmet.out()).endsWith("\n\nNo law was broken.\n");
     assertThat(unmet.err()).isEqualTo("✗ The result differs from \"broken\" in the file.\n");
@@ -118,13 +118,13 @@ class SimulateTest {
   @Test
   void savesTheOnlySeedOrAViolation(@TempDir Path directory) {
     Path world = directory.resolve("a.world");
-    Said.by("simulate", "--seeds=7..7", "--save=" + world);
+    CommandResult.run("simulate", "--seeds=7..7", "--save=" + world);
     assertThat(world).content().contains("\"seed\": 7,", "\"broken\": null");
-    assertThat(Said.by("simulate", "--world=" + world).exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(CommandResult.run("simulate", "--world=" + world).exitCode()).isEqualTo(ExitCode.OK);
     Path none = directory.resolve("none.world");
-    Said said = Said.by("simulate", SEEDS, "--save=" + none);
-    assertThat(said.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(said.err())
+    CommandResult result = CommandResult.run("simulate", SEEDS, "--save=" + none);
+    assertThat(result.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(result.err())
         .isEqualTo(
             "Nothing was written. A file is written only if a law is broken or if you simulate a"
                 + " single seed.\n");
@@ -134,18 +134,18 @@ class SimulateTest {
   @Test
   void refusesInvalidFiles(@TempDir Path directory) throws Exception {
     Path world = directory.resolve("a.world");
-    Said missing = Said.by("simulate", "--world=" + world);
+    CommandResult missing = CommandResult.run("simulate", "--world=" + world);
     assertThat(missing.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
     assertThat(missing.err()).contains(world + ": no such file (it should contain JSON from");
     Files.writeString(world, "{\n  \"seed\": \"x\"}");
-    Said wrong = Said.by("simulate", "--world=" + world, "--json");
+    CommandResult wrong = CommandResult.run("simulate", "--world=" + world, "--json");
     assertThat(wrong.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
     assertThat(wrong.out()).isEmpty();
     assertThat(wrong.err())
         .isEqualTo(
             "cutline simulate: %s:2:11: Cannot deserialize value of type `long` from String \"x\": not a valid `long` value\n"
                 .formatted(world));
-    Said both = Said.by("simulate", "--world=" + world, "--faults=all");
+    CommandResult both = CommandResult.run("simulate", "--world=" + world, "--faults=all");
     assertThat(both.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(both.err())
         .startsWith("cutline simulate: --faults can't be combined with --world\n");
@@ -153,27 +153,27 @@ class SimulateTest {
 
   @Test
   void printsTheViolationAsJson() {
-    Said said =
-        Said.by(
+    CommandResult result =
+        CommandResult.run(
             "simulate",
             SEEDS,
             "--bug=abort-forgotten",
             "--faults=delay,slow,clock,concurrent,abort",
             "--json");
-    assertThat(said.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
-    assertThat(said.out().lines()).hasSize(1);
-    assertThat(said.out())
+    assertThat(result.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
+    assertThat(result.out().lines()).hasSize(1);
+    assertThat(result.out())
         .containsPattern(
             "\"firstViolation\":\\{\"seed\":\\d+,\"invariant\":\"no-recording-left\",\"sentence\":"
                 + "\"all snapshots are decided, but [A-E] is still recording ");
-    assertThat(said.err()).contains("Reproduce: cutline simulate --seeds ");
+    assertThat(result.err()).contains("Reproduce: cutline simulate --seeds ");
   }
 
   @Test
   void listsAllBugs() {
-    Said said = Said.by("simulate", "--bug=list");
-    assertThat(said.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(said.out().lines())
+    CommandResult result = CommandResult.run("simulate", "--bug=list");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(result.out().lines())
         .containsExactlyElementsOf(Arrays.stream(Bug.values()).map(Bug::toString).toList());
   }
 
@@ -186,27 +186,27 @@ class SimulateTest {
     "--bug=none, \"--bug: 'none' is not a bug; choose from marker-overtakes-money\""
   })
   void explainsInvalidOptions(String option, String sentence) {
-    Said said = Said.by("simulate", option);
-    assertThat(said.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(said.out()).isEmpty();
-    assertThat(said.err())
+    CommandResult result = CommandResult.run("simulate", option);
+    assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err())
         .startsWith("cutline simulate: " + sentence.replace("\"", ""))
         .endsWith("\nSee ./cutline simulate --help\n");
   }
 
   @Test
   void refusesABugThatTheseChannelsCannotShow() {
-    Said said = Said.by("simulate", "--bug=fifo-broken", "--channels=non-fifo");
-    assertThat(said.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(said.err())
+    CommandResult result = CommandResult.run("simulate", "--bug=fifo-broken", "--channels=non-fifo");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(result.err())
         .contains("fifo-broken has no effect on non-FIFO channels, which guarantee no order");
   }
 
   @Test
   void anyFaultCanBeChosenAlone() {
     for (Fault fault : Fault.values()) {
-      Said said = Said.by("simulate", "--seeds=1..40", "--faults=" + EnumNames.of(fault));
-      assertThat(said.exitCode()).as(EnumNames.of(fault)).isEqualTo(ExitCode.OK);
+      CommandResult result = CommandResult.run("simulate", "--seeds=1..40", "--faults=" + EnumNames.of(fault));
+      assertThat(result.exitCode()).as(EnumNames.of(fault)).isEqualTo(ExitCode.OK);
     }
   }
 }

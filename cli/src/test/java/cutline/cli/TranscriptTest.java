@@ -3,7 +3,7 @@ package cutline.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.testing.FreePorts;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -103,14 +103,14 @@ class TranscriptTest {
       arguments.add(withoutPlaceholders(text));
     }
     assertThat(arguments.removeFirst()).isEqualTo("cutline");
-    Said said = Said.by(arguments.toArray(String[]::new));
-    said.out()
+    CommandResult result = CommandResult.run(arguments.toArray(String[]::new));
+    result.out()
         .lines()
         .forEach(line -> now.append("  ").append(withPlaceholders(line)).append('\n'));
-    said.err()
+    result.err()
         .lines()
         .forEach(line -> now.append("! ").append(withPlaceholders(line)).append('\n'));
-    now.append("= ").append(said.exitCode()).append('\n');
+    now.append("= ").append(result.exitCode()).append('\n');
   }
 
   private String withoutPlaceholders(String text) {

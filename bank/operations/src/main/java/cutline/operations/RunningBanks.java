@@ -122,11 +122,11 @@ public final class RunningBanks {
     Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  public void add(BankAddress bank, Consumer<String> told) {
+  public void add(BankAddress bank, Consumer<String> warnings) {
     try {
       add(bank);
     } catch (IOException e) {
-      told.accept("other commands can find this bank only with --bank: " + e.getMessage());
+      warnings.accept("other commands can find this bank only with --bank: " + e.getMessage());
     }
   }
 

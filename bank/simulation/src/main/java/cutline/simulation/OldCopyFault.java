@@ -39,8 +39,8 @@ final class OldCopyFault {
     long now = from;
     for (int start = 1; start <= STARTS; start++) {
       world.eventQueue.at(now, copy::startUnlessUp);
-      world.eventQueue.at(now, this::payAll);
-      world.eventQueue.at(now + UPTIME / 2, this::payAll);
+      world.eventQueue.at(now, this::transferToAll);
+      world.eventQueue.at(now + UPTIME / 2, this::transferToAll);
       now += UPTIME;
       world.until(now);
       if (start < STARTS || keepsOriginal) {
@@ -51,7 +51,7 @@ final class OldCopyFault {
       world.until(now + UPTIME);
       world.oracle.atRest();
     } else {
-      judge();
+      checkOutcome();
     }
   }
 
@@ -59,7 +59,7 @@ final class OldCopyFault {
    * Checks that either all other processes accept the copy, or none does. If only some accepted it,
    * its money could be spent twice.
    */
-  private void judge() {
+  private void checkOutcome() {
     List<PeerStatus> peers = copy.access().peers();
     List<String> accepting =
         peers.stream().filter(PeerStatus::isConnected).map(PeerStatus::name).toList();
@@ -75,21 +75,21 @@ final class OldCopyFault {
     }
   }
 
-  private void payAll() {
-    for (SimulatedProcess payer : world.processes) {
-      payAll(payer);
+  private void transferToAll() {
+    for (SimulatedProcess sender : world.processes) {
+      transferToAll(sender);
     }
     if (keepsOriginal) {
-      payAll(copy);
+      transferToAll(copy);
     }
   }
 
-  private void payAll(SimulatedProcess payer) {
-    for (int to : world.plan.topology().outgoing(payer.process())) {
+  private void transferToAll(SimulatedProcess sender) {
+    for (int to : world.plan.topology().outgoing(sender.process())) {
       String receiver = world.plan.topology().name(to);
-      payer.pay(
+      sender.pay(
           new Operation.Pay(
-              world.eventQueue.now(), payer.name(), receiver, 1, Operation.Manner.PLAIN));
+              world.eventQueue.now(), sender.name(), receiver, 1, Operation.Manner.PLAIN));
     }
   }
 }

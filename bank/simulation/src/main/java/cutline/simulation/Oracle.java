@@ -109,10 +109,10 @@ final class Oracle {
     return current[process];
   }
 
-  void requireDurable(TracedState told) {
-    if (durable[told.process].id < told.id) {
+  void requireDurable(TracedState confirmed) {
+    if (durable[confirmed.process].id < confirmed.id) {
       throw Law.DURABLE_BEFORE_SENT.broken(
-          "%s was told that its change is durable, but the change is not", name(told.process));
+          "%s was told that its change is durable, but the change is not", name(confirmed.process));
     }
   }
 
@@ -128,10 +128,10 @@ final class Oracle {
   void received(int process, int from, TracedTransfer transfer) {
     if (!(transfer.to() == process && transfer.from() == from)) {
       throw Law.CHANNEL_COMPLETE.broken(
-          "%s received %s on the channel from %s", name(process), say(transfer), name(from));
+          "%s received %s on the channel from %s", name(process), describe(transfer), name(from));
     }
     if (current[process].receivedFrom(from).contains(transfer)) {
-      throw Law.APPLIED_ONCE.broken("%s applied %s twice", name(process), say(transfer));
+      throw Law.APPLIED_ONCE.broken("%s applied %s twice", name(process), describe(transfer));
     }
     enter(current[process].received(states.size(), transfer));
   }
@@ -227,21 +227,21 @@ final class Oracle {
       if (!arrived.contains(transfer)) {
         throw Law.CHANNEL_COMPLETE.broken(
             "everything has settled, but %s never received %s",
-            name(receiver.process), say(transfer));
+            name(receiver.process), describe(transfer));
       }
     }
     for (TracedTransfer transfer : arrived) {
       if (!sent.contains(transfer)) {
         throw Law.DURABLE_BEFORE_SENT.broken(
             "everything has settled, but %s has received %s, which %s has no record of",
-            name(receiver.process), say(transfer), name(sender.process));
+            name(receiver.process), describe(transfer), name(sender.process));
       }
     }
 
     if (isFifo(sender.process, receiver.process) && !arrived.equals(sent)) {
       throw Law.CHANNEL_COMPLETE.broken(
           "%s received the messages from %s out of order: %s",
-          name(receiver.process), name(sender.process), arrived.stream().map(this::say).toList());
+          name(receiver.process), name(sender.process), arrived.stream().map(this::describe).toList());
     }
   }
 
@@ -253,7 +253,7 @@ final class Oracle {
     return topology.name(process);
   }
 
-  String say(TracedTransfer transfer) {
+  String describe(TracedTransfer transfer) {
     return "message %d of %s ($%d)"
         .formatted(
             transfer.number(),

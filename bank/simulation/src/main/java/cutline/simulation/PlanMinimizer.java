@@ -16,33 +16,33 @@ public final class PlanMinimizer {
 
   private static final int MAX_RUNS = 3_000;
 
-  private final Supplier<BugInjector> mutation;
+  private final Supplier<BugInjector> injector;
   private final Law law;
   private Plan smallest;
   private int runs;
 
-  private PlanMinimizer(Plan plan, Supplier<BugInjector> mutation, Law law) {
+  private PlanMinimizer(Plan plan, Supplier<BugInjector> injector, Law law) {
     this.smallest = plan;
-    this.mutation = mutation;
+    this.injector = injector;
     this.law = law;
   }
 
-  public static Plan minimise(Plan plan, Supplier<BugInjector> mutation, Law law) {
-    PlanMinimizer minimiser = new PlanMinimizer(plan, mutation, law);
+  public static Plan minimize(Plan plan, Supplier<BugInjector> injector, Law law) {
+    PlanMinimizer minimizer = new PlanMinimizer(plan, injector, law);
     int before;
     do {
-      before = minimiser.smallest.operations().size();
-      minimiser.simplifyWeather();
-      minimiser.removeOperations();
-    } while (minimiser.smallest.operations().size() < before);
-    return minimiser.smallest;
+      before = minimizer.smallest.operations().size();
+      minimizer.simplifyNetworkFaults();
+      minimizer.removeOperations();
+    } while (minimizer.smallest.operations().size() < before);
+    return minimizer.smallest;
   }
 
   private boolean accepts(Plan smaller) {
     if (runs++ >= MAX_RUNS) {
       return false;
     }
-    @Nullable BrokenLaw violation = SimulatedWorld.run(smaller, mutation.get(), null).broken();
+    @Nullable BrokenLaw violation = SimulatedWorld.run(smaller, injector.get(), null).broken();
     if (violation != null && violation.law() == law) {
       smallest = smaller;
       return true;
@@ -50,7 +50,7 @@ public final class PlanMinimizer {
     return false;
   }
 
-  private void simplifyWeather() {
+  private void simplifyNetworkFaults() {
     List<UnaryOperator<NetworkFaults>> calmer =
         List.of(
             all -> NetworkFaults.NONE,

@@ -40,7 +40,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   @Override
   public Effects<ArrivedMessage<TracedTransfer>> effects(
       Effects<ArrivedMessage<TracedTransfer>> actual) {
-    return world.mutation.effects(
+    return world.injector.effects(
         process,
         new ForwardingEffects<>(actual) {
           @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param channels the kind of channels, or {@code null} to let each seed decide
  */
 public record SeedSearch(
-    Set<Fault> faults, @Nullable ChannelMode channels, Supplier<BugInjector> mutation) {
+    Set<Fault> faults, @Nullable ChannelMode channels, Supplier<BugInjector> injector) {
 
   /**
    * The combined result of all worlds.
@@ -77,7 +77,7 @@ public record SeedSearch(
     return LongStream.rangeClosed(from, to)
         .parallel()
         .mapToObj(seed -> {
-          WorldOutcome outcome = SimulatedWorld.run(plan(seed), mutation.get(), null);
+          WorldOutcome outcome = SimulatedWorld.run(plan(seed), injector.get(), null);
           ended.run();
           return Result.of(seed, outcome);
         })

@@ -91,12 +91,12 @@ final class SimulatedConnection implements Connection {
     if (over || losesNewFrames || frames.isEmpty()) {
       return;
     }
-    List<byte[]> leaving = network.mutation.outgoingFrames(from(), to(), frames);
+    List<byte[]> leaving = network.injector.outgoingFrames(from(), to(), frames);
     if (network.isLost(from(), to())) {
       int arrive = network.draw(from(), to(), leaving.size());
       transmit(leaving.subList(0, arrive), false);
       losesNewFrames = true;
-      breakUp();
+      breakConnection();
     } else {
       transmit(leaving, false);
       if (network.isDuplicated(from(), to())) {
@@ -110,7 +110,7 @@ final class SimulatedConnection implements Connection {
       return;
     }
     if (network.isUnordered(from(), to())) {
-      frames.forEach(frame -> scatter(new Arrival(List.of(frame), isDuplicate)));
+      frames.forEach(frame -> transmitUnordered(new Arrival(List.of(frame), isDuplicate)));
       return;
     }
     long arrival = now() + network.latency(from(), to());
@@ -126,16 +126,16 @@ final class SimulatedConnection implements Connection {
    * Sends a frame on a non-FIFO channel. The frame may overtake any earlier frame except the
    * connection's first.
    */
-  private void scatter(Arrival frame) {
+  private void transmitUnordered(Arrival frame) {
     long arrival = Math.max(now() + network.latency(from(), to()), firstArrival);
     firstArrival = firstArrival == 0 ? arrival : firstArrival;
     lastArrival = Math.max(lastArrival, arrival);
     network.eventQueue.at(arrival, () -> other.arrive(frame));
   }
 
-  private void breakUp() {
-    network.eventQueue.at(now() + network.notice(from(), to()), this::finish);
-    network.eventQueue.at(now() + network.notice(to(), from()), other::finish);
+  private void breakConnection() {
+    network.eventQueue.at(now() + network.detectionTime(from(), to()), this::finish);
+    network.eventQueue.at(now() + network.detectionTime(to(), from()), other::finish);
   }
 
   /** Ends the connection because this process has died. Frames in flight may still arrive. */
@@ -165,7 +165,7 @@ final class SimulatedConnection implements Connection {
     if (network.isBlocked(to(), from())) {
       other.losesNewFrames = true;
       other.losesFramesInFlight = true;
-      breakUp();
+      breakConnection();
     } else if (paused) {
       waiting.add(arrival);
     } else {
@@ -178,13 +178,13 @@ final class SimulatedConnection implements Connection {
     host.countEvent();
     try {
       for (byte[] frame : arrival.frames()) {
-        network.note(to(), from(), frame);
-        to.received(network.mutation.incomingFrame(host, to(), frame, arrival.isDuplicate()));
+        network.addToDigest(to(), from(), frame);
+        to.received(network.injector.incomingFrame(host, to(), frame, arrival.isDuplicate()));
       }
     } catch (MalformedException e) {
       over = true;
       other.losesNewFrames = true;
-      breakUp();
+      breakConnection();
     }
     to.batchEnd();
     host.wake();

@@ -20,16 +20,16 @@ final class SimulatedNetwork {
   private static final long DIAL_TIMEOUT = 100_000_000;
 
   final EventQueue eventQueue;
-  final BugInjector mutation;
+  final BugInjector injector;
   private final Topology topology;
   private final SplittableRandom[][] random;
   private final int[][] blocked;
   private NetworkFaults networkFaults;
   private long digest;
 
-  SimulatedNetwork(EventQueue eventQueue, Plan plan, BugInjector mutation) {
+  SimulatedNetwork(EventQueue eventQueue, Plan plan, BugInjector injector) {
     this.eventQueue = eventQueue;
-    this.mutation = mutation;
+    this.injector = injector;
     this.topology = plan.topology();
     this.networkFaults = plan.networkFaults();
     int size = topology.size();
@@ -86,7 +86,7 @@ final class SimulatedNetwork {
         : MIN_LATENCY + link.nextLong(LATENCY_RANGE);
   }
 
-  long notice(int from, int to) {
+  long detectionTime(int from, int to) {
     return random[from][to].nextLong(MAX_DETECTION_TIME);
   }
 
@@ -127,11 +127,11 @@ final class SimulatedNetwork {
     far.open(Endpoint.of(to.node()).accepted(far));
   }
 
-  void note(int from, int to, byte[] frame) {
-    note(Arrays.hashCode(frame) * 31L + from * 8L + to);
+  void addToDigest(int from, int to, byte[] frame) {
+    addToDigest(Arrays.hashCode(frame) * 31L + from * 8L + to);
   }
 
-  void note(long what) {
+  void addToDigest(long what) {
     digest = (digest ^ what ^ eventQueue.now()) * 0x9E3779B97F4A7C15L;
     digest ^= digest >>> 29;
   }

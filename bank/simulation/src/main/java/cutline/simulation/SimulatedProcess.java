@@ -124,14 +124,14 @@ final class SimulatedProcess implements BugInjector.Site {
 
   private void start() {
     incarnation++;
-    store.open(world.mutation.keepsTornWrites());
+    store.open(world.injector.keepsTornWrites());
     TracedBranch started = new TracedBranch(process, world.bank, oracle);
     NodeConfig config =
         new NodeConfig(
             SYSTEM,
             name,
             world.plan.topology(),
-            () -> world.mutation.nonce(this, random.nextLong()),
+            () -> world.injector.nonce(this, random.nextLong()),
             Limits.DEFAULT,
             () -> world.network.moneyDelay(process),
             () -> largestDelay,
@@ -142,7 +142,7 @@ final class SimulatedProcess implements BugInjector.Site {
               config,
               started,
               world.codec,
-              world.mutation.store(this, store),
+              world.injector.store(this, store),
               (peer, dialer) ->
                   world.network.dial(
                       this, world.processes.get(world.plan.topology().index(peer)), dialer),
@@ -164,7 +164,7 @@ final class SimulatedProcess implements BugInjector.Site {
   private void die(Operation.CrashPoint where) {
     log(new EventDetails.Kill());
     if (where == Operation.CrashPoint.WHILE_SENDING) {
-      user.toldOthersFirst(undecided());
+      user.noteUnreportedDecisions(undecided());
     }
     user.died();
     node = null;
@@ -268,7 +268,7 @@ final class SimulatedProcess implements BugInjector.Site {
     }
     stepAt = Long.MAX_VALUE;
     world.countEvent();
-    world.network.note(process);
+    world.network.addToDigest(process);
     try {
       current.step(localTime());
     } catch (SimulatedCrash death) {
@@ -315,7 +315,7 @@ final class SimulatedProcess implements BugInjector.Site {
     }
     switch (pay.manner()) {
       case NOTED, TICK_THROWS -> {
-        payer.intend(pay);
+        payer.payAtNextTick(pay);
         wake();
       }
       default -> post(own -> payer.pay(pay, own));

@@ -57,10 +57,10 @@ final class SimulatedStore implements Store {
   }
 
   void open(boolean keepsTornWrites) {
-    Batch part = torn;
+    Batch partial = torn;
     torn = null;
-    if (part != null && keepsTornWrites) {
-      disk.commit(part);
+    if (partial != null && keepsTornWrites) {
+      disk.commit(partial);
     }
   }
 

@@ -67,7 +67,7 @@ final class SimulatedUser {
    * Called when the process dies while sending. Other processes may have received decisions that
    * this user hasn't heard of.
    */
-  void toldOthersFirst(List<SnapshotId> undecided) {
+  void noteUnreportedDecisions(List<SnapshotId> undecided) {
     for (Request request : requests.values()) {
       if (request.id != null && !request.isAnswered && !undecided.contains(request.id)) {
         world.decided(request.id);
@@ -144,10 +144,10 @@ final class SimulatedUser {
           "snapshot %s took %d ms, but had to end within %d ms",
           snapshot.id(), took / 1_000_000, deadline / 1_000_000);
     }
-    judge(snapshot, took, deadline);
+    checkOutcome(snapshot, took, deadline);
   }
 
-  private void judge(
+  private void checkOutcome(
       SnapshotResult<TracedState, TracedTransfer> snapshot, long took, long deadline) {
     switch (snapshot.status()) {
       case COMPLETE -> world.completed(snapshot);

@@ -34,7 +34,7 @@ public final class SimulatedWorld {
   final Oracle oracle;
   final TracedCodec codec;
   final Bank bank;
-  final BugInjector mutation;
+  final BugInjector injector;
   final @Nullable EventTrace trace;
   final SimulatedNetwork network;
   final List<SimulatedProcess> processes = new ArrayList<>();
@@ -69,23 +69,23 @@ public final class SimulatedWorld {
   private long lastEventAt;
   private int inFlight;
 
-  SimulatedWorld(Plan plan, BugInjector mutation, @Nullable EventTrace trace) {
+  SimulatedWorld(Plan plan, BugInjector injector, @Nullable EventTrace trace) {
     this.plan = plan;
-    this.mutation = mutation;
-    this.checksInvariants = mutation.equals(BugInjector.NONE);
+    this.injector = injector;
+    this.checksInvariants = injector.equals(BugInjector.NONE);
     this.trace = trace;
     this.oracle = new Oracle(plan.topology(), plan.openingBalances());
     this.bank = new Bank(Bank.Mode.CONTROLLER, plan.opening(), 1);
     this.codec = new TracedCodec(oracle.total, oracle);
-    this.network = new SimulatedNetwork(eventQueue, plan, mutation);
+    this.network = new SimulatedNetwork(eventQueue, plan, injector);
     for (int process = 0; process < plan.topology().size(); process++) {
       processes.add(new SimulatedProcess(this, process));
     }
   }
 
-  /** Runs a world until it ends or breaks a law. Each run needs a new {@code mutation}. */
-  public static WorldOutcome run(Plan plan, BugInjector mutation, @Nullable EventTrace trace) {
-    SimulatedWorld world = new SimulatedWorld(plan, mutation, trace);
+  /** Runs a world until it ends or breaks a law. Each run needs a new {@code injector}. */
+  public static WorldOutcome run(Plan plan, BugInjector injector, @Nullable EventTrace trace) {
+    SimulatedWorld world = new SimulatedWorld(plan, injector, trace);
     BrokenLaw broken = null;
     try {
       world.run();

@@ -90,12 +90,12 @@ final class SnapshotCheck {
     if (!isExact) {
       throw Law.CHANNEL_STATE_EXACT.broken(
           "in snapshot %s, the messages from %s to %s are duplicated or out of order: %s",
-          id, from, to, recorded.stream().map(oracle::say).toList());
+          id, from, to, recorded.stream().map(oracle::describe).toList());
     }
   }
 
   private BrokenLaw.Found broken(Law law, TracedTransfer transfer, String sentence) {
-    return law.broken("in snapshot %s, %s (%s)", id, sentence, oracle.say(transfer));
+    return law.broken("in snapshot %s, %s (%s)", id, sentence, oracle.describe(transfer));
   }
 
   private void totalIsExact() {

@@ -31,7 +31,7 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
   private final int process;
   private final BankApplication branch;
   private final Oracle oracle;
-  private final Queue<Operation.Pay> intended = new ArrayDeque<>();
+  private final Queue<Operation.Pay> dueAtNextTick = new ArrayDeque<>();
 
   /** The state that the runtime must restore because a call threw an exception, or {@code null}. */
   private @Nullable TracedState undoneTo;
@@ -96,19 +96,19 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
     throw new Thrown("planned exception in the application of " + oracle.name(process));
   }
 
-  void intend(Operation.Pay pay) {
-    intended.add(pay);
+  void payAtNextTick(Operation.Pay pay) {
+    dueAtNextTick.add(pay);
   }
 
   @Override
   public long nextTick() {
-    return intended.isEmpty() ? Long.MAX_VALUE : Long.MIN_VALUE;
+    return dueAtNextTick.isEmpty() ? Long.MAX_VALUE : Long.MIN_VALUE;
   }
 
   @Override
   public void tick(long now, Sender<TracedTransfer> sender) {
-    if (!intended.isEmpty()) {
-      pay(intended.remove(), sender);
+    if (!dueAtNextTick.isEmpty()) {
+      pay(dueAtNextTick.remove(), sender);
     }
   }
 
@@ -147,7 +147,7 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
         .ifPresent(refusal -> {
           throw Law.CALL_WHOLE.broken(
               "%s accepted %s, but could not answer it: %s",
-              oracle.name(process), oracle.say(message), refusal);
+              oracle.name(process), oracle.describe(message), refusal);
         });
   }
 

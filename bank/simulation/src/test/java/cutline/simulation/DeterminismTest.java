@@ -52,9 +52,9 @@ class DeterminismTest {
                 DeterminismTest.class.getName()));
     Process other =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    String said = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(other.waitFor()).isZero();
-    assertThat(said).isEqualTo(trace()).contains("marker-send");
+    assertThat(output).isEqualTo(trace()).contains("marker-send");
   }
 
   @Test

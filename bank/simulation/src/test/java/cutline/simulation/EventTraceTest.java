@@ -19,13 +19,13 @@ class EventTraceTest {
 
   private static final int SEEDS = 200;
 
-  private static EventLog log(long seed, ChannelMode channels, BugInjector mutation) {
+  private static EventLog log(long seed, ChannelMode channels, BugInjector injector) {
     // Applications must not fail in this test, because the log doesn't show messages whose receiver
     // threw an exception.
-    Set<Fault> told = EnumSet.complementOf(EnumSet.of(Fault.APPLICATION, Fault.BACKLOG));
-    Plan plan = Planner.plan(seed, told, channels);
+    Set<Fault> loggable = EnumSet.complementOf(EnumSet.of(Fault.APPLICATION, Fault.BACKLOG));
+    Plan plan = Planner.plan(seed, loggable, channels);
     EventTrace trace = new EventTrace(null, plan);
-    SimulatedWorld.run(plan, mutation, trace);
+    SimulatedWorld.run(plan, injector, trace);
     return trace.log();
   }
 

@@ -233,10 +233,10 @@ class LawsTest {
         () -> check(snapshot(List.of(oracle.first(0), oracle.first(0)), new TreeMap<>())));
   }
 
-  /** Returns the law that {@code mutation} breaks in a world without any other faults. */
-  private static BrokenLaw atArrivals(BugInjector mutation) {
+  /** Returns the law that {@code injector} breaks in a world without any other faults. */
+  private static BrokenLaw atArrivals(BugInjector injector) {
     @Nullable BrokenLaw violation =
-        SimulatedWorld.run(Planner.plan(1, Fault.parse("none"), ChannelMode.FIFO), mutation, null)
+        SimulatedWorld.run(Planner.plan(1, Fault.parse("none"), ChannelMode.FIFO), injector, null)
             .broken();
     return requireNonNull(violation);
   }

@@ -188,7 +188,7 @@ class PlantedBugsTest {
     Finding found = find(bug, ChannelMode.FIFO);
     Law law = found.broken().law();
     Plan plan = Planner.plan(found.seed(), faults(bug), ChannelMode.FIFO);
-    Plan small = PlanMinimizer.minimise(plan, bug::plant, law);
+    Plan small = PlanMinimizer.minimize(plan, bug::plant, law);
     assertThat(requireNonNull(SimulatedWorld.run(small, bug.plant(), null).broken()).law())
         .isEqualTo(law);
     assertThat(small.operations().size()).isLessThan(plan.operations().size() / 2);

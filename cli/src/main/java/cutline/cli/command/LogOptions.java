@@ -23,14 +23,14 @@ public final class LogOptions {
    *
    * @param branch the name of a branch, which is appended to the file's name, or an empty string if
    *     there is only one process
-   * @param told receives a message if the log ends early
+   * @param warnings receives a message if the log ends early
    */
-  public LocalLogWriter open(String branch, Consumer<String> told) throws ConfigurationException {
+  public LocalLogWriter open(String branch, Consumer<String> warnings) throws ConfigurationException {
     if (file == null) {
       return LocalLogWriter.NONE;
     }
     if (branch.isEmpty()) {
-      return new LocalLogWriter(LogFile.append(file, told), told);
+      return new LocalLogWriter(LogFile.append(file, warnings), warnings);
     }
     if (file.toString().equals(LogFile.STANDARD_OUTPUT)) {
       throw new ConfigurationException(
@@ -38,6 +38,6 @@ public final class LogOptions {
               + " file");
     }
     Path own = file.resolveSibling(file.getFileName() + "." + FileNames.of(branch));
-    return new LocalLogWriter(LogFile.append(own, told), told);
+    return new LocalLogWriter(LogFile.append(own, warnings), warnings);
   }
 }

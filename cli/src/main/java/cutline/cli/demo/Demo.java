@@ -51,11 +51,11 @@ final class Demo implements BankCommands.Listener {
     this.prompt = prompt;
     this.colors = colors;
     this.log = log;
-    this.archiver = archive.archiver(this::say);
+    this.archiver = archive.archiver(this::printText);
   }
 
   Supervisor acceptCommands() {
-    bank.tell(this::say);
+    bank.onNotice(this::printText);
     Supervisor supervisor = new Supervisor(bank, MAX_WAIT, this);
     log.setCommandHandler(supervisor.commands());
     return supervisor;
@@ -65,11 +65,11 @@ final class Demo implements BankCommands.Listener {
    * Carries out the user's commands until the user quits. Returns the exit code.
    *
    * @param name the name of the directory in which to save the run
-   * @param again the command line that reproduces the run
+   * @param commandToRepeat the command line that reproduces the run
    */
-  int converse(Interrupts interrupts, List<String> head, String name, String again)
+  int runPrompt(Interrupts interrupts, List<String> head, String name, String commandToRepeat)
       throws ControllerException, InterruptedException {
-    DependencyLog.to(this::say);
+    DependencyLog.to(this::printText);
     print(head.subList(0, 1));
     bank.initBranches();
     print(head.subList(1, head.size()));
@@ -89,7 +89,7 @@ final class Demo implements BankCommands.Listener {
       interrupted = true;
     }
     if (!tally.isEmpty()) {
-      save(name, again);
+      save(name, commandToRepeat);
     }
     return interrupted ? tally.exitCode(interrupts.exitCode()) : tally.exitCode();
   }
@@ -101,8 +101,8 @@ final class Demo implements BankCommands.Listener {
       if (typed.matches("(?i)(q|quit|exit)( .*)?")) {
         return;
       }
-      if (!typed.isEmpty() && !commands.inTurn(() -> execute(commands, typed))) {
-        say("Too many commands are waiting.");
+      if (!typed.isEmpty() && !commands.enqueue(() -> execute(commands, typed))) {
+        printText("Too many commands are waiting.");
       }
     }
   }
@@ -118,24 +118,24 @@ final class Demo implements BankCommands.Listener {
           commands.carryOut(
               CommandText.parse(line, bank.definition().names(), commands.isPaused()));
     } catch (IllegalArgumentException e) {
-      say(String.valueOf(e.getMessage()));
+      printText(String.valueOf(e.getMessage()));
       return;
     }
     if (notice != null) {
-      say(notice.text());
+      printText(notice.text());
     }
   }
 
-  private void save(String name, String again) {
+  private void save(String name, String commandToRepeat) {
     try {
       print(List.of("Saved %s (see ./cutline check)".formatted(SavedRun.save(RUNS, name, log))));
     } catch (IOException e) {
       print(List.of("The run could not be saved: " + e));
     }
-    print(List.of("Reproduce: " + again));
+    print(List.of("Reproduce: " + commandToRepeat));
   }
 
-  private void say(String text) {
+  private void printText(String text) {
     notice(Notice.of(text));
   }
 

@@ -174,14 +174,14 @@ public final class DemoCommand implements Callable<Integer> {
       }
       try (Prompt prompt = new Prompt(NullCompleter.INSTANCE)) {
         return new Demo(processes, prompt, Colors.chosen(spec), shown, archive)
-            .converse(interrupts, head, "" + chosen, again(chosen));
+            .runPrompt(interrupts, head, "" + chosen, commandToRepeat(chosen));
       }
     } catch (InterruptedException e) {
       return interrupts.exitCode();
     }
   }
 
-  private String again(long chosen) {
+  private String commandToRepeat(long chosen) {
     String typed = String.join(" ", spec.commandLine().getParseResult().originalArgs());
     return "./cutline " + typed + (seed == null ? " --seed " + chosen : "");
   }

@@ -48,9 +48,9 @@ public final class RunCommand implements Callable<Integer> {
       description = "An .events file that lists the events (docs/formats.md).")
   private Path eventsFile = Path.of("");
 
-  @ArgGroup private @Nullable DelayChoice delayChoice;
+  @ArgGroup private @Nullable DelayOptions delayOptions;
 
-  static final class DelayChoice {
+  static final class DelayOptions {
 
     @Option(
         names = "--delays",
@@ -88,8 +88,8 @@ public final class RunCommand implements Callable<Integer> {
   public Integer call() throws ConfigurationException, CommandException {
     ScenarioTopology topology = ScenarioTopology.read(topologyFile);
     Script script = Script.read(eventsFile, topology);
-    Path delaysFile = delayChoice == null ? null : delayChoice.file;
-    Long chosen = delayChoice == null ? null : delayChoice.seed;
+    Path delaysFile = delayOptions == null ? null : delayOptions.file;
+    Long chosen = delayOptions == null ? null : delayOptions.seed;
     long seed = chosen == null ? DEFAULT_SEED : chosen;
     ScenarioRun run =
         ScenarioRun.of(
@@ -127,8 +127,8 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private void print(ScenarioRun run) {
-    for (ScenarioRun.LogCaption told : run.captions()) {
-      if (told.caption() instanceof Caption.Say(String text)) {
+    for (ScenarioRun.LogCaption each : run.captions()) {
+      if (each.caption() instanceof Caption.Say(String text)) {
         System.err.println(text);
       }
     }

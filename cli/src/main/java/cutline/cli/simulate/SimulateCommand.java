@@ -117,12 +117,12 @@ public final class SimulateCommand implements Callable<Integer> {
     Bug planted = parse("--bug", bug, Bug::parse);
     ChannelMode kinds = parse("--channels", channels, ChannelMode::parse);
     if (planted != null && kinds != null && planted.cannotShowOn(kinds).isPresent()) {
-      throw misuse("--bug: " + planted.cannotShowOn(kinds).get());
+      throw usageError("--bug: " + planted.cannotShowOn(kinds).get());
     }
-    Supplier<BugInjector> mutation = planted == null ? () -> BugInjector.NONE : planted::plant;
+    Supplier<BugInjector> injector = planted == null ? () -> BugInjector.NONE : planted::plant;
     SeedSearch search =
         new SeedSearch(
-            Objects.requireNonNull(parse("--faults", faults, Fault::parse)), kinds, mutation);
+            Objects.requireNonNull(parse("--faults", faults, Fault::parse)), kinds, injector);
     SeedSearch.Result result;
     try (ProgressBar bar = new ProgressBar()) {
       AtomicInteger ended = new AtomicInteger();
@@ -145,7 +145,7 @@ public final class SimulateCommand implements Callable<Integer> {
       words.printf("%nSeed %d breaks the law %s:%n", first.seed(), first.broken().law());
       words.println("  " + first.broken().sentence() + "\n");
       words.println(kept.about().getFirst());
-      tell(kept, kept.broken(), words);
+      printEvents(kept, kept.broken(), words);
       words.println("\nReproduce: " + kept.about().getLast());
     } else if (seeds.count() == 1) {
       kept = new SearchWorlds(search, planted).of(seeds.from());
@@ -169,8 +169,8 @@ public final class SimulateCommand implements Callable<Integer> {
                 .formatted(result.violations(), result.schedules()));
   }
 
-  private static void tell(WorldFile file, @Nullable BrokenLaw broken, PrintStream words) {
-    file.story().forEach(words::println);
+  private static void printEvents(WorldFile file, @Nullable BrokenLaw broken, PrintStream words) {
+    file.eventLines().forEach(words::println);
     if (broken != null) {
       words.println("  ✗ " + broken.sentence());
     }
@@ -200,14 +200,14 @@ public final class SimulateCommand implements Callable<Integer> {
   private int run(Path path) throws ConfigurationException {
     for (String option : SEED_OPTIONS) {
       if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-        throw misuse(option + " can't be combined with --world");
+        throw usageError(option + " can't be combined with --world");
       }
     }
     WorldFile file = WorldFile.read(path);
     WorldOutcome outcome = SimulatedWorld.run(file.plan(), file.plant(), null);
     BrokenLaw broken = outcome.broken();
     PrintStream words = json ? System.err : System.out;
-    tell(file, broken, words);
+    printEvents(file, broken, words);
     words.println(broken == null ? "\nNo law was broken." : "\nBroken law: " + broken.law());
     if (json) {
       SeedSearch.Result result = SeedSearch.Result.of(file.seed(), outcome);
@@ -225,11 +225,11 @@ public final class SimulateCommand implements Callable<Integer> {
     try {
       return text == null ? null : parser.apply(text);
     } catch (IllegalArgumentException e) {
-      throw misuse(option + ": " + e.getMessage());
+      throw usageError(option + ": " + e.getMessage());
     }
   }
 
-  private ParameterException misuse(String sentence) {
+  private ParameterException usageError(String sentence) {
     return new ParameterException(spec.commandLine(), sentence);
   }
 }

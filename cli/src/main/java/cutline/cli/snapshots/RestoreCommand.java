@@ -81,7 +81,7 @@ final class RestoreCommand extends RunningBankCommand {
               archived.id(),
               OptionalInt.of(archived.snapshot().tag()),
               remote.timeout().plus(GRACE));
-      tell(archived, result, "--coordinator %s --request %s".formatted(member, requestId));
+      printResult(archived, result, "--coordinator %s --request %s".formatted(member, requestId));
       BankSnapshot snapshot = SnapshotCommand.take(connection, member);
       System.out.println(SnapshotText.of(snapshot, json));
       archiveOptions.archiver(System.err::println).keep(bank, snapshot);
@@ -93,7 +93,7 @@ final class RestoreCommand extends RunningBankCommand {
 
   private record Restore(String schema, String snapshot, String outcome, @Nullable String reason) {}
 
-  private void tell(ArchivedSnapshot archived, RestoreResult result, String again)
+  private void printResult(ArchivedSnapshot archived, RestoreResult result, String again)
       throws CommandException {
     String failure = result.failure();
     if (json) {

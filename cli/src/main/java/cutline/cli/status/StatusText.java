@@ -31,8 +31,8 @@ final class StatusText {
     lines.set(1, colors.faint(lines.get(1)));
     status
         .statuses()
-        .forEach((name, said) -> {
-          int setAside = BankStatus.setAside(said);
+        .forEach((name, reply) -> {
+          int setAside = BankStatus.setAside(reply);
           if (setAside > 0) {
             lines.add(
                 colors.bad(
@@ -47,27 +47,27 @@ final class StatusText {
   private static List<String> row(Member member, BankStatus status, Colors colors) {
     String address =
         TransportProtocol.of(status.bank().order()).at(HostPort.text(member.host(), member.port()));
-    Status said = status.statuses().get(member.name());
-    if (said == null) {
+    Status reply = status.statuses().get(member.name());
+    if (reply == null) {
       String reason = status.reasons().get(member.name());
       return List.of(member.name(), address, colors.bad("not reachable (%s)".formatted(reason)));
     }
-    String state = BankStatus.state(said);
+    String state = BankStatus.state(reply);
     return List.of(
         member.name(),
         address,
         state.equals("started") ? colors.good(state) : colors.notable(state),
-        Formats.number(said.getBalance()),
-        Formats.number(said.getSent()),
-        Formats.number(said.getReceived()),
-        BankStatus.connected(said) + "/" + said.getPeersCount(),
-        String.valueOf(said.getOpenCount()));
+        Formats.number(reply.getBalance()),
+        Formats.number(reply.getSent()),
+        Formats.number(reply.getReceived()),
+        BankStatus.connected(reply) + "/" + reply.getPeersCount(),
+        String.valueOf(reply.getOpenCount()));
   }
 
   private static String sum(BankStatus status) {
     BigInteger balances =
         status.statuses().values().stream()
-            .map(said -> BigInteger.valueOf(said.getBalance()))
+            .map(reply -> BigInteger.valueOf(reply.getBalance()))
             .reduce(BigInteger.ZERO, BigInteger::add);
     BigInteger total = BigInteger.valueOf(status.bank().total());
     String sum = "balances add up to $%,d of $%,d".formatted(balances, total);

@@ -20,19 +20,19 @@ import org.jspecify.annotations.Nullable;
 public record BankPage(BankView view, WebPage page) implements AutoCloseable {
 
   /**
-   * Returns {@code null} if the user doesn't want a page. {@code told} receives the links to the
+   * Returns {@code null} if the user doesn't want a page. {@code out} receives the links to the
    * page.
    */
   public static @Nullable BankPage open(
-      WebOptions choice,
+      WebOptions webOptions,
       TlsOptions tls,
       BankAddress bank,
       String members,
       Duration timeout,
       SnapshotArchiver archiver,
-      Consumer<String> told)
+      Consumer<String> out)
       throws CommandException, ConfigurationException, UnavailableException {
-    if (!choice.address().isWanted()) {
+    if (!webOptions.address().isWanted()) {
       return null;
     }
     RemoteBank remote =
@@ -42,8 +42,8 @@ public record BankPage(BankView view, WebPage page) implements AutoCloseable {
       view.start();
       WebPage page =
           Objects.requireNonNull(
-              choice.address().serve((at, keys) -> Console.of(at, keys, view.log())));
-      choice.tell(page, told);
+              webOptions.address().serve((at, keys) -> Console.of(at, keys, view.log())));
+      webOptions.announce(page, out);
       return new BankPage(view, page);
     } catch (Throwable e) {
       view.close();

@@ -51,8 +51,8 @@ public final class WebOptions {
     return address;
   }
 
-  public void tell(WebPage page, Consumer<String> told) {
-    page.lines().forEach(told);
+  public void announce(WebPage page, Consumer<String> out) {
+    page.lines().forEach(out);
     if (open) {
       page.open();
     }
@@ -65,7 +65,7 @@ public final class WebOptions {
     var _ = new Interrupts();
     try (WebPage page = address.serve(maker)) {
       if (page != null) {
-        tell(page, System.err::println);
+        announce(page, System.err::println);
         System.err.println("Press Ctrl-C to stop.");
         new CountDownLatch(1).await();
       }

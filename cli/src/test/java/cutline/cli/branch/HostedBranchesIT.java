@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.Program;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,12 +49,12 @@ class HostedBranchesIT {
     Files.writeString(directory.resolve("branches.txt"), String.join("\n", lines));
   }
 
-  private Said controller(String total, String... options) {
+  private CommandResult controller(String total, String... options) {
     List<String> arguments = new ArrayList<>(List.of("controller", total));
     arguments.add(directory.resolve("branches.txt").toString());
     arguments.addAll(List.of("--interval", "100ms"));
     arguments.addAll(List.of(options));
-    return Said.by(arguments.toArray(String[]::new));
+    return CommandResult.run(arguments.toArray(String[]::new));
   }
 
   private void takeExactSnapshots(String total, int count, String... more) {
@@ -70,7 +70,7 @@ class HostedBranchesIT {
                 "--timeout",
                 "180s")); // On a busy machine, 64 branches need a minute.
     options.addAll(List.of(more));
-    Said controller = controller(total, options.toArray(String[]::new));
+    CommandResult controller = controller(total, options.toArray(String[]::new));
     assertThat(controller.exitCode()).as("%s", controller).isZero();
     assertThat(controller.out().lines())
         .filteredOn(line -> line.endsWith("✓ exact"))
@@ -115,7 +115,7 @@ class HostedBranchesIT {
     List<String> command = new ArrayList<>(List.of("check"));
     List.of("A", "B", "C", "D")
         .forEach(name -> command.add(directory.resolve("log." + name).toString()));
-    Said check = Said.by(command.toArray(String[]::new));
+    CommandResult check = CommandResult.run(command.toArray(String[]::new));
     // A killed process might not have logged its last events. Snapshots that depend on these events
     // can't be proven consistent.
     assertThat(check.exitCode()).as("%s", check).isIn(ExitCode.OK, ExitCode.INCOMPLETE);
@@ -128,7 +128,7 @@ class HostedBranchesIT {
   void namesABranchThatIsNotAtItsAddress() throws Exception {
     int port = host("A,B", 0, "data").port();
     writeFile("A,X 127.0.0.1 " + port);
-    Said controller = controller("2000", "--timeout", "30s");
+    CommandResult controller = controller("2000", "--timeout", "30s");
     assertThat(controller.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
     assertThat(controller.err()).endsWith("X (127.0.0.1:%d): this is branch A\n".formatted(port));
   }
@@ -143,7 +143,7 @@ class HostedBranchesIT {
     int port = host.port();
     Program other = host("C", 0, "other");
     writeFile("A,B 127.0.0.1 " + port, "C 127.0.0.1 " + other.port());
-    Said init = controller("3000", "--count", "1", "--every", "1h");
+    CommandResult init = controller("3000", "--count", "1", "--every", "1h");
     assertThat(init.exitCode()).isZero();
     awaitQuiet(port);
     kill(host);
@@ -163,7 +163,7 @@ class HostedBranchesIT {
     await()
         .atMost(SocketBank.TIMEOUT)
         .until(() -> {
-          return Said.by("status", "--bank", "127.0.0.1:" + port, "--json")
+          return CommandResult.run("status", "--bank", "127.0.0.1:" + port, "--json")
                   .out()
                   .split("\"connected\":2,\"peers\":2,\"openSnapshots\":\\[]", -1)
                   .length

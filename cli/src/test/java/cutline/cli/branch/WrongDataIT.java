@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,8 +67,8 @@ class WrongDataIT {
   }
 
   private void takeExactSnapshots(String every) {
-    Said controller =
-        Said.by(
+    CommandResult controller =
+        CommandResult.run(
             "controller",
             "4000",
             directory.resolve("branches.txt").toString(),
@@ -110,7 +110,7 @@ class WrongDataIT {
     await()
         .atMost(SocketBank.TIMEOUT)
         .until(() -> {
-          Said status = Said.by("status", "--bank", "127.0.0.1:" + portOfB, "--json");
+          CommandResult status = CommandResult.run("status", "--bank", "127.0.0.1:" + portOfB, "--json");
           return status.out().split("\"connected\":1,\"peers\":1,\"openSnapshots\":\\[]", -1).length
               == 3;
         });
@@ -171,22 +171,22 @@ class WrongDataIT {
     Path data = directory.resolve("data");
     a = branch("A", 0, data.toString());
     Path file = Files.writeString(directory.resolve("one.txt"), "A 127.0.0.1 " + a.port());
-    assertThat(Said.by("controller", "9", file.toString(), "--count", "1").exitCode()).isZero();
+    assertThat(CommandResult.run("controller", "9", file.toString(), "--count", "1").exitCode()).isZero();
     assertRefused(
-        Said.by("branch", "A", "0", "--data", data.toString()),
+        CommandResult.run("branch", "A", "0", "--data", data.toString()),
         " is already in use by another process; stop that process first,"
             + " or choose another directory");
     kill(a);
     assertRefused(
-        Said.by("branch", "B", "0", "--data", data.toString()),
+        CommandResult.run("branch", "B", "0", "--data", data.toString()),
         ": it belongs to branch A, not B\nhint: choose another directory with --data");
     assertRefused(
-        Said.by("branch", "A", "0", "--data", data.toString(), "--transport", "udp"),
+        CommandResult.run("branch", "A", "0", "--data", data.toString(), "--transport", "udp"),
         ": it belongs to a bank that uses TCP\nhint: use --transport tcp, or choose another directory"
             + " with --data");
   }
 
-  private void assertRefused(Said branch, String why) {
+  private void assertRefused(CommandResult branch, String why) {
     assertThat(branch.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
     assertThat(branch.err()).isEqualTo("cutline branch: " + directory.resolve("data") + why + "\n");
   }

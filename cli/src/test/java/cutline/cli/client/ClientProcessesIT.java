@@ -73,7 +73,7 @@ class ClientProcessesIT {
     for (Program client : clients) {
       client.awaitOut("Client \\d: \\$[\\d,]+");
     }
-    int withMoneyOnTheFly = 0;
+    int withMoneyInFlight = 0;
     for (Program client : clients) {
       List<String> snapshots = client.out().subList(0, 50);
       assertThat(snapshots)
@@ -81,13 +81,13 @@ class ClientProcessesIT {
               snapshot.contains("\"status\":\"COMPLETE\"")
                   && snapshot.contains("\"total\":3000,\"expected\":3000,\"consistent\":true"));
       for (String snapshot : snapshots) {
-        withMoneyOnTheFly += snapshot.contains("\"inFlightTotal\":0,") ? 0 : 1;
+        withMoneyInFlight += snapshot.contains("\"inFlightTotal\":0,") ? 0 : 1;
       }
       client.awaitErr("Client \\d sent \\$\\d+ dollar to Client \\d\\. Balance: \\$[\\d,]+");
       client.awaitErr("Client \\d received \\$\\d+ dollar from Client \\d\\. Balance: \\$[\\d,]+");
       client.awaitErr("◆ Snapshot .*: Client \\d finished its part: .*");
     }
-    assertThat(withMoneyOnTheFly).isGreaterThan(75);
+    assertThat(withMoneyInFlight).isGreaterThan(75);
     for (Program client : clients) {
       client.endInput();
       assertThat(client.exitCode()).isZero();

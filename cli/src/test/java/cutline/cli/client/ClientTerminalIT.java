@@ -73,9 +73,9 @@ class ClientTerminalIT {
   void theLogDoesNotDisturbThePrompt() throws Exception {
     List<Tmux> clients = three(ClientBank.LIVELY);
     Tmux client = clients.getFirst();
-    for (String part : List.of("s", "n", "a", "p", "s", "h", "o")) {
-      client.keys(part);
-      String typed = part;
+    for (String key : List.of("s", "n", "a", "p", "s", "h", "o")) {
+      client.keys(key);
+      String typed = key;
       int lines = logged(client);
       Awaitility.await().atMost(SocketBank.TIMEOUT).until(() -> logged(client) > lines + 5);
       client.await(screen -> prompt(screen).endsWith(typed));

@@ -58,7 +58,7 @@ final class MemoryClients implements AutoCloseable {
     }
     bank = BankDefinition.ofClients(members, List.of(1_000L, 1_000L, 1_000L), STILL);
     first = start("1", logged);
-    prompt = new ClientPrompt(first, timeout, SnapshotArchiver.NONE, new Console());
+    prompt = new ClientPrompt(first, timeout, SnapshotArchiver.NONE, new RecordingIo());
     for (String other : others) {
       start(other);
     }
@@ -99,14 +99,14 @@ final class MemoryClients implements AutoCloseable {
     awaitPeer(id, false);
   }
 
-  private void awaitPeer(String id, boolean isThere) {
+  private void awaitPeer(String id, boolean isOnline) {
     await()
         .atMost(SocketBank.TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
         .until(() ->
             first.status().get().peers().stream()
                 .filter(peer -> peer.name().equals(id))
-                .allMatch(peer -> peer.isConnected() == isThere));
+                .allMatch(peer -> peer.isConnected() == isOnline));
   }
 
   void type(String... lines) throws Exception {
@@ -122,13 +122,13 @@ final class MemoryClients implements AutoCloseable {
     return take(remarks);
   }
 
-  private static List<String> take(Queue<String> said) {
-    List<String> all = new ArrayList<>(said);
-    said.clear();
+  private static List<String> take(Queue<String> lines) {
+    List<String> all = new ArrayList<>(lines);
+    lines.clear();
     return all;
   }
 
-  private final class Console implements ClientIo {
+  private final class RecordingIo implements ClientIo {
 
     @Override
     public boolean isInteractive() {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class TlsIT {
   @BeforeAll
   static void certify() {
     String to = authority.toString();
-    Said made = Said.by("certificates", "A", "B", "controller", "bob", "--to", to);
+    CommandResult made = CommandResult.run("certificates", "A", "B", "controller", "bob", "--to", to);
     assertThat(made.exitCode()).isZero();
     assertThat(made.out().lines())
         .containsExactly(
@@ -56,9 +56,9 @@ class TlsIT {
   }
 
   private static void assertFails(int exitCode, String why, String... arguments) {
-    Said said = Said.by(arguments);
-    assertThat(said.exitCode()).isEqualTo(exitCode);
-    assertThat(said.err() + said.out()).contains(why);
+    CommandResult result = CommandResult.run(arguments);
+    assertThat(result.exitCode()).isEqualTo(exitCode);
+    assertThat(result.err() + result.out()).contains(why);
   }
 
   @ParameterizedTest
@@ -78,7 +78,7 @@ class TlsIT {
     };
     assertFails(ExitCode.CONFIGURATION, "bob lacks the administer role", controller);
     controller[8] = of("controller");
-    assertThat(Said.by(controller).exitCode()).isZero();
+    assertThat(CommandResult.run(controller).exitCode()).isZero();
     a.awaitErr("20\\S+Z A: controller \\(127.0.0.1:\\d+\\) asked to distribute \\$2,000");
     a.awaitErr("A refused bob .*, who asked to distribute \\$2,000: bob lacks the administer role");
 
@@ -88,7 +88,7 @@ class TlsIT {
     };
     assertFails(ExitCode.INCOMPLETE, "bob lacks the operate role", snapshot);
     snapshot[6] = of("controller");
-    assertThat(Said.by(snapshot).exitCode()).isZero();
+    assertThat(CommandResult.run(snapshot).exitCode()).isZero();
     String[] plain = {"status", "--bank", member, "--transport", transport, "--timeout", "1s"};
     assertFails(ExitCode.NETWORK, "127.0.0.1:", plain);
   }

@@ -14,7 +14,7 @@ import cutline.bank.wire.Request;
 import cutline.cli.command.ExitCode;
 import cutline.cli.controller.Wiretap.Seen;
 import cutline.cli.testing.Program;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Hello;
@@ -50,7 +50,7 @@ class OnTheWireIT {
   private final Map<String, Program> branches = new TreeMap<>();
   private Wiretap tap;
   private Path file;
-  private Said controller;
+  private CommandResult controller;
   private List<Seen> traffic;
 
   @BeforeAll
@@ -75,8 +75,8 @@ class OnTheWireIT {
     traffic = List.copyOf(tap.seen);
   }
 
-  private Said control(int count) {
-    return Said.by(
+  private CommandResult control(int count) {
+    return CommandResult.run(
         "controller",
         "3000",
         "" + file,
@@ -198,9 +198,9 @@ class OnTheWireIT {
           changed.getReturnSnapshotBuilder().setData(part.build().toByteString());
           return each.frame().toBuilder().setControl(changed.build().toByteString()).build();
         };
-    Said said = control(1);
-    assertThat(said.out()).contains("✗ what B, C returned differs").doesNotContain("✓");
-    assertThat(said.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
+    CommandResult result = control(1);
+    assertThat(result.out()).contains("✗ what B, C returned differs").doesNotContain("✓");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
   }
 
   @Test
@@ -215,10 +215,10 @@ class OnTheWireIT {
           }
           return each.frame();
         };
-    Said said = control(1);
-    assertThat(said.out()).endsWith("$3,000  ✓ exact\n");
-    assertThat(said.err()).containsOnlyOnce("C, so the copy that");
-    assertThat(said.exitCode()).isZero();
+    CommandResult result = control(1);
+    assertThat(result.out()).endsWith("$3,000  ✓ exact\n");
+    assertThat(result.err()).containsOnlyOnce("C, so the copy that");
+    assertThat(result.exitCode()).isZero();
   }
 
   private List<Seen> where(Predicate<Seen> condition) {

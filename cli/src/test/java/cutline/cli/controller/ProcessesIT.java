@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import cutline.operations.TransportProtocol;
 import java.io.BufferedReader;
@@ -71,8 +71,8 @@ class ProcessesIT {
                     protocol == TransportProtocol.TCP ? "\\d+" : "\\d+ \\(UDP\\)",
                     a.process().pid()));
     String file = file("A 127.0.0.1 " + a.port(), "B localhost " + portOfB);
-    Said controller =
-        Said.by(
+    CommandResult controller =
+        CommandResult.run(
             "controller",
             "2001",
             file,
@@ -97,8 +97,8 @@ class ProcessesIT {
     b.process().destroyForcibly().waitFor();
     start("branch", "B", "" + portOfB, transport[0], transport[1])
         .awaitErr("B listening on .*, resuming");
-    Said snapshot =
-        Said.by("snapshot", "--bank", "localhost:" + portOfB, transport[0], transport[1]);
+    CommandResult snapshot =
+        CommandResult.run("snapshot", "--bank", "localhost:" + portOfB, transport[0], transport[1]);
     assertThat(snapshot.out()).as("%s", snapshot).endsWith("2,001  ✓ exact\n");
 
     assertThat(a.signal("TERM").exitCode()).isEqualTo(ExitCode.TERMINATED);
@@ -113,7 +113,7 @@ class ProcessesIT {
     Program a = start("branch", "A", "0", "--bind", "127.0.0.2", "--insecure", "--quiet");
     Program b = start("branch", "B", "0", "--bind", "127.0.0.3", "--insecure");
     String file = file("A 127.0.0.2 " + a.port(), "B 127.0.0.3 " + b.port());
-    Said controller = Said.by("controller", "2000", file, "--count", "1");
+    CommandResult controller = CommandResult.run("controller", "2000", file, "--count", "1");
     assertThat(controller.out()).as("%s", controller).endsWith("$2,000  ✓ exact\n");
     b.awaitErr("◆ .* B finished its part.*");
     assertThat(a.err()).as("with --quiet").noneMatch(line -> line.contains("◆"));
@@ -124,8 +124,8 @@ class ProcessesIT {
   void branchesJoinAndLeaveByStartingANewBankFromASnapshot() throws Exception {
     String archive = "--archive=" + directory.resolve("archive");
     String old = file(branch("A", "old"), branch("B", "old"));
-    Said first =
-        Said.by(
+    CommandResult first =
+        CommandResult.run(
             "controller",
             "2001",
             old,
@@ -137,10 +137,10 @@ class ProcessesIT {
     assertThat(first.out()).containsPattern("from . to .");
     String next = file(branch("A", "new"), branch("C", "new"));
     String from = "--from=" + first.out().split(" ", 3)[1];
-    assertThat(Said.by("controller", "2001", next, archive, from).err()).contains("--heir B=A");
-    assertThat(Said.by("controller", "2001", next, archive, from, "--heir=B=A", "--heir=B=C").err())
+    assertThat(CommandResult.run("controller", "2001", next, archive, from).err()).contains("--heir B=A");
+    assertThat(CommandResult.run("controller", "2001", next, archive, from, "--heir=B=A", "--heir=B=C").err())
         .contains("B can have only one --heir");
-    Said second = Said.by("controller", "2001", next, archive, from, "--heir=B=C", "--count=1");
+    CommandResult second = CommandResult.run("controller", "2001", next, archive, from, "--heir=B=C", "--count=1");
     assertThat(second.out()).as("%s", second).endsWith("2,001  ✓ exact\n");
   }
 
@@ -160,8 +160,8 @@ class ProcessesIT {
       int portOfA = Integer.parseInt(log.readLine().replaceAll("\\D*(\\d+).*", "$1"));
       Program b = start("branch", "B", "0", "--quiet");
       // This controller causes far more log lines than fit into the pipe and the branch's buffer.
-      Said controller =
-          Said.by(
+      CommandResult controller =
+          CommandResult.run(
               "controller",
               "2000",
               file("A 127.0.0.1 " + portOfA, "B 127.0.0.1 " + b.port()),
@@ -222,9 +222,9 @@ class ProcessesIT {
   @Test
   @Tag("long")
   void theSecondSignalStopsTheProcessAtOnce() throws Exception {
-    Program stubborn = start(Map.of(), Program.command(Stubborn.class)).awaitOut("ready");
-    stubborn.signal("INT").awaitOut("still running after 130");
-    assertThat(stubborn.signal("TERM").exitCode()).isEqualTo(ExitCode.TERMINATED);
+    Program ignorer = start(Map.of(), Program.command(InterruptIgnorer.class)).awaitOut("ready");
+    ignorer.signal("INT").awaitOut("still running after 130");
+    assertThat(ignorer.signal("TERM").exitCode()).isEqualTo(ExitCode.TERMINATED);
   }
 
   @Tag("long")
@@ -235,12 +235,12 @@ class ProcessesIT {
     for (int port : FreePorts.some(2)) {
       Program b = start("branch", "B", "" + port, "--data", "B");
       String file = file("A 127.0.0.1 " + a.port(), "B 127.0.0.1 " + b.port());
-      Said controller = Said.by("controller", "2000", file, "--count", "1");
+      CommandResult controller = CommandResult.run("controller", "2000", file, "--count", "1");
       assertThat(controller.out()).as("%s", controller).endsWith("✓ exact\n");
 
       a.close();
       a = start("branch", "A", portOfA).awaitErr("A sent .*");
-      assertThat(Said.by("snapshot", "--bank", "localhost:" + a.port()).out())
+      assertThat(CommandResult.run("snapshot", "--bank", "localhost:" + a.port()).out())
           .endsWith("✓ exact\n");
       b.close();
     }

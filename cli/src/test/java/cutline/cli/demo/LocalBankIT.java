@@ -51,14 +51,14 @@ class LocalBankIT implements BankCommands.Listener {
           Duration.ofMillis(10), new DurationRange(Duration.ZERO, Duration.ofMillis(200)), 100, 7);
 
   private final List<Event> events = Collections.synchronizedList(new ArrayList<>());
-  private final Queue<String> told = new ConcurrentLinkedQueue<>();
+  private final Queue<String> notices = new ConcurrentLinkedQueue<>();
 
   /** Maps each finished snapshot to the members that delayed it. */
   private final Map<BankSnapshot, Set<String>> taken = new ConcurrentHashMap<>();
 
   @Override
   public void notice(Notice notice) {
-    told.add(notice.text());
+    notices.add(notice.text());
   }
 
   @Override
@@ -94,12 +94,12 @@ class LocalBankIT implements BankCommands.Listener {
   void carriesOutCommandsAndLogsConsistentSnapshots() throws Exception {
     BankDefinition definition = BankDefinition.ofBranches(2_000, LocalBank.members(2), BUSY);
     LogHeader header = definition.address().logHeader();
-    try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, told::add);
+    try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, notices::add);
         LocalBank bank =
             new LocalBank(
                 definition, Program.command(), MergedBranchLogs.OPTIONS, logs::follow, false)) {
       bank.initBranches();
-      bank.tell(told::add);
+      bank.onNotice(notices::add);
       try (Supervisor supervisor = new Supervisor(bank, SocketBank.TIMEOUT, this)) {
         BankCommands commands = supervisor.commands();
         assertThat(type(commands, "s")).isEmpty();
@@ -116,7 +116,7 @@ class LocalBankIT implements BankCommands.Listener {
         assertThat(type(commands, "s")).isEmpty();
         await()
             .atMost(SocketBank.TIMEOUT)
-            .until(() -> told.contains("Snapshot A.1.2 is waiting for B (killed)"));
+            .until(() -> notices.contains("Snapshot A.1.2 is waiting for B (killed)"));
         restartFromAnotherTerminal(definition);
         awaitSnapshots(2);
         assertThat(taken.values()).containsExactlyInAnyOrder(Set.of(), Set.of("B"));
@@ -133,7 +133,7 @@ class LocalBankIT implements BankCommands.Listener {
       await()
           .atMost(SocketBank.TIMEOUT)
           .until(() ->
-              told.stream()
+              notices.stream()
                   .anyMatch(line -> line.matches("[AB] stopped unexpectedly" + " \\(signal 9\\)")));
     }
     assertThat(ProcessHandle.current().children()).isEmpty();

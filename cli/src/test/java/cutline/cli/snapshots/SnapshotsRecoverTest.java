@@ -3,7 +3,7 @@ package cutline.cli.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.command.ExitCode;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
@@ -126,12 +126,12 @@ class SnapshotsRecoverTest {
     stores.forEach(RocksDbStore::close);
   }
 
-  private Said recover(String snapshot, String... names) {
+  private CommandResult recover(String snapshot, String... names) {
     List<String> words = new ArrayList<>(List.of("snapshot", "recover", snapshot));
     for (String name : names) {
       words.add(directory.resolve(name).toString());
     }
-    return Said.by(words.toArray(String[]::new));
+    return CommandResult.run(words.toArray(String[]::new));
   }
 
   private long epoch(String name) throws Exception {
@@ -142,19 +142,19 @@ class SnapshotsRecoverTest {
 
   @Test
   void restoresAllMembers() throws Exception {
-    Said said = recover(id, "A", "B");
-    assertThat(said.err()).isEmpty();
-    assertThat(said.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(said.out()).contains("Restored snapshot " + id + ": start all members as usual.");
+    CommandResult result = recover(id, "A", "B");
+    assertThat(result.err()).isEmpty();
+    assertThat(result.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(result.out()).contains("Restored snapshot " + id + ": start all members as usual.");
     assertThat(epoch("A")).isOne();
     assertThat(epoch("B")).isOne();
     assertThat(recover(id, "B", "A").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(epoch("A")).isEqualTo(2);
   }
 
-  private void refuses(String reason, Said said) throws Exception {
-    assertThat(said.exitCode()).isNotEqualTo(ExitCode.OK);
-    assertThat(said.err()).contains(reason).hasLineCount(1);
+  private void refuses(String reason, CommandResult result) throws Exception {
+    assertThat(result.exitCode()).isNotEqualTo(ExitCode.OK);
+    assertThat(result.err()).contains(reason).hasLineCount(1);
     assertThat(epoch("A")).isZero();
     assertThat(epoch("B")).isZero();
   }
@@ -175,9 +175,9 @@ class SnapshotsRecoverTest {
     Path first = directory;
     directory = second;
     leave();
-    Said said =
-        Said.by("snapshot", "recover", id, "" + first.resolve("A"), "" + second.resolve("B"));
-    assertThat(said.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
-    assertThat(said.err()).contains("belongs to a different bank");
+    CommandResult result =
+        CommandResult.run("snapshot", "recover", id, "" + first.resolve("A"), "" + second.resolve("B"));
+    assertThat(result.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+    assertThat(result.err()).contains("belongs to a different bank");
   }
 }

@@ -6,7 +6,7 @@ import cutline.bank.archive.ArchiveName;
 import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.config.BankDefinition;
 import cutline.cli.command.ExitCode;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,14 +36,14 @@ class SnapshotsRestoreTest {
     branches.close();
   }
 
-  private Said snapshots(String command, String... more) {
+  private CommandResult snapshots(String command, String... more) {
     List<String> words = new ArrayList<>(List.of("snapshot", command));
     words.addAll(List.of(more));
     words.addAll(List.of("--archive", directory.toString()));
-    return Said.by(words.toArray(String[]::new));
+    return CommandResult.run(words.toArray(String[]::new));
   }
 
-  private Said restore(String... words) {
+  private CommandResult restore(String... words) {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--bank", member(0)));
     return snapshots("restore", all.toArray(String[]::new));
@@ -54,10 +54,10 @@ class SnapshotsRestoreTest {
   }
 
   private List<String> take(int count) throws Exception {
-    Said said =
-        Said.by(
+    CommandResult result =
+        CommandResult.run(
             "snapshot", "--count", "" + count, "--bank", member(0), "--archive", "" + directory);
-    assertThat(said.exitCode()).as(said.err()).isEqualTo(ExitCode.OK);
+    assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.OK);
     return archive().names().stream().map(ArchiveName::id).toList();
   }
 
@@ -65,19 +65,19 @@ class SnapshotsRestoreTest {
     return new SnapshotArchive(directory, SnapshotArchive.MAX_SNAPSHOTS);
   }
 
-  private static void succeeded(Said said, String id) {
-    assertThat(said.err()).isEmpty();
-    assertThat(said.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(said.out())
+  private static void succeeded(CommandResult result, String id) {
+    assertThat(result.err()).isEmpty();
+    assertThat(result.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(result.out())
         .startsWith("Restored snapshot %s: balances $".formatted(id))
         .contains(" in flight is being delivered again.\nSnapshot B")
         .endsWith("total      $4,000  ✓ exact\n");
   }
 
-  private static void failed(Said said, int exitCode, String line) {
-    assertThat(said.out()).isEmpty();
-    assertThat(said.err()).isEqualTo("cutline snapshot restore: " + line + "\n");
-    assertThat(said.exitCode()).isEqualTo(exitCode);
+  private static void failed(CommandResult result, int exitCode, String line) {
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).isEqualTo("cutline snapshot restore: " + line + "\n");
+    assertThat(result.exitCode()).isEqualTo(exitCode);
   }
 
   @Test
@@ -89,7 +89,7 @@ class SnapshotsRestoreTest {
     succeeded(restore(ids.get(0), "--timeout", "10s"), ids.get(0));
     assertThat(archive().names()).hasSize(8);
     branches.takeExact(bank, 3);
-    Said json = restore(ids.get(4), "--json");
+    CommandResult json = restore(ids.get(4), "--json");
     assertThat(json.out().lines()).hasSize(2);
     assertThat(json.out())
         .startsWith(
@@ -124,10 +124,10 @@ class SnapshotsRestoreTest {
     String first = take(1).getFirst();
     branches.takeExact(bank, 30);
     take(20);
-    Said said = restore(first);
-    assertThat(said.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
-    assertThat(said.out()).isEmpty();
-    assertThat(said.err())
+    CommandResult result = restore(first);
+    assertThat(result.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err())
         .startsWith("cutline snapshot restore: the snapshot was not restored: ")
         .contains(first)
         .hasLineCount(1);

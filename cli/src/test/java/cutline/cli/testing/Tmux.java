@@ -97,7 +97,7 @@ public final class Tmux implements AutoCloseable {
   public List<String> await(Predicate<List<String>> wanted)
       throws IOException, InterruptedException {
     try {
-      patiently().until(() -> wanted.test(screen()));
+      polling().until(() -> wanted.test(screen()));
     } catch (ConditionTimeoutException e) {
       assertThat(wanted.test(screen())).as("the screen %s", screen()).isTrue();
     }
@@ -107,14 +107,14 @@ public final class Tmux implements AutoCloseable {
   public List<String> awaitLine(String regex) throws IOException, InterruptedException {
     Predicate<String> line = java.util.regex.Pattern.compile(regex).asPredicate();
     try {
-      patiently().until(() -> screen().stream().anyMatch(line));
+      polling().until(() -> screen().stream().anyMatch(line));
     } catch (ConditionTimeoutException e) {
       assertThat(screen()).as("the screen has a line " + regex).anyMatch(line);
     }
     return screen();
   }
 
-  private static ConditionFactory patiently() {
+  private static ConditionFactory polling() {
     return Awaitility.await()
         .atMost(SocketBank.TIMEOUT)
         .pollDelay(Duration.ZERO)
@@ -126,9 +126,9 @@ public final class Tmux implements AutoCloseable {
     command.addAll(arguments);
     Process process =
         new ProcessBuilder(Program.heedingInterrupts(command)).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as("%s: %s", command, said).isZero();
-    return said;
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as("%s: %s", command, output).isZero();
+    return output;
   }
 
   @Override

@@ -7,7 +7,7 @@ import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.config.BankDefinition;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.testing.Program;
-import cutline.cli.testing.Said;
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -94,23 +94,23 @@ class WebIT {
         ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       BankDefinition bank = branches.of(3_000);
       branches.takeExact(bank, 1);
-      Queue<String> told = new ConcurrentLinkedQueue<>();
-      WebOptions choice =
+      Queue<String> printed = new ConcurrentLinkedQueue<>();
+      WebOptions webOptions =
           CommandLine.populateCommand(new WebOptions(), "--web", ":" + taken.getLocalPort());
       try (BankPage view =
           BankPage.open(
-              choice,
+              webOptions,
               new TlsOptions(),
               bank.address(),
               "branches",
               SocketBank.TIMEOUT,
               SnapshotArchiver.NONE,
-              told::add)) {
+              printed::add)) {
         assertThat(Objects.requireNonNull(view)).isNotNull();
-        assertThat(told.peek())
+        assertThat(printed.peek())
             .matches(
                 "Port %d is taken; the console is on port \\d+\\.".formatted(taken.getLocalPort()));
-        String console = open(told);
+        String console = open(printed);
         assertThat(command(console, "{\"command\":\"kill\",\"process\":\"B1\"}")).isEqualTo(409);
         assertThat(command(console, "{\"command\":\"snapshot\"}")).isEqualTo(202);
         // Money that was already in flight when the console connected becomes known with the next
@@ -152,9 +152,9 @@ class WebIT {
 
   @Test
   void refusesInvalidAddresses() {
-    assertThat(Said.by("demo", "--web", "99999").err())
+    assertThat(CommandResult.run("demo", "--web", "99999").err())
         .contains("'99999' is invalid: enter a port from 0 to 65535, ADDRESS:PORT, or off");
-    assertThat(Said.by("demo", "--web", "0.0.0.0:8080").err())
+    assertThat(CommandResult.run("demo", "--web", "0.0.0.0:8080").err())
         .contains("enter the address that browsers will use");
   }
 }

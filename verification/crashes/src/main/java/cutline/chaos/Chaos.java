@@ -79,7 +79,7 @@ final class Chaos implements AutoCloseable {
             List.of("--ledger"),
             _ -> {},
             false);
-    bank.tell(failures::add);
+    bank.onNotice(failures::add);
     bank.initBranches();
   }
 

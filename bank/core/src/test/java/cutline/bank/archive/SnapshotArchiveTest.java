@@ -133,10 +133,10 @@ class SnapshotArchiveTest {
                 directory.resolve(file).toString())
             .redirectErrorStream(true)
             .start();
-    List<String> said =
+    List<String> output =
         new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    assertThat(said).hasSize(2);
-    assertThat(said.getFirst()).isEqualTo(said.getLast() + "  -");
+    assertThat(output).hasSize(2);
+    assertThat(output.getFirst()).isEqualTo(output.getLast() + "  -");
   }
 
   @Test
@@ -232,12 +232,12 @@ class SnapshotArchiveTest {
         "{\"schema\">[\"schema\""
       })
   void invalidSnapshotsAreRejected(String change) throws Exception {
-    String[] parts = change.split(">", 2);
+    String[] fields = change.split(">", 2);
     ArchiveName name = archive().add(Archived.number(7));
     String json = Archived.number(7).json();
-    assertThat(json).contains(parts[0]);
+    assertThat(json).contains(fields[0]);
     Files.write(
-        directory.resolve(name.file()), JsonChecksum.seal(json.replace(parts[0], parts[1])));
+        directory.resolve(name.file()), JsonChecksum.seal(json.replace(fields[0], fields[1])));
     assertRefused(name, "is not a complete and consistent snapshot");
   }
 
@@ -247,9 +247,9 @@ class SnapshotArchiveTest {
     "'\"id\":\"A.1.7\">\"id\":\"A.1.8\"', aade64b1-A.1.8.json"
   })
   void renamedFilesAreRejected(String change, String own) throws Exception {
-    String[] parts = change.split(">", 2);
+    String[] fields = change.split(">", 2);
     ArchiveName name = archive().add(Archived.number(7));
-    String json = Archived.number(7).json().replace(parts[0], parts[1]);
+    String json = Archived.number(7).json().replace(fields[0], fields[1]);
     Files.write(directory.resolve(name.file()), JsonChecksum.seal(json));
     assertRefused(name, "was renamed; its original name is " + own);
   }
@@ -316,7 +316,7 @@ class SnapshotArchiveTest {
     "aade64b1-A.1.1, aade64b1-A.1.1",
     "01234567-B, 01234567-B.1.5"
   })
-  void partsOfAnIdAreEnough(String word, String found) throws Exception {
+  void aPrefixOfAnIdIsEnough(String word, String found) throws Exception {
     snapshotsOfTwoBanks();
     assertThat(archive().find(word, null).qualified()).isEqualTo(found);
   }

@@ -137,7 +137,7 @@ class BankDefinitionTest {
   }
 
   @Test
-  void aRegularRhythmIsInTheRequest() throws Exception {
+  void aRegularScheduleIsInTheRequest() throws Exception {
     TrafficSettings regular =
         new TrafficSettings(
             new TransferSchedule.Regular(Duration.ofSeconds(3), 0.25), TRAFFIC.delay(), 100, 1);

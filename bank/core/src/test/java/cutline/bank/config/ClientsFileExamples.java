@@ -49,73 +49,73 @@ final class ClientsFileExamples {
 
   static Stream<Arguments> notJson() {
     return Stream.of(
-        wrong("", ":1:1: the file is empty (it should contain a JSON object with \"clients\")"),
-        wrong("{\"clients\": [\n  {\"id\": 1,", ":2:12: this is not JSON: Unexpected end"),
-        wrong("{\"balance\": 1,\n}", ":2:1: this is not JSON: Unexpected character ('}'"),
-        wrong(
+        invalid("", ":1:1: the file is empty (it should contain a JSON object with \"clients\")"),
+        invalid("{\"clients\": [\n  {\"id\": 1,", ":2:12: this is not JSON: Unexpected end"),
+        invalid("{\"balance\": 1,\n}", ":2:1: this is not JSON: Unexpected character ('}'"),
+        invalid(
             "{\"balance\": 1\r\n \"seed\": 2}",
             ":2:2: this is not JSON: Unexpected character ('\"'"),
-        wrong("{\"balance\": 007}", ":1:"),
-        wrong("// clients\n{}", ":1:1: this is not JSON: Unexpected character ('/'"),
-        wrong("{\"balance\": 1" + "0".repeat(1001) + "}", ":1:"),
-        wrong("{\"probability\": 1e99999999999}", ":1:"),
-        wrong("{\"seed\": 1,\n \"seed\": 1}", ":2:"));
+        invalid("{\"balance\": 007}", ":1:"),
+        invalid("// clients\n{}", ":1:1: this is not JSON: Unexpected character ('/'"),
+        invalid("{\"balance\": 1" + "0".repeat(1001) + "}", ":1:"),
+        invalid("{\"probability\": 1e99999999999}", ":1:"),
+        invalid("{\"seed\": 1,\n \"seed\": 1}", ":2:"));
   }
 
   /** Returns invalid files that both the parser and the JSON schema must reject. */
   static Stream<Arguments> wrongShape() {
     return Stream.of(
-        wrong("[]", ":1:1: this must be an object"),
-        wrong("{}", ":1:1: this has no \"clients\""),
-        wrong(
+        invalid("[]", ":1:1: this must be an object"),
+        invalid("{}", ":1:1: this has no \"clients\""),
+        invalid(
             and("\"probabilty\": 1"),
             ":2:1: unknown key \"probabilty\"; did you mean \"probability\"?"),
-        wrong(and("\"\\n\\u001b\": 1"), ":2:1: unknown key \"\\u000a\\u001b\"; known keys are "),
-        wrong("{\"clients\": {}}", ":1:2: \"clients\" must be an array"),
-        wrong(many(257, "h"), ":1:2: found 257 members, but the maximum is 256"),
-        wrong(clients("7"), ":2:1: an entry of \"clients\" must be an object"),
-        wrong(
+        invalid(and("\"\\n\\u001b\": 1"), ":2:1: unknown key \"\\u000a\\u001b\"; known keys are "),
+        invalid("{\"clients\": {}}", ":1:2: \"clients\" must be an array"),
+        invalid(many(257, "h"), ":1:2: found 257 members, but the maximum is 256"),
+        invalid(clients("7"), ":2:1: an entry of \"clients\" must be an object"),
+        invalid(
             clients("{\"port\": 1, \"host\": \"h\"}"),
             ":2:1: an entry of \"clients\" has no \"id\""),
-        wrong(id("true"), ":2:2: \"id\" must be a number"),
-        wrong(id("-1"), ":2:2: \"id\" must be from 0 to 9223372036854775807"),
-        wrong(id("1.5"), ":2:2: \"id\" must be a whole number"),
-        wrong(id("\"a b\""), ":2:1: 'a b' is not a valid name: use 1 to 64 characters"),
-        wrong(host("\"a b\""), ":2:1: 'a b' is not a host name or an address"),
-        wrong(
+        invalid(id("true"), ":2:2: \"id\" must be a number"),
+        invalid(id("-1"), ":2:2: \"id\" must be from 0 to 9223372036854775807"),
+        invalid(id("1.5"), ":2:2: \"id\" must be a whole number"),
+        invalid(id("\"a b\""), ":2:1: 'a b' is not a valid name: use 1 to 64 characters"),
+        invalid(host("\"a b\""), ":2:1: 'a b' is not a host name or an address"),
+        invalid(
             host("\"h\", \"ip\": \"h\""),
             ":2:24: \"ip\" and \"host\" mean the same; remove one of them"),
-        wrong(port("\"9101\""), ":2:24: \"port\" must be a number"),
-        wrong(port("65536"), ":2:24: \"port\" must be from 1 to 65535"),
-        wrong(and("\"interval\": -1"), ":2:1: \"interval\" must be from 0 to 86400"),
-        wrong(
+        invalid(port("\"9101\""), ":2:24: \"port\" must be a number"),
+        invalid(port("65536"), ":2:24: \"port\" must be from 1 to 65535"),
+        invalid(and("\"interval\": -1"), ":2:1: \"interval\" must be from 0 to 86400"),
+        invalid(
             and("\"interval\": \"ten\\nseconds\""),
             ":2:1: \"interval\" is invalid: 'ten\\u000aseconds' is not a duration (expected a"
                 + " number"),
-        wrong(and("\"probability\": 1.5"), ":2:1: \"probability\" must be from 0 to 1"),
-        wrong(and("\"delay\": \"0..5s\""), ":2:1: \"delay\" is invalid: '0' is not a duration"),
-        wrong(and("\"maxAmount\": 0"), ":2:1: \"maxAmount\" must be from 1 to "),
-        wrong(and("\"transport\": \"http\""), ":2:1: \"transport\" must be tcp or udp"));
+        invalid(and("\"probability\": 1.5"), ":2:1: \"probability\" must be from 0 to 1"),
+        invalid(and("\"delay\": \"0..5s\""), ":2:1: \"delay\" is invalid: '0' is not a duration"),
+        invalid(and("\"maxAmount\": 0"), ":2:1: \"maxAmount\" must be from 1 to "),
+        invalid(and("\"transport\": \"http\""), ":2:1: \"transport\" must be tcp or udp"));
   }
 
   /** Returns files that the JSON schema accepts, but that the parser must reject. */
   static Stream<Arguments> wrongMeaning() {
     String first = "{\"id\": 1, \"host\": \"h\", \"port\": 7, \"balance\": 9223372036854775807},\n";
     return Stream.of(
-        wrong(
+        invalid(
             clients(first + "{\"id\": \"1\", \"host\": \"h\", \"port\": 2}"),
             ":3:1: the name 1 was already used on line 2"),
-        wrong(
+        invalid(
             clients(first + "{\"id\": 2, \"host\": \"h\", \"port\": 7}"),
             ":3:1: the address h 7 was already used on line 2"),
-        wrong(
+        invalid(
             clients(first + "{\"id\": 2, \"host\": \"h\", \"port\": 2}"),
             ":1:2: \"clients\" have balances that add up to more than 9223372036854775807"),
-        wrong(
+        invalid(
             many(256, "h".repeat(200)),
             ":1:2: all names and hosts together are longer than 48 KiB"),
-        wrong(and("\"interval\": 1e-10"), ":2:1: \"interval\" must be more than 0"),
-        wrong(
+        invalid(and("\"interval\": 1e-10"), ":2:1: \"interval\" must be more than 0"),
+        invalid(
             and("\"delay\": \"5s..1s\""),
             ":2:1: \"delay\" is invalid: '5s..1s' ends before it starts"));
   }
@@ -132,7 +132,7 @@ final class ClientsFileExamples {
     return clients("{\"id\": 1, \"host\": \"h\", \"port\": " + port + "}");
   }
 
-  private static Arguments wrong(String text, String message) {
+  private static Arguments invalid(String text, String message) {
     return Arguments.of(text, "config.json" + message);
   }
 }

@@ -13,7 +13,7 @@ class BankTest {
 
   @Test
   void theTotalIsTheSumOfTheOpeningBalances() {
-    Bank bank = Banks.joined(3, 0, 5);
+    Bank bank = Banks.ofClients(3, 0, 5);
     assertThat(bank.total()).isEqualTo(8);
     assertThat(bank.names()).containsExactly("A", "B", "C");
     assertThat(bank.openingBalance("C")).isEqualTo(5);
@@ -22,10 +22,10 @@ class BankTest {
 
   @Test
   void impossibleBanksAreRejected() {
-    assertThatThrownBy(() -> Banks.joined(1, -2)).hasMessage("B can't start with $-2");
-    assertThatThrownBy(() -> Banks.joined(Long.MAX_VALUE, 0, 1))
+    assertThatThrownBy(() -> Banks.ofClients(1, -2)).hasMessage("B can't start with $-2");
+    assertThatThrownBy(() -> Banks.ofClients(Long.MAX_VALUE, 0, 1))
         .hasMessage("the balances add up to more than $9223372036854775807");
-    assertThatThrownBy(() -> Banks.joined(1).openingBalance("B")).hasMessage("B is not one of [A]");
+    assertThatThrownBy(() -> Banks.ofClients(1).openingBalance("B")).hasMessage("B is not one of [A]");
   }
 
   @Test

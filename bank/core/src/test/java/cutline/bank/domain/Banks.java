@@ -10,7 +10,7 @@ final class Banks {
     return bank(Bank.Mode.CONTROLLER, balances);
   }
 
-  static Bank joined(long... balances) {
+  static Bank ofClients(long... balances) {
     return bank(Bank.Mode.CLIENTS, balances);
   }
 

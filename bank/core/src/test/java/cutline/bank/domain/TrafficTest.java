@@ -288,7 +288,7 @@ class TrafficTest {
     BankApplication branch =
         new BankApplication(
             "A",
-            Banks.joined(balance, 0, 0),
+            Banks.ofClients(balance, 0, 0),
             traffic,
             new SplittableRandom(probability > 0 ? 1 : 2),
             null,
@@ -372,7 +372,7 @@ class TrafficTest {
   }
 
   @Test
-  void rhythmsOutOfRangeAreRejected() {
+  void schedulesOutOfRangeAreRejected() {
     for (double probability : new double[] {-0.01, 1.01, Double.NaN}) {
       assertThatThrownBy(() -> new TransferSchedule.Regular(EVERY, probability))
           .hasMessage("a probability of " + probability + " is not between 0 and 1");

@@ -75,7 +75,7 @@ class TransferRulesTest {
     switch (channel) {
       case "full" -> sender.full.add("B");
       case "away" -> {
-        branch = branch(Banks.joined(balance, 0, 0));
+        branch = branch(Banks.ofClients(balance, 0, 0));
         sender.away.add("B");
       }
       default -> assertThat(channel).isEqualTo("free");

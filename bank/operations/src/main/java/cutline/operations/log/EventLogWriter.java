@@ -13,9 +13,9 @@ public final class EventLogWriter implements Consumer<Event>, AutoCloseable {
   private final LogFile file;
   private long room;
 
-  public EventLogWriter(Path file, LogHeader header, Consumer<String> told)
+  public EventLogWriter(Path file, LogHeader header, Consumer<String> warnings)
       throws ConfigurationException {
-    this.file = LogFile.create(file, told);
+    this.file = LogFile.create(file, warnings);
     this.room = EventLogReader.maxEvents(header.processes());
     this.file.line(EventJson.line(header));
     this.file.flush();

@@ -31,7 +31,7 @@ public final class LocalLogWriter implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
   private final @Nullable LogFile file;
-  private final Consumer<String> told;
+  private final Consumer<String> warnings;
   private final ThreadPoolExecutor writer =
       new ThreadPoolExecutor(
           1,
@@ -46,9 +46,9 @@ public final class LocalLogWriter implements AutoCloseable {
   /** Only the writer's thread may use this converter, because it isn't thread-safe. */
   private EventConverter<BranchState, Transfer> converter = EventConverter.from(0);
 
-  public LocalLogWriter(@Nullable LogFile file, Consumer<String> told) {
+  public LocalLogWriter(@Nullable LogFile file, Consumer<String> warnings) {
     this.file = file;
-    this.told = told;
+    this.warnings = warnings;
   }
 
   public @Nullable ProcessObserver<BranchState, Transfer> observer(
@@ -60,7 +60,7 @@ public final class LocalLogWriter implements AutoCloseable {
     try {
       header = bank.address().logHeader();
     } catch (IllegalArgumentException e) {
-      told.accept("No log will be written: " + e.getMessage());
+      warnings.accept("No log will be written: " + e.getMessage());
       return null;
     }
     put(() -> {

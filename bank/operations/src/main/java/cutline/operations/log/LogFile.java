@@ -26,18 +26,18 @@ public final class LogFile implements AutoCloseable {
 
   private final String name;
   private final OutputStream out;
-  private final Consumer<String> told;
+  private final Consumer<String> warnings;
   private boolean ended;
 
-  LogFile(String name, OutputStream out, Consumer<String> told) {
+  LogFile(String name, OutputStream out, Consumer<String> warnings) {
     this.name = name;
     this.out = new BufferedOutputStream(out);
-    this.told = told;
+    this.warnings = warnings;
   }
 
-  public static LogFile create(Path file, Consumer<String> told) throws ConfigurationException {
+  public static LogFile create(Path file, Consumer<String> warnings) throws ConfigurationException {
     try {
-      return new LogFile(file.toString(), Files.newOutputStream(file), told);
+      return new LogFile(file.toString(), Files.newOutputStream(file), warnings);
     } catch (IOException e) {
       throw failed(file, e);
     }
@@ -47,9 +47,9 @@ public final class LogFile implements AutoCloseable {
    * Appends to a log file, or writes to standard output if {@code file} is {@code -}. If the file's
    * last line is incomplete, the log starts on a new line.
    */
-  public static LogFile append(Path file, Consumer<String> told) throws ConfigurationException {
+  public static LogFile append(Path file, Consumer<String> warnings) throws ConfigurationException {
     if (file.toString().equals(STANDARD_OUTPUT)) {
-      return new LogFile("standard output", new FileOutputStream(FileDescriptor.out), told);
+      return new LogFile("standard output", new FileOutputStream(FileDescriptor.out), warnings);
     }
     try {
       OutputStream out =
@@ -57,7 +57,7 @@ public final class LogFile implements AutoCloseable {
       if (Files.isRegularFile(file) && endsWithinALine(file)) {
         out.write('\n');
       }
-      return new LogFile(file.toString(), out, told);
+      return new LogFile(file.toString(), out, warnings);
     } catch (IOException e) {
       throw failed(file, e);
     }
@@ -108,7 +108,7 @@ public final class LogFile implements AutoCloseable {
   public void end(String reason) {
     if (!ended) {
       ended = true;
-      told.accept("The log in %s ends here: %s".formatted(name, reason));
+      warnings.accept("The log in %s ends here: %s".formatted(name, reason));
     }
   }
 

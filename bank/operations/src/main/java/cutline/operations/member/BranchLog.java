@@ -18,11 +18,11 @@ final class BranchLog extends MemberLog {
       String name,
       Consumer<String> lines,
       boolean quiet,
-      NarrationLimit stories,
+      NarrationLimit narrationLimit,
       RunningBanks banks,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {
-    super(lines, quiet, stories, halted, eventLog);
+    super(lines, quiet, narrationLimit, halted, eventLog);
     this.name = name;
     this.banks = banks;
   }

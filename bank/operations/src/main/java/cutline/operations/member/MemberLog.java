@@ -22,18 +22,18 @@ abstract class MemberLog implements MemberListener {
   final boolean quiet;
   private final BiConsumer<HaltCause, String> halted;
   private final LocalLogWriter eventLog;
-  private final NarrationLimit stories;
+  private final NarrationLimit narrationLimit;
   private @Nullable SnapshotNarrator narrator;
 
   MemberLog(
       Consumer<String> lines,
       boolean quiet,
-      NarrationLimit stories,
+      NarrationLimit narrationLimit,
       BiConsumer<HaltCause, String> halted,
       LocalLogWriter eventLog) {
     this.lines = lines;
     this.quiet = quiet;
-    this.stories = stories;
+    this.narrationLimit = narrationLimit;
     this.warnings = new WarningLog(lines, Ticker.system());
     this.halted = halted;
     this.eventLog = eventLog;
@@ -47,10 +47,10 @@ abstract class MemberLog implements MemberListener {
       return file;
     }
     SnapshotNarrator terminal =
-        new SnapshotNarrator(member, bank.members().size() - 1, this::title, lines, stories);
+        new SnapshotNarrator(member, bank.members().size() - 1, this::title, lines, narrationLimit);
     narrator = terminal;
     return (number, event) -> {
-      terminal.tell(event);
+      terminal.narrate(event);
       if (file != null) {
         file.event(number, event);
       }

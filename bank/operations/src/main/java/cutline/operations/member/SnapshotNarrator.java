@@ -26,17 +26,17 @@ final class SnapshotNarrator {
 
   private static final int MAX_CHANNELS = 8;
   private static final int MAX_TRANSFERS = 10;
-  private static final int MAX_STORIES = 2 * Limits.DEFAULT.maxSnapshots();
+  private static final int MAX_NARRATIONS = 2 * Limits.DEFAULT.maxSnapshots();
 
   private final String member;
   private final int peers;
   private final UnaryOperator<String> title;
   private final Consumer<String> lines;
   private final NarrationLimit limit;
-  private final SequencedMap<SnapshotId, Story> stories = new LinkedHashMap<>();
+  private final SequencedMap<SnapshotId, Narration> narrations = new LinkedHashMap<>();
 
   /** The story whose markers are being sent, if any. They share one line. */
-  private @Nullable Story sending;
+  private @Nullable Narration sending;
 
   /** {@code title} turns a member's name into what the lines call it, such as "Client 1". */
   SnapshotNarrator(
@@ -52,38 +52,38 @@ final class SnapshotNarrator {
     this.limit = limit;
   }
 
-  void tell(ProcessEvent<BranchState, Transfer> event) {
+  void narrate(ProcessEvent<BranchState, Transfer> event) {
     if (sending != null && !(event instanceof ProcessEvent.MarkerSent)) {
       sending.markersSent();
     }
     switch (event) {
       case ProcessEvent.StateRecorded(var id, var state, var cause) ->
-          story(id).recorded(state, cause);
-      case ProcessEvent.MarkerSent(var to, _, var id) -> story(id).markerSent(to);
-      case ProcessEvent.MarkerReceived(var from, _, var id) -> story(id).markerReceived(from);
+          narration(id).recorded(state, cause);
+      case ProcessEvent.MarkerSent(var to, _, var id) -> narration(id).markerSent(to);
+      case ProcessEvent.MarkerReceived(var from, _, var id) -> narration(id).markerReceived(from);
       case ProcessEvent.Received(var from, _, var transfer, var ids) ->
-          ids.forEach(id -> story(id).caught(from, transfer));
-      case ProcessEvent.ChannelClosed(var from, var id, var held) -> story(id).closed(from, held);
-      case ProcessEvent.PartComplete(var part) -> story(part.id()).finished(part);
+          ids.forEach(id -> narration(id).caught(from, transfer));
+      case ProcessEvent.ChannelClosed(var from, var id, var held) -> narration(id).closed(from, held);
+      case ProcessEvent.PartComplete(var part) -> narration(part.id()).finished(part);
       case ProcessEvent.SnapshotFailed(var id, var reason) ->
-          story(id).end("gave up (%s)".formatted(Untrusted.line(reason)));
+          narration(id).end("gave up (%s)".formatted(Untrusted.line(reason)));
       case ProcessEvent.Sent<?, ?> _, ProcessEvent.Resumed<?, ?> _ -> {}
     }
   }
 
   void retrieved(SnapshotId id) {
-    story(id).end("returned its part to the controller");
+    narration(id).end("returned its part to the controller");
   }
 
-  private Story story(SnapshotId id) {
-    if (stories.size() > MAX_STORIES) {
-      stories.pollFirstEntry();
+  private Narration narration(SnapshotId id) {
+    if (narrations.size() > MAX_NARRATIONS) {
+      narrations.pollFirstEntry();
     }
-    return stories.computeIfAbsent(id, _ -> new Story(id, limit.admitsAnother()));
+    return narrations.computeIfAbsent(id, _ -> new Narration(id, limit.admitsAnother()));
   }
 
   /** The lines about one snapshot. */
-  private final class Story {
+  private final class Narration {
     private final SnapshotId id;
     private final List<String> receivers = new ArrayList<>();
     private boolean isShown;
@@ -91,20 +91,20 @@ final class SnapshotNarrator {
     private int channels;
     private int transfers;
 
-    Story(SnapshotId id, boolean isShown) {
+    Narration(SnapshotId id, boolean isShown) {
       this.id = id;
       this.isShown = isShown;
     }
 
     void recorded(BranchState state, ProcessEvent.@Nullable Cause cause) {
       if (id.initiator().equals(member)) {
-        say("started the snapshot");
+        print("started the snapshot");
       } else if (cause != null) {
-        say(
+        print(
             "learned of the snapshot from a transfer that overtook %s's marker"
                 .formatted(title.apply(cause.from())));
       }
-      say("recorded its balance: $%,d".formatted(state.balance()));
+      print("recorded its balance: $%,d".formatted(state.balance()));
     }
 
     void markerSent(String to) {
@@ -120,7 +120,7 @@ final class SnapshotNarrator {
           receivers.size() > MAX_CHANNELS
               ? receivers.size() + " members"
               : String.join(", ", receivers);
-      say((receivers.size() == 1 ? "sent a marker to " : "sent markers to ") + whom);
+      print((receivers.size() == 1 ? "sent a marker to " : "sent markers to ") + whom);
       receivers.clear();
       sending = null;
     }
@@ -128,22 +128,22 @@ final class SnapshotNarrator {
     void markerReceived(String from) {
       markers.add(from);
       if (markers.size() <= MAX_CHANNELS) {
-        say("received a marker from " + title.apply(from));
+        print("received a marker from " + title.apply(from));
       } else if (markers.size() == MAX_CHANNELS + 1) {
-        say("received more markers, which aren't shown");
+        print("received more markers, which aren't shown");
       }
     }
 
     void caught(String from, Transfer transfer) {
       if (++transfers <= MAX_TRANSFERS) {
-        say(
+        print(
             "caught that $%,d in flight: %s sent it before its marker%s"
                 .formatted(
                     transfer.amount(),
                     title.apply(from),
                     markers.contains(from) ? ", which overtook it" : ""));
       } else if (transfers == MAX_TRANSFERS + 1) {
-        say("caught more transfers in flight, which aren't shown");
+        print("caught more transfers in flight, which aren't shown");
       }
     }
 
@@ -151,23 +151,23 @@ final class SnapshotNarrator {
       if (++channels <= MAX_CHANNELS) {
         String content =
             held.isEmpty() ? "was empty" : "held $%,d".formatted(BankSnapshot.sum(held));
-        say("recorded the channel from %s: it %s".formatted(title.apply(from), content));
+        print("recorded the channel from %s: it %s".formatted(title.apply(from), content));
       }
     }
 
     void finished(LocalSnapshot<BranchState, Transfer> part) {
       List<Transfer> inFlight = part.channels().values().stream().flatMap(List::stream).toList();
-      say(
+      print(
           "finished its part: a balance of $%,d, and $%,d in flight"
               .formatted(part.state().balance(), BankSnapshot.sum(inFlight)));
     }
 
     void end(String step) {
-      say(step);
+      print(step);
       isShown = false;
     }
 
-    private void say(String step) {
+    private void print(String step) {
       if (isShown) {
         lines.accept("◆ Snapshot " + id + ": " + title.apply(member) + " " + step);
       }

@@ -118,7 +118,7 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
 
   @Override
   public boolean submit(Command command) {
-    return inTurn(() -> {
+    return enqueue(() -> {
       Notice notice = carryOut(command);
       if (notice != null) {
         listener.notice(notice);
@@ -127,7 +127,7 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
   }
 
   /** Runs a task after all earlier tasks. Returns false if too many tasks are already waiting. */
-  public boolean inTurn(Task task) {
+  public boolean enqueue(Task task) {
     try {
       worker.execute(() -> {
         try {

@@ -53,17 +53,17 @@ public record BankStatus(
         .collect(Collectors.joining(", "));
   }
 
-  public static long connected(Status said) {
-    return said.getPeersList().stream().filter(Peer::getConnected).count();
+  public static long connected(Status reply) {
+    return reply.getPeersList().stream().filter(Peer::getConnected).count();
   }
 
-  public static int setAside(Status said) {
-    return said.getPeersList().stream().mapToInt(Peer::getMessagesSetAside).sum();
+  public static int setAside(Status reply) {
+    return reply.getPeersList().stream().mapToInt(Peer::getMessagesSetAside).sum();
   }
 
-  public static String state(Status said) {
-    return said.getPhase() != Status.Phase.STARTED
+  public static String state(Status reply) {
+    return reply.getPhase() != Status.Phase.STARTED
         ? "waiting"
-        : said.getPaused() ? "paused" : "started";
+        : reply.getPaused() ? "paused" : "started";
   }
 }

@@ -41,7 +41,7 @@ final class RunningSnapshots implements AutoCloseable {
     }
 
     @Override
-    public void markers(SnapshotId started, int closed, int markers, List<String> away) {
+    public void markers(SnapshotId started, int closed, int markers, List<String> offline) {
       progressed(this, started, closed);
     }
 

@@ -31,24 +31,24 @@ public record StatusJson(
       @Nullable String reason) {
 
     static MemberStatus of(Member member, BankStatus status) {
-      Status said = status.statuses().get(member.name());
+      Status reply = status.statuses().get(member.name());
       return new MemberStatus(
           member.name(),
           member.host(),
           member.port(),
-          said == null ? "unreachable" : BankStatus.state(said),
-          get(said, Status::getBalance),
-          get(said, Status::getSent),
-          get(said, Status::getReceived),
-          get(said, BankStatus::setAside),
-          get(said, BankStatus::connected),
-          get(said, Status::getPeersCount),
-          get(said, known -> known.getOpenList().stream().map(OpenSnapshot::getSnapshot).toList()),
+          reply == null ? "unreachable" : BankStatus.state(reply),
+          get(reply, Status::getBalance),
+          get(reply, Status::getSent),
+          get(reply, Status::getReceived),
+          get(reply, BankStatus::setAside),
+          get(reply, BankStatus::connected),
+          get(reply, Status::getPeersCount),
+          get(reply, known -> known.getOpenList().stream().map(OpenSnapshot::getSnapshot).toList()),
           status.reasons().get(member.name()));
     }
 
-    private static <T> @Nullable T get(@Nullable Status said, Function<Status, T> what) {
-      return said == null ? null : what.apply(said);
+    private static <T> @Nullable T get(@Nullable Status reply, Function<Status, T> what) {
+      return reply == null ? null : what.apply(reply);
     }
   }
 

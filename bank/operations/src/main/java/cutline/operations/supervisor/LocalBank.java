@@ -159,8 +159,8 @@ public final class LocalBank implements BankConnector, AutoCloseable {
     }
   }
 
-  public void tell(Consumer<String> told) {
-    notices = told;
+  public void onNotice(Consumer<String> listener) {
+    notices = listener;
   }
 
   public BankDefinition definition() {

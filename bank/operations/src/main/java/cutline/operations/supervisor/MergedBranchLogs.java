@@ -30,13 +30,13 @@ public final class MergedBranchLogs implements AutoCloseable {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
   private final LiveLog log;
-  private final Consumer<String> told;
+  private final Consumer<String> warnings;
   private final Map<String, Thread> followers = new HashMap<>();
   private final Map<String, LocalLogReader> readers = new HashMap<>();
 
-  public MergedBranchLogs(LogHeader header, Consumer<Event> out, Consumer<String> told) {
+  public MergedBranchLogs(LogHeader header, Consumer<Event> out, Consumer<String> warnings) {
     this.log = new LiveLog(header, out);
-    this.told = told;
+    this.warnings = warnings;
     for (String name : header.processes().names()) {
       readers.put(name, new LocalLogReader(name, header));
     }
@@ -78,7 +78,7 @@ public final class MergedBranchLogs implements AutoCloseable {
     } catch (EventLogException e) {
       readers.clear();
       log.end();
-      told.accept("The log ends here: " + e.getMessage());
+      warnings.accept("The log ends here: " + e.getMessage());
     }
   }
 
@@ -92,7 +92,7 @@ public final class MergedBranchLogs implements AutoCloseable {
     try {
       for (Thread follower : last) {
         if (!follower.join(END_TIMEOUT)) {
-          told.accept("The log may be incomplete at the end");
+          warnings.accept("The log may be incomplete at the end");
         }
       }
     } catch (InterruptedException e) {

@@ -38,10 +38,10 @@ class LocalLogWriterTest {
           List.of(new Member("A", "127.0.0.1", 1), new Member("B", "127.0.0.1", 2)),
           TrafficSettings.irregular(Duration.ofSeconds(1), DurationRange.NONE, 1, 1));
 
-  private final Queue<String> told = new ConcurrentLinkedQueue<>();
+  private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
 
   private LocalLogWriter writer(LogFile file) {
-    return new LocalLogWriter(file, told::add);
+    return new LocalLogWriter(file, warnings::add);
   }
 
   private ProcessObserver<BranchState, Transfer> observer(LocalLogWriter writer) {
@@ -59,14 +59,14 @@ class LocalLogWriterTest {
   @Test
   @EnabledIf("hasFullDevice")
   void onAFullDiskTheLogEndsWithOneMessage() throws Exception {
-    try (LocalLogWriter writer = writer(LogFile.append(Path.of("/dev/full"), told::add))) {
+    try (LocalLogWriter writer = writer(LogFile.append(Path.of("/dev/full"), warnings::add))) {
       ProcessObserver<BranchState, Transfer> observer = observer(writer);
-      await().atMost(TIMEOUT).until(() -> !told.isEmpty());
+      await().atMost(TIMEOUT).until(() -> !warnings.isEmpty());
       for (long number = 1; number <= 200_000; number++) {
         observer.event(number, sent(number));
       }
     }
-    assertThat(told)
+    assertThat(warnings)
         .singleElement()
         .asString()
         .startsWith("The log in /dev/full ends here: ")
@@ -104,7 +104,7 @@ class LocalLogWriterTest {
     long events = 300_000;
     int kept = 65_000;
     Stalled disk = new Stalled();
-    try (LocalLogWriter writer = writer(new LogFile("a slow disk", disk, told::add))) {
+    try (LocalLogWriter writer = writer(new LogFile("a slow disk", disk, warnings::add))) {
       ProcessObserver<BranchState, Transfer> observer = observer(writer);
       for (long number = 1; number <= events; number++) {
         observer.event(number, sent(number));
@@ -113,7 +113,7 @@ class LocalLogWriterTest {
       // On a slow machine, close() may give up before everything is written, so wait here.
       await().atMost(TIMEOUT).until(() -> disk.lines().size() > kept);
     }
-    assertThat(told).isEmpty();
+    assertThat(warnings).isEmpty();
     List<Long> numbers =
         disk.lines().stream()
             .flatMap(line -> NUMBER.matcher(line).results())
@@ -128,13 +128,13 @@ class LocalLogWriterTest {
   @Test
   void closeDoesNotWaitForever() {
     Stalled disk = new Stalled();
-    LocalLogWriter writer = writer(new LogFile("a dead disk", disk, told::add));
+    LocalLogWriter writer = writer(new LogFile("a dead disk", disk, warnings::add));
     ProcessObserver<BranchState, Transfer> observer = observer(writer);
     for (long number = 1; number <= 100_000; number++) {
       observer.event(number, sent(number));
     }
     writer.close();
     disk.resumed.countDown();
-    assertThat(told).isEmpty();
+    assertThat(warnings).isEmpty();
   }
 }

@@ -28,18 +28,18 @@ class SnapshotNarratorTest {
     SnapshotId id = new SnapshotId(peers.getFirst(), 1, number);
     var part =
         new LocalSnapshot<BranchState, Transfer>(id, "B", new BranchState(900), new TreeMap<>());
-    narrator.tell(new ProcessEvent.MarkerReceived<>(id.initiator(), "", id));
-    narrator.tell(new ProcessEvent.StateRecorded<>(id, part.state(), null));
-    peers.forEach(peer -> narrator.tell(new ProcessEvent.MarkerSent<>(peer, "", id)));
-    narrator.tell(new ProcessEvent.ChannelClosed<>(id.initiator(), id, List.of()));
+    narrator.narrate(new ProcessEvent.MarkerReceived<>(id.initiator(), "", id));
+    narrator.narrate(new ProcessEvent.StateRecorded<>(id, part.state(), null));
+    peers.forEach(peer -> narrator.narrate(new ProcessEvent.MarkerSent<>(peer, "", id)));
+    narrator.narrate(new ProcessEvent.ChannelClosed<>(id.initiator(), id, List.of()));
     List<Transfer> held = List.of(new Transfer(5));
     for (String peer : peers.subList(1, peers.size())) {
       part.channels().put(peer, held);
-      narrator.tell(new ProcessEvent.Received<>(peer, "", held.getFirst(), List.of(id)));
-      narrator.tell(new ProcessEvent.MarkerReceived<>(peer, "", id));
-      narrator.tell(new ProcessEvent.ChannelClosed<>(peer, id, held));
+      narrator.narrate(new ProcessEvent.Received<>(peer, "", held.getFirst(), List.of(id)));
+      narrator.narrate(new ProcessEvent.MarkerReceived<>(peer, "", id));
+      narrator.narrate(new ProcessEvent.ChannelClosed<>(peer, id, held));
     }
-    narrator.tell(new ProcessEvent.PartComplete<>(part));
+    narrator.narrate(new ProcessEvent.PartComplete<>(part));
   }
 
   @Test
@@ -66,7 +66,7 @@ class SnapshotNarratorTest {
   }
 
   @Test
-  void aFastBankGetsAFewWholeStoriesPerSecond() {
+  void aFastBankGetsAFewWholeNarrationsPerSecond() {
     SnapshotNarrator narrator = narrator(2);
     for (int number = 1; number <= 2_000; number++, now += 1_000_000) {
       play(narrator, number, List.of("A", "C"));

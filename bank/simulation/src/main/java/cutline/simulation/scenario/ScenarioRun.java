@@ -94,7 +94,7 @@ public record ScenarioRun(
           case Script.Step.Send send -> world.send(send);
           case Script.Step.Initiate(String process) -> world.initiate(process);
           case Script.Step.Tick(long ticks) -> world.tick(ticks);
-          case Script.Step.Tell(Caption caption) ->
+          case Script.Step.ShowCaption(Caption caption) ->
               captions.add(
                   new LogCaption(
                       events.size(),

@@ -26,7 +26,7 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
 
     record Tick(long ticks) implements Step {}
 
-    record Tell(Caption caption) implements Step {}
+    record ShowCaption(Caption caption) implements Step {}
   }
 
   private static final String EXTENSION = "#:";
@@ -70,7 +70,7 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
           name.requireCount(1, 1, "the name of a process");
           var _ = topology.process(name.get(0));
         }
-        steps.add(new Step.Tell(caption));
+        steps.add(new Step.ShowCaption(caption));
       } else if (line.startsWith(EXTENSION)) {
         bug = bug(LineWords.of(file, number, EXTENSION.length() + 1, extension));
       } else {

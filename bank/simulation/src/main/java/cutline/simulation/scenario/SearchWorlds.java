@@ -18,7 +18,7 @@ public record SearchWorlds(SeedSearch search, @Nullable Bug bug) {
 
   public WorldFile smallest(SeedSearch.Finding found) {
     Plan whole = search.plan(found.seed());
-    Plan small = PlanMinimizer.minimise(whole, search.mutation(), found.broken().law());
+    Plan small = PlanMinimizer.minimize(whole, search.injector(), found.broken().law());
     return WorldFile.of(
         List.of(
             "Minimized to %d of %d planned operations:"
@@ -26,7 +26,7 @@ public record SearchWorlds(SeedSearch search, @Nullable Bug bug) {
             command(found.seed())),
         small,
         bug,
-        SimulatedWorld.run(small, search.mutation().get(), null).broken());
+        SimulatedWorld.run(small, search.injector().get(), null).broken());
   }
 
   private String command(long seed) {

@@ -102,7 +102,7 @@ public record WorldFile(
     return bug == null ? BugInjector.NONE : bug.plant();
   }
 
-  public List<String> story() {
+  public List<String> eventLines() {
     EventTrace trace = new EventTrace(null, plan());
     SimulatedWorld.run(plan(), plant(), trace);
     List<String> lines = new ArrayList<>();

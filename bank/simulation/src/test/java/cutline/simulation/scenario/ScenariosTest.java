@@ -26,7 +26,7 @@ class ScenariosTest {
   private static final Path SCENARIOS = Path.of("../../teaching/scenarios");
   private static final Path MISTAKES = SCENARIOS.resolve("mistakes");
 
-  private static List<String> in(Path directory) throws IOException {
+  private static List<String> scenarioNames(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .map(file -> file.getFileName().toString())
@@ -38,11 +38,11 @@ class ScenariosTest {
   }
 
   static List<String> scenarios() throws IOException {
-    return in(SCENARIOS);
+    return scenarioNames(SCENARIOS);
   }
 
   static List<String> mistakes() throws IOException {
-    return in(MISTAKES);
+    return scenarioNames(MISTAKES);
   }
 
   private static ScenarioRun run(Path directory, String name) throws Exception {

@@ -54,7 +54,7 @@ class WorldFileTest {
     assertThat(broken(file, file.plan())).isNotNull().isEqualTo(file.broken());
     assertThat(SimulatedWorld.run(file.plan(), BugInjector.NONE, null).broken()).isNull();
     boolean hasCrash = file.operations().stream().anyMatch(Operation.Crash.class::isInstance);
-    assertThat(file.story().stream().anyMatch(line -> line.endsWith(" was killed.")))
+    assertThat(file.eventLines().stream().anyMatch(line -> line.endsWith(" was killed.")))
         .isEqualTo(hasCrash);
   }
 

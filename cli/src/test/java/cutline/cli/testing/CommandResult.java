@@ -6,9 +6,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-public record Said(int exitCode, String out, String err) {
+public record CommandResult(int exitCode, String out, String err) {
 
-  public static Said by(String... args) {
+  public static CommandResult run(String... args) {
     PrintStream systemOut = System.out;
     PrintStream systemErr = System.err;
     Locale locale = Locale.getDefault();
@@ -16,7 +16,7 @@ public record Said(int exitCode, String out, String err) {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     try {
       int exitCode = Main.run(stream(out), stream(err), args);
-      return new Said(
+      return new CommandResult(
           exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     } finally {
       System.setOut(systemOut);

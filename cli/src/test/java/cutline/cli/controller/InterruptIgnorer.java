@@ -3,9 +3,9 @@ package cutline.cli.controller;
 import cutline.cli.command.Interrupts;
 import java.util.concurrent.CountDownLatch;
 
-final class Stubborn {
+final class InterruptIgnorer {
 
-  private Stubborn() {}
+  private InterruptIgnorer() {}
 
   public static void main(String[] args) {
     Interrupts interrupts = new Interrupts();
