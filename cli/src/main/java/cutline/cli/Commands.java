@@ -19,6 +19,7 @@ import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
+/** Lists the subcommands of {@code cutline}, in the groups that its help shows. */
 final class Commands {
 
   private record Group(String title, List<Class<?>> commands) {}

@@ -10,6 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * Writes to standard output and remembers why a write failed, which a {@code PrintStream} would
+ * hide.
+ */
 final class StandardOutput extends OutputStream {
 
   /** On Windows, only the error message shows that the output is a pipe. */

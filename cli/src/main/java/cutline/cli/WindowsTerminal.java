@@ -11,7 +11,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.util.Arrays;
 
-/** Unless a program asks for them, a Windows console shows neither UTF-8 nor colors correctly. */
+/**
+ * Turns on UTF-8 and colors in a Windows terminal, which shows neither correctly unless a program
+ * asks for them.
+ */
 final class WindowsTerminal {
 
   private static final int UTF_8 = 65_001;

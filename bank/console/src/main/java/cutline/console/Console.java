@@ -13,6 +13,7 @@ import cutline.trace.EventLog;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
+/** The web console: a local web server whose page shows a live, recorded or simulated event log. */
 public final class Console implements AutoCloseable {
 
   private final WatchedLog log;

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
+/** The host and port on which the console listens. */
 public record ConsoleAddress(String host, int port) {
 
   public static final String LOOPBACK = "127.0.0.1";

@@ -17,6 +17,10 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * The value of {@code --transport}: TCP with FIFO channels, or QUIC over UDP with non-FIFO
+ * channels.
+ */
 public enum TransportProtocol {
   TCP(ChannelOrder.FIFO),
   UDP(ChannelOrder.NON_FIFO);

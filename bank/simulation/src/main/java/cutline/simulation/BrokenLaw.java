@@ -1,5 +1,6 @@
 package cutline.simulation;
 
+/** The finding that ends a simulation: which {@link Law} was broken, and how. */
 public record BrokenLaw(Law law, String sentence) {
 
   /**

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A planted bug. Each method can replace a part of a process with a faulty version; by default,
- * nothing changes. Each world needs a new instance.
+ * Plants a bug in a simulated world. Each method can replace a component of a process with a faulty
+ * version; by default, nothing changes. Each world needs a new instance.
  */
 public interface BugInjector {
 
   BugInjector NONE = new BugInjector() {};
 
   /**
-   * Gives a mutation access to one process. The same instance stays valid when the process
+   * Gives an injector access to one process. The same instance stays valid when the process
    * restarts.
    */
   interface Site {

@@ -2,6 +2,10 @@ package cutline.simulation;
 
 import java.util.PriorityQueue;
 
+/**
+ * Runs a simulated world's actions in order of virtual time, in nanoseconds. Actions that are due
+ * at the same time run in the order in which they were added.
+ */
 final class EventQueue {
 
   private record Entry(long at, long order, Runnable action) implements Comparable<Entry> {

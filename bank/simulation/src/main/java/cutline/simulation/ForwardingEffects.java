@@ -4,6 +4,7 @@ import cutline.core.Effects;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
 
+/** Passes every effect on unchanged, so that a subclass can observe or break just some of them. */
 public class ForwardingEffects<M> implements Effects<M> {
 
   protected final Effects<M> real;

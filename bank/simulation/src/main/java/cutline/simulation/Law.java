@@ -3,6 +3,7 @@ package cutline.simulation;
 import cutline.simulation.plan.EnumNames;
 import org.jspecify.annotations.Nullable;
 
+/** The safety and liveness properties that are checked in every simulated world. */
 public enum Law {
   /** Only transfers change balances, and no money is lost or created. */
   MONEY_CONSERVED,

@@ -11,6 +11,10 @@ import cutline.simulation.plan.Plan;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
+/**
+ * Decides from the plan's seed which frames are delayed, lost, duplicated or reordered, and which
+ * processes are partitioned.
+ */
 final class SimulatedNetwork {
 
   private static final long MIN_LATENCY = 20_000;

@@ -6,6 +6,10 @@ import cutline.core.SnapshotResult;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Compares a complete snapshot with what the {@link Oracle} knows was sent and received before the
+ * cut.
+ */
 final class SnapshotCheck {
 
   private final Oracle oracle;

@@ -4,6 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * A process's balance at one moment, with all transfers that it had sent and received by then. The
+ * {@link Oracle} recognizes it by its id.
+ */
 public final class TracedState {
 
   /** An immutable linked list of transfers, newest first. Successive states share their history. */

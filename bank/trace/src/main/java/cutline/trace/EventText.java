@@ -3,6 +3,7 @@ package cutline.trace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/** Describes an event in one English sentence. */
 public final class EventText {
 
   private EventText() {}

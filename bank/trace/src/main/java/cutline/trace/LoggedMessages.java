@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+/** Pairs each send in a log with its receipt, and finds messages that were received twice. */
 public final class LoggedMessages {
 
   private record Key(Channel channel, String id) {}

@@ -2,6 +2,10 @@ package cutline.cli.client;
 
 import org.jspecify.annotations.Nullable;
 
+/**
+ * Where a client reads its commands and writes its results and its log: a terminal, or a script's
+ * streams.
+ */
 interface ClientIo extends AutoCloseable {
 
   /**

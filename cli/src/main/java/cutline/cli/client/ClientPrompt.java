@@ -31,6 +31,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
+/**
+ * Reads and runs the commands that a client's user types, such as {@code transfer} and {@code
+ * snapshot}.
+ */
 @Command
 final class ClientPrompt {
 

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A console for scripts. Results go to standard output, and all other messages go to standard
- * error.
+ * A client's input and output when a script runs it. Results go to standard output, and all other
+ * messages go to standard error.
  */
 final class ScriptIo implements ClientIo {
 

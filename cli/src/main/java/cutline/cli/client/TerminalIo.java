@@ -5,6 +5,9 @@ import cutline.cli.terminal.Terminals;
 import cutline.operations.member.AsyncLog;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * A client's input and output for a person at a terminal, with the log printed above the prompt.
+ */
 final class TerminalIo implements ClientIo {
 
   private final Prompt prompt;

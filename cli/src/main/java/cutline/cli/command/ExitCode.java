@@ -2,6 +2,7 @@ package cutline.cli.command;
 
 import cutline.bank.controller.ControllerException;
 
+/** The statuses with which all commands exit, so that scripts can tell failures apart. */
 public final class ExitCode {
 
   public static final int OK = 0;

@@ -4,6 +4,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
+/** Turns a member's name, which may contain almost any character, into a safe file name. */
 public final class FileNames {
 
   private static final int MAX_LENGTH = 200;

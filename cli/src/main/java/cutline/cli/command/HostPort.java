@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
+/** Parses and formats {@code HOST:PORT}, with brackets around an IPv6 address. */
 public final class HostPort implements ITypeConverter<InetSocketAddress> {
 
   private static final Pattern FORM =

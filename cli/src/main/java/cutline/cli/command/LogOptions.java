@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+/** The option {@code --log}, which makes a branch or a client write its events to a file. */
 public final class LogOptions {
 
   @Option(

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+/** The options {@code --store} and {@code --data}, which say where a member keeps its state. */
 public final class StoreOptions {
 
   private static final String START_OVER =
@@ -79,7 +80,8 @@ public final class StoreOptions {
       reason = "it belongs to a bank with other members or opening balances";
       hint = "use its settings, or ";
     }
-    // After damage, the saved snapshots may be all that is left.
+    // The advice to start over deletes the saved snapshots. If the store is damaged, they may be
+    // all that is left, so only an intact store gets that advice.
     boolean isIntact = e instanceof ChannelOrderException || e instanceof OtherProcessException;
     hint += isIntact && data == null ? START_OVER : "choose another directory with --data";
     return new CommandException(ExitCode.CONFIGURATION, where + ": " + reason, hint);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+/** Knows where the running program's code is, and how to start it again as a child process. */
 public final class ThisProgram {
 
   /**

@@ -12,6 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+/** The option {@code --tls}, which names the directory with this process's certificate. */
 public final class TlsOptions {
 
   @Option(

@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+/** The option {@code --transport}, which chooses between TCP and UDP. */
 public final class TransportOptions {
 
   /** What to do if QUIC's native library can't be loaded. */

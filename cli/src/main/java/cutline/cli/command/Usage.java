@@ -3,6 +3,9 @@ package cutline.cli.command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
+/**
+ * Reports an invalid argument as a usage error, as picocli does for those that it checks itself.
+ */
 public final class Usage {
 
   private Usage() {}

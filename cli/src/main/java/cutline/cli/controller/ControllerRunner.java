@@ -28,6 +28,10 @@ import java.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * Runs a {@link Controller} for a command: prints its progress and its snapshots, and returns the
+ * exit code.
+ */
 public final class ControllerRunner implements ControllerListener {
 
   /** What a command does with the bank besides printing its snapshots. */

@@ -27,6 +27,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * Runs the interactive demo: passes the user's commands to a {@link LocalBank}, prints the results,
+ * and saves the run.
+ */
 final class Demo implements BankCommands.Listener {
 
   /** How long a snapshot waits for a dead branch, unless the user cancels it. */

@@ -16,6 +16,7 @@ import java.util.SequencedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+/** The lines that the demo prints: its help, the opening balances, and notes on slow snapshots. */
 final class DemoText {
 
   static final String KEYS =

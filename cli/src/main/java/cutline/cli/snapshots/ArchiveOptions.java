@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
+/** The option {@code --archive}, which says where complete snapshots are saved, if anywhere. */
 public final class ArchiveOptions {
 
   private static final String NAME = "--archive";

@@ -3,6 +3,7 @@ package cutline.cli.snapshots;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.ExitCode;
 
+/** Counts a command's snapshots by outcome, for its summary line and its exit code. */
 public final class SnapshotTally {
 
   private int taken;

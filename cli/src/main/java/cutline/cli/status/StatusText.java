@@ -12,6 +12,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
+/** Formats the table that {@code cutline status} prints, with one row for each member. */
 final class StatusText {
 
   private static final List<String> HEADINGS =

@@ -6,8 +6,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Uses only the terminal's sixteen standard colors, because the terminal's color theme keeps them
- * readable.
+ * Colors text for a terminal, if colors are on. Only the sixteen standard colors are used, because
+ * the terminal's theme keeps them readable.
  */
 public final class Colors {
 

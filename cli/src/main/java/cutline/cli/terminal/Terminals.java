@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.jline.terminal.spi.SystemStream;
 import org.jline.terminal.spi.TerminalProvider;
 
+/** Finds out, for each standard stream, whether it is a terminal or has been redirected. */
 public final class Terminals {
 
   private Terminals() {}

@@ -5,6 +5,7 @@ import cutline.operations.TransportProtocol;
 import java.time.Duration;
 import java.util.Locale;
 
+/** Formats the numbers, durations and titles that several commands print. */
 public final class Formats {
 
   private Formats() {}

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
+/** Formats a snapshot for the terminal, in the layout of the controller or of the clients. */
 public final class SnapshotText {
 
   private static final int DETAILS_WIDTH = 56;

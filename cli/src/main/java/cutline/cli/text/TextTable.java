@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jline.utils.AttributedString;
 
+/** Aligns rows of text in columns. Color codes don't count towards a cell's width. */
 public final class TextTable {
 
   private static final String GAP = "  ";

@@ -10,6 +10,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
+/** The value of {@code --web}: the address on which to serve the console, or {@code off}. */
 public final class WebAddress {
 
   public static final WebAddress OFF = new WebAddress(null);

@@ -14,6 +14,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
+/**
+ * The options {@code --web} and {@code --open}, which serve the console and open it in a browser.
+ */
 public final class WebOptions {
 
   private static final String DEFAULT = ":8080";

@@ -6,6 +6,10 @@ import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.quic.QuicChannel;
 
+/**
+ * The server's end of a QUIC connection. It is handed to the process once the dialer has sent
+ * {@link Control.Open}.
+ */
 final class AcceptedConnection extends QuicConnection {
 
   private final Admission admission;

@@ -6,6 +6,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
 
+/** Decodes the {@link Control} messages from a connection's only bidirectional stream. */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ControlStream extends ByteToMessageDecoder {
 

@@ -15,6 +15,10 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * The dialer's end of a QUIC connection. It is handed to the process once the server has answered
+ * with {@link Control.Opened}.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DialedConnection extends QuicConnection {
 

@@ -11,6 +11,10 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+/**
+ * Configures Netty's QUIC codecs with the limits that both ends use, and sets up each incoming
+ * stream.
+ */
 final class QuicCodecs {
 
   private static final int STREAM_BYTES = 128 * 1024;

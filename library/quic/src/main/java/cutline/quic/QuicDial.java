@@ -19,6 +19,7 @@ import java.net.PortUnreachableException;
 import java.nio.channels.ClosedChannelException;
 import javax.net.ssl.SSLException;
 
+/** One attempt to connect over QUIC. If it fails, this class tells the dialer why. */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class QuicDial extends ChannelInboundHandlerAdapter {
 

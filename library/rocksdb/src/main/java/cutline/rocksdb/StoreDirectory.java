@@ -25,6 +25,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+/**
+ * Creates and locks a store's directory, so that only one process uses it, and checks the version
+ * of its format.
+ */
 final class StoreDirectory implements AutoCloseable {
 
   private static final String FORMAT = "CUTLINE";

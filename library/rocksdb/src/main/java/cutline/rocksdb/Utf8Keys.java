@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
 
+/** Converts between a store's string keys and RocksDB's byte keys. */
 final class Utf8Keys {
 
   private static final byte LAST = (byte) 0xFF;

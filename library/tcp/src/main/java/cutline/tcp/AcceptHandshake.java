@@ -7,6 +7,10 @@ import cutline.netty.Rejection;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 
+/**
+ * The server's side of the handshake: answers the dialer's greeting, and hands the connection to
+ * the process.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class AcceptHandshake extends Handshake {
 

@@ -15,6 +15,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * The dialer's side of the handshake: sends the first greeting, and reports a failure if no valid
+ * answer arrives in time.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DialHandshake extends Handshake {
 

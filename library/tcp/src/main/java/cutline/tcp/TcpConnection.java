@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Sent frames go through a queue, because Netty keeps writes in order only on a single thread. */
+/**
+ * One end of a TCP connection, after the handshake. Sent frames go through a queue, because Netty
+ * keeps writes in order only on a single thread.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class TcpConnection extends NettyConnection {
 

@@ -15,6 +15,9 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+/**
+ * The results of a chaos run, which decide its exit code: the snapshots taken, and the final audit.
+ */
 record ChaosReport(
     TransportProtocol protocol,
     int branches,

@@ -3,8 +3,10 @@ package cutline.console.lesson;
 import cutline.simulation.scenario.Caption;
 
 /**
- * {@code part} is {@code bugs} for a lesson with a planted bug, and otherwise {@code basics}.
- * {@code run} is the result of running the scenario unchanged.
+ * A scenario that teaches one point about snapshots on the console's page.
+ *
+ * @param part {@code bugs} for a lesson with a planted bug, and otherwise {@code basics}
+ * @param run the result of running the scenario unchanged
  */
 public record Lesson(String id, String part, String title, Scenario scenario, Scenario.Run run) {
 

@@ -2,6 +2,7 @@ package cutline.console.log;
 
 import java.util.Set;
 
+/** Passes the web page's commands on to a running bank. By default, no command is accepted. */
 public interface CommandHandler {
 
   CommandHandler NONE = new CommandHandler() {};

@@ -5,6 +5,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * What the page shows about a log as a whole: its title, and whether it is live, replayed or
+ * simulated.
+ */
 public record LogInfo(
     String id,
     Mode mode,

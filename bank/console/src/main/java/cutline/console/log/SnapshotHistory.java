@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/** Follows the newest snapshots in a log, with one {@link SnapshotTrack} for each. */
 final class SnapshotHistory {
 
   private static final int MAX_SNAPSHOTS = 1_000;

@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
+/** Creates and checks the secrets that let a browser watch the bank, or also control it. */
 public final class AccessKeys {
 
   public enum Access implements RouteRole {

@@ -13,6 +13,9 @@ import io.javalin.http.TooManyRequestsResponse;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * Serves {@code POST /api/commands}, which validates a user's command and queues it for the bank.
+ */
 final class CommandApi {
 
   private final WatchedLogs logs;

@@ -39,6 +39,9 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
 
+/**
+ * Sets up the console's HTTP server, with its routes and its limits on connections and requests.
+ */
 public final class ConsoleServer implements AutoCloseable {
 
   public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(15);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
+/** Serves the requests that read a log: its state, events, snapshots, diagrams and exports. */
 final class LogApi {
 
   private static final int MAX_EVENTS = 2_000;

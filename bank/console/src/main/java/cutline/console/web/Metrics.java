@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+/** Turns the events of the console's main log into metrics in Prometheus's text format. */
 final class Metrics implements WatchedLog.Listener {
 
   static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";

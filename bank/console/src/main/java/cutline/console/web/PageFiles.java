@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import java.io.InputStream;
 
+/** Serves the page's HTML, CSS, JavaScript and images from the program's resources. */
 final class PageFiles {
 
   private PageFiles() {}

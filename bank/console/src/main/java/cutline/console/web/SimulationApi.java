@@ -23,6 +23,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * Serves the requests that list lessons and logs, and that run a simulation with a new seed or
+ * changed messages.
+ */
 final class SimulationApi {
 
   private static final int MAX_CHANGES = 100;

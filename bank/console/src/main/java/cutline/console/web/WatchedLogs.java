@@ -8,6 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * The logs that the page can show: the main log, and the newest simulations that users have run.
+ */
 final class WatchedLogs {
 
   static final int MAX_SIMULATIONS = 32;

@@ -46,6 +46,7 @@ public record ArchiveName(String tag, String id) {
     return "%s-%s.json".formatted(tag, id.matches("~[0-9a-f]{64}") ? id : encoded(id));
   }
 
+  /** Returns the id with its tag, as in {@code 5f3a9c01-A.1.7}. */
   public String qualified() {
     return tag + "-" + id;
   }

@@ -4,6 +4,11 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.core.SnapshotId;
 import java.util.Objects;
 
+/**
+ * The contents of a file in the archive: an exact snapshot, and the id of its bank.
+ *
+ * @param bank 32 lowercase hexadecimal digits
+ */
 public record ArchivedSnapshot(String bank, BankSnapshot snapshot) {
 
   public ArchivedSnapshot {

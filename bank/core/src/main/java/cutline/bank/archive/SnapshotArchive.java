@@ -164,6 +164,7 @@ public final class SnapshotArchive {
    * newest.
    *
    * @param bank the id of the bank to prefer if several banks have a match, if any
+   * @throws ConfigurationException if nothing matches, or snapshots with different ids do
    */
   public ArchiveName find(String word, @Nullable String bank) throws ConfigurationException {
     List<ArchiveName> all = names();
@@ -208,6 +209,11 @@ public final class SnapshotArchive {
     return names.stream().filter(meant).toList();
   }
 
+  /**
+   * Reads a snapshot without checking who archived it; {@link #verify} checks that, too.
+   *
+   * @throws ConfigurationException if the file is unreadable, damaged or renamed
+   */
   public ArchivedSnapshot read(ArchiveName name) throws ConfigurationException {
     Path file = directory.resolve(name.file());
     ArchivedSnapshot snapshot;
@@ -246,6 +252,7 @@ public final class SnapshotArchive {
     }
   }
 
+  /** Describes a failed file operation for the user. */
   public static String text(IOException e) {
     return switch (e) {
       case NoSuchFileException gone -> gone.getFile() + ": no such file";

@@ -17,11 +17,16 @@ public final class SnapshotArchiver {
   private final Consumer<String> warnings;
   private String lastFailure = "";
 
+  /** If {@code archive} is {@code null}, nothing is archived. */
   public SnapshotArchiver(@Nullable SnapshotArchive archive, Consumer<String> warnings) {
     this.archive = archive;
     this.warnings = warnings;
   }
 
+  /**
+   * Archives a snapshot of the bank with the id {@code bank}, if the snapshot is exact. If the same
+   * failure repeats, only the first causes a warning.
+   */
   public synchronized void keep(String bank, BankSnapshot snapshot) {
     if (archive == null || !snapshot.snapshot().isComplete() || snapshot.isInconsistent()) {
       return;

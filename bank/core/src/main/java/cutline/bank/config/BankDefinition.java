@@ -232,6 +232,7 @@ public record BankDefinition(
     }
   }
 
+  /** Returns the bank's total, in dollars. */
   public long total() {
     return bank.total();
   }

@@ -12,6 +12,12 @@ public final class BranchesFile {
 
   private BranchesFile() {}
 
+  /**
+   * Returns the branches in the file's order.
+   *
+   * @throws ConfigurationException if the file is unreadable or invalid, lists no branch, or mixes
+   *     loopback addresses with others
+   */
   public static List<Member> read(Path file) throws ConfigurationException {
     List<Member> members =
         parse(file.toString(), TextFile.read(file, "lines of the form NAME HOST PORT"));

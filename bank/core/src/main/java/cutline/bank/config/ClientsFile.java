@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+/** Reads and validates the clients' {@code config.json}, and fills in the defaults. */
 public final class ClientsFile {
 
   private static final List<String> KEYS =
@@ -32,6 +33,12 @@ public final class ClientsFile {
 
   private ClientsFile() {}
 
+  /**
+   * Reads the file, which must list at least one client.
+   *
+   * @throws ConfigurationException if the file is unreadable or invalid; for invalid contents, the
+   *     message gives the line and column
+   */
   public static ClientsConfig read(Path file) throws ConfigurationException {
     return parse(file.toString(), TextFile.read(file, CONTENT));
   }

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
 
+/** Suggests a correction for a mistyped command, key or name. */
 public final class DidYouMean {
 
   private static final int MAX_TYPOS = 2;

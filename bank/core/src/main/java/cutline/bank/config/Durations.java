@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+/** Parses and formats durations as users write them, such as {@code 200ms} or {@code 5s}. */
 public final class Durations {
 
   private static final Pattern FORM = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ns|us|ms|s|m|h)");
@@ -16,6 +17,12 @@ public final class Durations {
 
   private Durations() {}
 
+  /**
+   * Reads a number followed by {@code ns}, {@code us}, {@code ms}, {@code s}, {@code m} or {@code
+   * h}.
+   *
+   * @throws IllegalArgumentException if the text has another form, or means more than a day
+   */
   public static Duration parse(String text) {
     Matcher form = FORM.matcher(text.strip());
     if (!form.matches()) {
@@ -44,6 +51,8 @@ public final class Durations {
   /**
    * Reads a range such as {@code 0ms..500ms}. A single duration such as {@code 5s} means {@code
    * 0s..5s}.
+   *
+   * @throws IllegalArgumentException if a duration is invalid, or the range ends before it starts
    */
   public static DurationRange parseRange(String text) {
     int dots = text.indexOf("..");

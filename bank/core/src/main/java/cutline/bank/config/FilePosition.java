@@ -1,10 +1,12 @@
 package cutline.bank.config;
 
+/** Where an error is in a user's file. Lines and columns are counted from 1. */
 public record FilePosition(String file, int line, int column) {
 
   private static final int MAX_MESSAGE = 400;
   private static final int MAX_QUOTED = 40;
 
+  /** Returns an error at this position. Control characters are escaped, and long messages cut. */
   public ConfigurationException error(String message) {
     return new ConfigurationException(this + ": " + shown(message));
   }

@@ -111,6 +111,7 @@ public record JsonValue(FilePosition place, String name, @Nullable Object conten
     return as(Map.class, "an object");
   }
 
+  /** Fails unless this is an object whose keys are all in {@code known}. */
   public void requireOnly(List<String> known) throws ConfigurationException {
     for (Map.Entry<String, JsonValue> member : members().entrySet()) {
       String key = member.getKey();
@@ -127,6 +128,7 @@ public record JsonValue(FilePosition place, String name, @Nullable Object conten
     }
   }
 
+  /** Returns the value for a key of this object; {@code null} if the key is missing. */
   public @Nullable JsonValue find(String key) throws ConfigurationException {
     return members().get(key);
   }
@@ -140,6 +142,7 @@ public record JsonValue(FilePosition place, String name, @Nullable Object conten
     return value == null ? otherwise : reader.read(value);
   }
 
+  /** Like {@link #find(String)}, but a missing key is an error. */
   public JsonValue get(String key) throws ConfigurationException {
     JsonValue value = find(key);
     if (value == null) {
@@ -157,6 +160,7 @@ public record JsonValue(FilePosition place, String name, @Nullable Object conten
     return number;
   }
 
+  /** Fails unless this is a whole number from {@code min} to {@code max}, inclusive. */
   public long wholeNumber(long min, long max) throws ConfigurationException {
     try {
       return number(min, max).longValueExact();

@@ -3,6 +3,12 @@ package cutline.bank.config;
 import cutline.core.Topology;
 import java.net.InetAddress;
 
+/**
+ * The name and address of a branch or a client.
+ *
+ * @param host a host name or an IP address, which isn't resolved here
+ * @param port from 1 to 65535
+ */
 public record Member(String name, String host, int port) {
 
   /** Maximum length of a DNS name, in characters. */

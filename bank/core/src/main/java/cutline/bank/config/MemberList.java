@@ -7,6 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+/**
+ * Collects the members that a file lists. Rejects repeated names and addresses, and lists that are
+ * too long.
+ */
 final class MemberList {
 
   /**

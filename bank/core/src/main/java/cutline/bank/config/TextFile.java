@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
+/** Reads a user's UTF-8 file, and turns every failure into a message that names the file. */
 public final class TextFile {
 
   private static final int MAX_BYTES = 1024 * 1024;

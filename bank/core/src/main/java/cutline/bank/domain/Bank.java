@@ -52,7 +52,11 @@ public record Bank(Mode mode, SequencedMap<String, Long> openingBalances, int ac
     }
   }
 
-  /** Splits {@code total} dollars equally. The first branches get $1 of the remainder each. */
+  /**
+   * Splits {@code total} dollars equally. The first branches get $1 of the remainder each.
+   *
+   * @throws IllegalArgumentException if the total is negative, or there are no branches
+   */
   public static List<Long> shares(long total, int branches) {
     if (total < 0 || branches < 1) {
       throw new IllegalArgumentException(
@@ -69,10 +73,16 @@ public record Bank(Mode mode, SequencedMap<String, Long> openingBalances, int ac
     return new ArrayList<>(openingBalances.sequencedKeySet());
   }
 
+  /** Returns the sum of the opening balances, in dollars. */
   public long total() {
     return openingBalances.values().stream().mapToLong(Long::longValue).sum();
   }
 
+  /**
+   * Returns a member's opening balance, in dollars.
+   *
+   * @throws IllegalArgumentException if there is no such member
+   */
   public long openingBalance(String name) {
     Long balance = openingBalances.get(name);
     if (balance == null) {

@@ -126,7 +126,7 @@ public final class BankApplication implements Application<BranchState, Transfer>
     nextTransfer = UNPLANNED;
   }
 
-  /** Returns the sum of this member's accounts. */
+  /** Returns the sum of this member's accounts, in dollars. */
   public long balance() {
     return accounts.sum();
   }
@@ -141,10 +141,12 @@ public final class BankApplication implements Application<BranchState, Transfer>
     return received;
   }
 
+  /** Returns {@code null} if this member keeps no ledger. */
   public @Nullable Ledger ledger() {
     return ledger;
   }
 
+  /** Sends {@code amount} dollars from this member's account 0 to the receiver's account 0. */
   public Optional<TransferRefusal> transfer(String to, long amount, Sender<Transfer> sender) {
     return transfer(to, 0, 0, amount, sender);
   }

@@ -53,12 +53,14 @@ public record BankSnapshot(
         0);
   }
 
+  /** Returns the sum of the recorded balances, in dollars. */
   public BigInteger balanceTotal() {
     return snapshot.states().values().stream()
         .map(state -> BigInteger.valueOf(state.balance()))
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
+  /** Returns the money recorded in the channels, in dollars. */
   public BigInteger inFlightTotal() {
     return sum(snapshot.channels().values().stream().flatMap(Collection::stream).toList());
   }
@@ -69,6 +71,7 @@ public record BankSnapshot(
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
+  /** Returns the balances plus the money in flight, in dollars. */
   public BigInteger total() {
     return balanceTotal().add(inFlightTotal());
   }
@@ -94,6 +97,7 @@ public record BankSnapshot(
                 expected));
   }
 
+  /** Returns whether the snapshot is complete but isn't exact. */
   public boolean isInconsistent() {
     return snapshot.isComplete() && violation().isPresent();
   }

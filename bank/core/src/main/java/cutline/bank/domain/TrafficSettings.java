@@ -17,6 +17,10 @@ public record TrafficSettings(
     }
   }
 
+  /**
+   * Returns settings for a branch. {@code every} is the mean time between transfers, from zero to
+   * one day, and {@code maxAmount} is at least $1.
+   */
   public static TrafficSettings irregular(
       Duration every, DurationRange delay, long maxAmount, long seed) {
     return new TrafficSettings(new TransferSchedule.Irregular(every), delay, maxAmount, seed);

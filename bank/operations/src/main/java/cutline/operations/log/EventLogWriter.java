@@ -8,6 +8,10 @@ import cutline.trace.LogHeader;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
+/**
+ * Writes the event log of a whole bank to a file, up to the number of events that {@link
+ * EventLogReader} accepts.
+ */
 public final class EventLogWriter implements Consumer<Event>, AutoCloseable {
 
   private final LogFile file;

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.function.Consumer;
 
+/** Merges the events of a running bank's members into one log in causal order, as they arrive. */
 public final class LiveLog {
 
   /**

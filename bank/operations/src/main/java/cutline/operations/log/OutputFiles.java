@@ -6,6 +6,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+/**
+ * Creates the files and directories that a user has asked for, with a plain message if that fails.
+ */
 public final class OutputFiles {
 
   private OutputFiles() {}

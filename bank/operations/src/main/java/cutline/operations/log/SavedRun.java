@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+/** Saves a demo's event log, and a diagram of its last complete snapshot, in a new directory. */
 public final class SavedRun {
 
   private static final int MAX_SNAPSHOTS = 200;

@@ -9,6 +9,7 @@ import cutline.runtime.HaltCause;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+/** Prints what a branch does, and adds its bank to the {@link RunningBanks}. */
 final class BranchLog extends MemberLog {
 
   private final String name;

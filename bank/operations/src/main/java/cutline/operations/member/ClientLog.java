@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+/** Prints what a client does, and which other clients are online. */
 public final class ClientLog extends MemberLog {
 
   private static final String HINT =

@@ -35,7 +35,7 @@ final class SnapshotNarrator {
   private final NarrationLimit limit;
   private final SequencedMap<SnapshotId, Narration> narrations = new LinkedHashMap<>();
 
-  /** The story whose markers are being sent, if any. They share one line. */
+  /** The narration whose markers are being sent, if any. They share one line. */
   private @Nullable Narration sending;
 
   /** {@code title} turns a member's name into what the lines call it, such as "Client 1". */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 
+/** Opens connections to a running bank, and knows which members aren't worth waiting for. */
 @FunctionalInterface
 public interface BankConnector {
 

@@ -7,6 +7,7 @@ import cutline.runtime.Untrusted;
 import java.util.List;
 import java.util.Locale;
 
+/** Parses the commands that a user types at the demo's prompt, such as {@code kill B}. */
 public final class CommandText {
 
   private static final List<String> WORDS =

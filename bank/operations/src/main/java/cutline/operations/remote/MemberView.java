@@ -10,6 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * Passes one member's events on to the page's log, and marks a gap wherever the member wasn't
+ * observed.
+ */
 final class MemberView implements EventFetcher.Sink {
 
   /**

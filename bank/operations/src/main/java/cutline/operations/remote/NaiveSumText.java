@@ -3,6 +3,10 @@ package cutline.operations.remote;
 import java.util.List;
 import java.util.SequencedMap;
 
+/**
+ * Formats the sum of balances that were read one after another, and says how far it is from the
+ * bank's total.
+ */
 public final class NaiveSumText {
 
   private NaiveSumText() {}

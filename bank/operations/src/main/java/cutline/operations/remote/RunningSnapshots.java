@@ -16,6 +16,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * Takes each snapshot that a user asks for on its own thread, and reports the progress of slow
+ * ones.
+ */
 final class RunningSnapshots implements AutoCloseable {
 
   static final int MAX_RUNNING = 8;

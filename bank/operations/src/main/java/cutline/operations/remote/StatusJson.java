@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This record is printed as JSON, so the names of its fields belong to the format {@code
+ * What {@code cutline status --json} prints. The names of the fields belong to the format {@code
  * cutline.status/1} (docs/formats.md).
  */
 public record StatusJson(

@@ -47,7 +47,7 @@ public final class SupervisorSocket implements AutoCloseable {
     try (client) {
       write(client, commands.apply(line(client)));
     } catch (IOException e) {
-      // The client has disconnected.
+      // The other terminal has disconnected.
     }
   }
 

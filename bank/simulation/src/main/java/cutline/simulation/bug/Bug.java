@@ -5,6 +5,7 @@ import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.EnumNames;
 import java.util.Optional;
 
+/** The mistakes that can be planted in a simulation, to show that the checks find them. */
 public enum Bug {
   MARKER_OVERTAKES_MONEY,
   /** A FIFO channel delivers two messages in the wrong order. */

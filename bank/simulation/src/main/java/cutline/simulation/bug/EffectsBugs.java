@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
+/** Plants the bugs that need only a faulty version of the snapshot algorithm's {@link Effects}. */
 public final class EffectsBugs {
 
   private EffectsBugs() {}

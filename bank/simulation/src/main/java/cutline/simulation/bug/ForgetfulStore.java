@@ -5,6 +5,7 @@ import cutline.runtime.Store;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
+/** A faulty store that silently skips some writes or deletions. */
 final class ForgetfulStore extends ForwardingStore {
 
   private final BiPredicate<String, byte @Nullable []> isForgotten;

@@ -4,6 +4,7 @@ import cutline.runtime.Batch;
 import cutline.runtime.Store;
 import java.util.function.BiConsumer;
 
+/** Passes every call on to a real store, so that a faulty store overrides only what it breaks. */
 class ForwardingStore implements Store {
 
   final Store real;

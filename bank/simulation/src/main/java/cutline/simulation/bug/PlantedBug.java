@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
+/** Plants one {@link Bug} in a simulated world, by tampering with its effects, stores or frames. */
 final class PlantedBug implements BugInjector {
 
   private final Bug bug;

@@ -3,6 +3,7 @@ package cutline.simulation.plan;
 import cutline.core.ChannelOrder;
 import java.util.random.RandomGenerator;
 
+/** Whether a simulated world's channels are FIFO, non-FIFO, or a random mix of both. */
 public enum ChannelMode {
   FIFO,
   NON_FIFO,

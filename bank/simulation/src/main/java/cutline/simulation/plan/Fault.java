@@ -4,6 +4,10 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+/**
+ * The kinds of trouble that a {@link Planner} may put into a plan. A correct system survives all of
+ * them.
+ */
 public enum Fault {
   DELAY,
   REORDER,

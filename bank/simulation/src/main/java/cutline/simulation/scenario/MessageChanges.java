@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+/** The messages that a user wants dropped or delayed when a scenario is run again. */
 public record MessageChanges(Map<String, Change> byMessage) {
 
   public static final MessageChanges NONE = new MessageChanges(Collections.emptyMap());

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * This record is printed as JSON, so the names of its fields belong to the format {@code
+ * What {@code cutline simulate --json} prints. The names of the fields belong to the format {@code
  * cutline.simulation/1} (docs/formats.md).
  */
 public record SimulationResult(

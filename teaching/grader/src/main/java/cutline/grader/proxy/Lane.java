@@ -21,7 +21,7 @@ import java.util.Map;
  */
 final class Lane {
 
-  /** Gaps never keep a message for longer than this after it was sent, so no backlog grows. */
+  /** Gaps never keep a message for longer than this after it was sent, so no queue builds up. */
   private static final int MAX_LAG = 2_000;
 
   private final Schedule schedule;

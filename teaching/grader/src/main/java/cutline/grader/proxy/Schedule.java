@@ -31,7 +31,10 @@ final class Schedule {
   /** How many transfers a channel holds. It takes two to show that a branch adds them up. */
   static final int HELD = 2;
 
-  /** In this time, a program can handle a message, so the next one arrives on its own. */
+  /**
+   * The time between two messages, in milliseconds. It lets a program handle one message before the
+   * next arrives.
+   */
   static final int GAP = 100;
 
   /** No message between branches is held for longer than this, whatever the reasons. */
@@ -91,8 +94,8 @@ final class Schedule {
 
   /**
    * Returns whether a greeting should wait for a message. Only the first does, because a branch may
-   * wait for all greetings before it pays. Snapshots wait, too, because the controller may rely on
-   * its branches being connected by then.
+   * wait for all greetings before it sends money. Snapshots wait, too, because the controller may
+   * rely on its branches being connected by then.
    */
   boolean holdGreeting() {
     if (hasHeldGreeting) {
@@ -104,8 +107,9 @@ final class Schedule {
   }
 
   /**
-   * Once money moves, the greeting's sender is probably not waiting for an answer, but will pay
-   * soon.
+   * Returns how long a greeting is held, in milliseconds. Its sender may be waiting for an answer,
+   * so the hold must end. But once money moves, the sender is probably not waiting and will soon
+   * send a transfer, so the hold lasts longer.
    */
   int greetingTimeout() {
     return hasMoneyMoved ? 3 * GREETING_TIMEOUT : GREETING_TIMEOUT;
@@ -183,7 +187,8 @@ final class Schedule {
   long due(List<Message> waiting, long at, long now) {
     Message first = waiting.getFirst();
     if (!round.isDisturbed()) {
-      // If a gap has delayed InitSnapshot, the controller's pause must not get shorter.
+      // The controller pauses between InitSnapshot and RetrieveSnapshot to let the markers arrive.
+      // If the proxy has delayed the first, it delays the second too, to keep that pause.
       Snapshot snapshot = snapshots.get(first.value());
       return snapshot != null && first.kind() == Kind.RETRIEVE_SNAPSHOT
           ? Math.min(snapshot.start + snapshot.pause, at + GAP)
@@ -191,7 +196,8 @@ final class Schedule {
     }
     return switch (first.kind()) {
       case TRANSFER, MARKER -> Math.min(at + MAX_DELAY, dueInChannel(waiting, at, now));
-      // Markers need two hops to reach every channel.
+      // This request waits for the markers. They need two hops to reach every channel, and each hop
+      // may be held for MAX_DELAY, so the wait must be allowed to last longer than both.
       case RETRIEVE_SNAPSHOT ->
           Math.min(
               Math.max(at, Math.min(earliestStart, now)) + 3 * MAX_DELAY,
@@ -218,7 +224,8 @@ final class Schedule {
     if (isAcknowledged && sinceLast >= 0 && sinceLast < 2 * GAP) {
       return at; // The sender may have waited for the last transfer. Let it catch up.
     }
-    // Joining needs two transfers besides those that stay.
+    // A channel holds back its newest HELD transfers. The SEGMENTS round joins two transfers into
+    // one write, so it lets one more pile up before it releases any.
     int limit = round == Round.SEGMENTS ? HELD + 1 : HELD;
     return hasMarker || waiting.size() > limit ? at : at + hold;
   }
@@ -230,7 +237,8 @@ final class Schedule {
       return snapshot.start + (round == Round.OVERTAKING && !hasMarker ? CUT_TIMEOUT : 0);
     }
     long latest = snapshot.start + CUT_TIMEOUT;
-    // To be overtaken by its marker, or joined with it, money must wait until the marker is there.
+    // Two rounds let a marker overtake money, or join the two in one write. For that, the money
+    // must wait until the marker has been sent.
     boolean needsMarker = !hasMarker && (round == Round.OVERTAKING || round == Round.SEGMENTS);
     long cut =
         needsMarker

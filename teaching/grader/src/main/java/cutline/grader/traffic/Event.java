@@ -1,8 +1,8 @@
 package cutline.grader.traffic;
 
 /**
- * The proxy read a message from its sender, or wrote it to its receiver. The receiver may handle it
- * much later.
+ * The moment at which the proxy read a message from its sender, or wrote it to its receiver. The
+ * receiver may handle it much later.
  */
 public record Event(long at, Message message, boolean isArrival) {
 

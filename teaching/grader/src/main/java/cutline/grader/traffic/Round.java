@@ -2,7 +2,10 @@ package cutline.grader.traffic;
 
 import java.util.Locale;
 
-/** Each round runs the bank once, and each can show mistakes that the others hide. */
+/**
+ * The conditions under which the grader runs a bank. Each round runs the bank once, and can show
+ * mistakes that the others hide.
+ */
 public enum Round {
   PAIR("two branches, undisturbed", 2, 500),
   UNDISTURBED("undisturbed", 4, 200),

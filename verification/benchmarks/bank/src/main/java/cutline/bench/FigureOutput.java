@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
+/** Prints each measured figure, as a row of a table or as a line of {@code cutline.bench/1}. */
 final class FigureOutput {
 
   private final PrintStream out;

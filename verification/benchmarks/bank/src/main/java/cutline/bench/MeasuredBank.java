@@ -23,6 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * A bank whose branches run in child processes, with a connection through which a benchmark
+ * controls it.
+ */
 final class MeasuredBank implements AutoCloseable {
 
   static final TrafficSettings IDLE =

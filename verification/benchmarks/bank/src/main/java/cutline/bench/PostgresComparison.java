@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The same clients send the same requests to Cutline and to PostgreSQL, over TCP. Each client waits
+ * Compares Cutline with PostgreSQL by sending both the same requests over TCP. Each caller waits
  * until all debits and credits of its request are on disk.
  */
 final class PostgresComparison {

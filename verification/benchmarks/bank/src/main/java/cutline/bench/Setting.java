@@ -6,8 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * {@code figure} is the name of a figure, or a prefix that selects several figures. {@code each} is
- * how long to measure each figure. {@code warmUp} is how many snapshots to take first.
+ * What a benchmark run measures, and how.
+ *
+ * @param figure the name of a figure, or a prefix that selects several figures
+ * @param each how long to measure each figure
+ * @param warmUp how many snapshots to take first
  */
 record Setting(
     String figure,

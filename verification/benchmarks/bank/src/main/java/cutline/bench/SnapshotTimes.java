@@ -4,6 +4,7 @@ import cutline.bank.domain.Bank;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
+/** Measures how long a snapshot takes in idle, durable and fully loaded banks. */
 final class SnapshotTimes {
 
   /** Larger banks run in four processes, and have no floor. */

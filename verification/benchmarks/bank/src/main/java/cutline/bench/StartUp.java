@@ -3,6 +3,7 @@ package cutline.bench;
 import cutline.cli.command.ThisProgram;
 import java.io.IOException;
 
+/** Measures how long the program takes to start, and how long a killed branch takes to recover. */
 final class StartUp {
 
   private static final int RUNS = 21;

@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
+/** Measures transfers per second under full load, and how snapshots and UDP change that rate. */
 final class TransferRates {
 
   private static final Duration ROUND = Duration.ofMillis(200);
