@@ -58,7 +58,7 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
                 : "chances to overtake: " + chances);
       }
       case SEGMENTS -> {
-        long joined = count.applyAsLong(Occurrence.Type.CLIENTS);
+        long joined = count.applyAsLong(Occurrence.Type.JOINED);
         long split = count.applyAsLong(Occurrence.Type.SPLIT);
         boolean isAlone = count.applyAsLong(Occurrence.Type.GREETING_ALONE) > 0;
         boolean isJoined = !isAlone && (joined > 0 || !reusesConnections(traffic));

@@ -191,7 +191,7 @@ final class Lane {
       count -= last.messages().size();
     }
     if (!joined.messages().isEmpty() && !last.messages().isEmpty()) {
-      recording.note(Occurrence.Type.CLIENTS);
+      recording.note(Occurrence.Type.JOINED);
     }
     if (last.messages().isEmpty() || recording.now - last.at() > Schedule.MAX_DELAY - GAP) {
       return joined.join(last);

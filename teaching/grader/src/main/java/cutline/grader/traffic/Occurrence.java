@@ -8,7 +8,7 @@ public record Occurrence(long at, Type type) {
   /** What happened. */
   public enum Type {
     /** A message arrived together with the next one, or with its start. */
-    CLIENTS,
+    JOINED,
     SPLIT,
     /** A receiver finished with a connection many seconds after its last bytes had arrived. */
     READ_LATE,

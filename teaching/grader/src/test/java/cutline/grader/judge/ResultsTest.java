@@ -52,7 +52,7 @@ class ResultsTest {
     assertThat(bank.had(Occurrence.Type.MARKER_CAUGHT_UP).result(Round.OVERTAKING).doubt())
         .isEmpty();
     assertThat(bank.had(Occurrence.Type.SPLIT).result(Round.SEGMENTS).doubt()).isPresent();
-    assertThat(bank.had(Occurrence.Type.CLIENTS).result(Round.SEGMENTS).doubt()).isEmpty();
+    assertThat(bank.had(Occurrence.Type.JOINED).result(Round.SEGMENTS).doubt()).isEmpty();
     assertThat(bank.had(Occurrence.Type.GREETING_ALONE).result(Round.SEGMENTS).doubt()).isPresent();
   }
 
@@ -103,7 +103,7 @@ class ResultsTest {
         recording(0)
             .had(Occurrence.Type.MARKER_CAUGHT_UP)
             .had(Occurrence.Type.SPLIT)
-            .had(Occurrence.Type.CLIENTS);
+            .had(Occurrence.Type.JOINED);
     Stream.of(Round.values()).map(bank::result).forEach(results::add);
     assertThat(summary()).isEqualTo("4 of 10 points, 3 not judged: money in flight not recorded");
   }
