@@ -39,7 +39,8 @@ class AssignmentIT {
   @MethodSource("logs")
   void onlyTheRightLogsPass(Path logs) {
     CommandResult check =
-        CommandResult.run("check", logs.resolve("A.ndjson").toString(), logs.resolve("B.ndjson").toString());
+        CommandResult.run(
+            "check", logs.resolve("A.ndjson").toString(), logs.resolve("B.ndjson").toString());
     assertThat(check.exitCode())
         .as("%s", check)
         .isEqualTo(logs.endsWith("right") ? ExitCode.OK : ExitCode.INCONSISTENT);

@@ -10,7 +10,8 @@ class MainTest {
 
   @Test
   void errorsAreShortHoweverLongTheArguments() {
-    CommandResult result = CommandResult.run("controller", "\u001b[2J\n" + "x".repeat(100_000), "branches.txt");
+    CommandResult result =
+        CommandResult.run("controller", "\u001b[2J\n" + "x".repeat(100_000), "branches.txt");
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(result.out()).isEmpty();
     assertThat(result.err().lines()).hasSize(2);

@@ -80,7 +80,8 @@ class RunningBankCommandsTest {
       BankDefinition other = unordered.of(7);
       unordered.takeExact(other, 1);
       String member = "127.0.0.1:" + other.members().getFirst().port();
-      CommandResult result = succeeded(CommandResult.run("snapshot", "--bank", member, "--transport", "udp"));
+      CommandResult result =
+          succeeded(CommandResult.run("snapshot", "--bank", member, "--transport", "udp"));
       assertThat(result.out()).endsWith("total      $7  ✓ exact\n");
       banks.add(other.address());
       assertThat(succeeded(CommandResult.run("status")).out()).contains(member + " (UDP)  started");
@@ -143,7 +144,9 @@ class RunningBankCommandsTest {
 
   @Test
   void takesSeveralSnapshotsFromAChosenMember() {
-    CommandResult result = succeeded(CommandResult.run("snapshot", "--bank", member(0), "--from", "B2", "--count", "3"));
+    CommandResult result =
+        succeeded(
+            CommandResult.run("snapshot", "--bank", member(0), "--from", "B2", "--count", "3"));
     assertThat(result.out().lines().filter(line -> line.startsWith("Snapshot ")))
         .hasSize(3)
         .allMatch(line -> line.contains(" from B2 "));
@@ -184,7 +187,8 @@ class RunningBankCommandsTest {
     String line =
         "cutline demo %s: only the branches of a demo can be killed and restarted"
             .formatted(command);
-    assertFailed(CommandResult.run("demo", command, "B1", "--bank", member(0)), ExitCode.USAGE, line);
+    assertFailed(
+        CommandResult.run("demo", command, "B1", "--bank", member(0)), ExitCode.USAGE, line);
     banks.add(address());
     assertFailed(CommandResult.run("demo", command, "B1"), ExitCode.USAGE, line);
   }

@@ -59,7 +59,8 @@ class SimulateTest {
             "Reproduce: cutline simulate --seeds \\d+\\.\\.\\d+ --faults all --channels"
                 + " (fifo|mixed|non-fifo)"
                 + " --bug channels-not-recorded");
-    CommandResult repeated = CommandResult.run(again.substring("Reproduce: cutline ".length()).split(" "));
+    CommandResult repeated =
+        CommandResult.run(again.substring("Reproduce: cutline ".length()).split(" "));
     assertThat(repeated.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     assertThat(repeated.out().lines().skip(2)).isEqualTo(result.out().lines().skip(2).toList());
   }
@@ -67,12 +68,15 @@ class SimulateTest {
   @Test
   void writesALogThatCanBeReplayed(@TempDir Path directory) {
     String log = directory.resolve("events.ndjson").toString();
-    assertThat(CommandResult.run("simulate", "--seeds=7..7", "--faults=none", "--log=" + log).exitCode())
+    assertThat(
+            CommandResult.run("simulate", "--seeds=7..7", "--faults=none", "--log=" + log)
+                .exitCode())
         .isEqualTo(ExitCode.OK);
     CommandResult clean = CommandResult.run("check", "--events", log);
     assertThat(clean.exitCode()).isEqualTo(ExitCode.OK);
     assertThat(clean.out()).contains("✓ consistent").doesNotContain("✗");
-    CommandResult.run("simulate", SEEDS, "--bug=state-recorded-late", "--channels=fifo", "--log=" + log);
+    CommandResult.run(
+        "simulate", SEEDS, "--bug=state-recorded-late", "--channels=fifo", "--log=" + log);
     CommandResult guilty = CommandResult.run("check", "--events", log);
     assertThat(guilty.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     assertThat(guilty.out()).contains("✗ inconsistent");
@@ -196,7 +200,8 @@ class SimulateTest {
 
   @Test
   void refusesABugThatTheseChannelsCannotShow() {
-    CommandResult result = CommandResult.run("simulate", "--bug=fifo-broken", "--channels=non-fifo");
+    CommandResult result =
+        CommandResult.run("simulate", "--bug=fifo-broken", "--channels=non-fifo");
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(result.err())
         .contains("fifo-broken has no effect on non-FIFO channels, which guarantee no order");
@@ -205,7 +210,8 @@ class SimulateTest {
   @Test
   void anyFaultCanBeChosenAlone() {
     for (Fault fault : Fault.values()) {
-      CommandResult result = CommandResult.run("simulate", "--seeds=1..40", "--faults=" + EnumNames.of(fault));
+      CommandResult result =
+          CommandResult.run("simulate", "--seeds=1..40", "--faults=" + EnumNames.of(fault));
       assertThat(result.exitCode()).as(EnumNames.of(fault)).isEqualTo(ExitCode.OK);
     }
   }

@@ -2,8 +2,8 @@ package cutline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.CommandResult;
+import cutline.cli.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -104,10 +104,12 @@ class TranscriptTest {
     }
     assertThat(arguments.removeFirst()).isEqualTo("cutline");
     CommandResult result = CommandResult.run(arguments.toArray(String[]::new));
-    result.out()
+    result
+        .out()
         .lines()
         .forEach(line -> now.append("  ").append(withPlaceholders(line)).append('\n'));
-    result.err()
+    result
+        .err()
         .lines()
         .forEach(line -> now.append("! ").append(withPlaceholders(line)).append('\n'));
     now.append("= ").append(result.exitCode()).append('\n');

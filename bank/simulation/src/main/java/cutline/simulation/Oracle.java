@@ -241,7 +241,9 @@ final class Oracle {
     if (isFifo(sender.process, receiver.process) && !arrived.equals(sent)) {
       throw Law.CHANNEL_COMPLETE.broken(
           "%s received the messages from %s out of order: %s",
-          name(receiver.process), name(sender.process), arrived.stream().map(this::describe).toList());
+          name(receiver.process),
+          name(sender.process),
+          arrived.stream().map(this::describe).toList());
     }
   }
 

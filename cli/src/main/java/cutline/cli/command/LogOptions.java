@@ -26,7 +26,8 @@ public final class LogOptions {
    *     there is only one process
    * @param warnings receives a message if the log ends early
    */
-  public LocalLogWriter open(String branch, Consumer<String> warnings) throws ConfigurationException {
+  public LocalLogWriter open(String branch, Consumer<String> warnings)
+      throws ConfigurationException {
     if (file == null) {
       return LocalLogWriter.NONE;
     }

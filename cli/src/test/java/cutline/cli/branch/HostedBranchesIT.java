@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import cutline.cli.command.ExitCode;
-import cutline.cli.testing.Program;
 import cutline.cli.testing.CommandResult;
+import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import java.io.IOException;
 import java.io.UncheckedIOException;

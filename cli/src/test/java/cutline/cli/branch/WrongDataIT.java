@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import cutline.cli.command.ExitCode;
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
-import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -110,7 +110,8 @@ class WrongDataIT {
     await()
         .atMost(SocketBank.TIMEOUT)
         .until(() -> {
-          CommandResult status = CommandResult.run("status", "--bank", "127.0.0.1:" + portOfB, "--json");
+          CommandResult status =
+              CommandResult.run("status", "--bank", "127.0.0.1:" + portOfB, "--json");
           return status.out().split("\"connected\":1,\"peers\":1,\"openSnapshots\":\\[]", -1).length
               == 3;
         });
@@ -171,7 +172,8 @@ class WrongDataIT {
     Path data = directory.resolve("data");
     a = branch("A", 0, data.toString());
     Path file = Files.writeString(directory.resolve("one.txt"), "A 127.0.0.1 " + a.port());
-    assertThat(CommandResult.run("controller", "9", file.toString(), "--count", "1").exitCode()).isZero();
+    assertThat(CommandResult.run("controller", "9", file.toString(), "--count", "1").exitCode())
+        .isZero();
     assertRefused(
         CommandResult.run("branch", "A", "0", "--data", data.toString()),
         " is already in use by another process; stop that process first,"

@@ -2,9 +2,9 @@ package cutline.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
-import cutline.cli.testing.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,8 @@ class TlsIT {
   @BeforeAll
   static void certify() {
     String to = authority.toString();
-    CommandResult made = CommandResult.run("certificates", "A", "B", "controller", "bob", "--to", to);
+    CommandResult made =
+        CommandResult.run("certificates", "A", "B", "controller", "bob", "--to", to);
     assertThat(made.exitCode()).isZero();
     assertThat(made.out().lines())
         .containsExactly(

@@ -3,9 +3,9 @@ package cutline.cli.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.command.ExitCode;
+import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
-import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import cutline.operations.TransportProtocol;
 import java.io.BufferedReader;
@@ -137,10 +137,14 @@ class ProcessesIT {
     assertThat(first.out()).containsPattern("from . to .");
     String next = file(branch("A", "new"), branch("C", "new"));
     String from = "--from=" + first.out().split(" ", 3)[1];
-    assertThat(CommandResult.run("controller", "2001", next, archive, from).err()).contains("--heir B=A");
-    assertThat(CommandResult.run("controller", "2001", next, archive, from, "--heir=B=A", "--heir=B=C").err())
+    assertThat(CommandResult.run("controller", "2001", next, archive, from).err())
+        .contains("--heir B=A");
+    assertThat(
+            CommandResult.run("controller", "2001", next, archive, from, "--heir=B=A", "--heir=B=C")
+                .err())
         .contains("B can have only one --heir");
-    CommandResult second = CommandResult.run("controller", "2001", next, archive, from, "--heir=B=C", "--count=1");
+    CommandResult second =
+        CommandResult.run("controller", "2001", next, archive, from, "--heir=B=C", "--count=1");
     assertThat(second.out()).as("%s", second).endsWith("2,001  ✓ exact\n");
   }
 

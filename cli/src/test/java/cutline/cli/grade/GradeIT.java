@@ -43,7 +43,8 @@ class GradeIT {
 
   @Test
   void aBranchThatNeverListensFails() {
-    CommandResult result = CommandResult.run("grade", "--branch=sleep 600", "--round=load", "--timeout=1s");
+    CommandResult result =
+        CommandResult.run("grade", "--branch=sleep 600", "--round=load", "--timeout=1s");
     assertThat(result.out()).contains("branch1 accepts no connections");
   }
 

@@ -176,7 +176,8 @@ class SnapshotsRecoverTest {
     directory = second;
     leave();
     CommandResult result =
-        CommandResult.run("snapshot", "recover", id, "" + first.resolve("A"), "" + second.resolve("B"));
+        CommandResult.run(
+            "snapshot", "recover", id, "" + first.resolve("A"), "" + second.resolve("B"));
     assertThat(result.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
     assertThat(result.err()).contains("belongs to a different bank");
   }

@@ -56,8 +56,6 @@ public final class Controller implements AutoCloseable {
   private final long nonce;
   private final SplittableRandom random;
 
-  
-
   /** {@code nonce} is a random number that makes this controller's request ids unique. */
   public Controller(
       BankDefinition bank,
@@ -86,7 +84,7 @@ public final class Controller implements AutoCloseable {
    */
   public BankDefinition initBranches() throws ControllerException, InterruptedException {
     Map<String, Status> found = ask(bank.names(), _ -> INQUIRY);
-    
+
     List<String> started = namesInPhase(found, Status.Phase.STARTED);
     BankDefinition agreed = agreeOnId(found);
     if (!started.isEmpty()) {
@@ -141,7 +139,8 @@ public final class Controller implements AutoCloseable {
    * branch has lost its state. But another controller may have given it a share since we asked, so
    * we ask again.
    */
-  private void requireNoLostState(List<String> fresh) throws ControllerException, InterruptedException {
+  private void requireNoLostState(List<String> fresh)
+      throws ControllerException, InterruptedException {
     List<String> lost = stillFresh(fresh);
     if (!lost.isEmpty()) {
       throw new ControllerException(
@@ -191,16 +190,23 @@ public final class Controller implements AutoCloseable {
   private Map<String, Status> sendInitBranch(List<String> branches, BankDefinition definition)
       throws ControllerException, InterruptedException {
     try {
-      return ask(branches, branch -> Request.newBuilder().setInitBranch(BankRequests.initBranch(definition, branch)).build());
+      return ask(
+          branches,
+          branch ->
+              Request.newBuilder()
+                  .setInitBranch(BankRequests.initBranch(definition, branch))
+                  .build());
     } catch (ControllerException e) {
-      if (e.kind() == Kind.OTHER_SETTINGS && !stillFresh(List.of(requireNonNull(e.branch()))).isEmpty()) {
+      if (e.kind() == Kind.OTHER_SETTINGS
+          && !stillFresh(List.of(requireNonNull(e.branch()))).isEmpty()) {
         throw new ControllerException(Kind.RESERVED, String.valueOf(e.getMessage()));
       }
       throw e;
     }
   }
 
-  private List<String> stillFresh(List<String> branches) throws ControllerException, InterruptedException {
+  private List<String> stillFresh(List<String> branches)
+      throws ControllerException, InterruptedException {
     return namesInPhase(ask(branches, _ -> INQUIRY), Status.Phase.FRESH);
   }
 
@@ -245,8 +251,9 @@ public final class Controller implements AutoCloseable {
   private Optional<ControllerException> refusal(String branch, Reply reply) {
     if (reply.hasRefused()) {
       Refused refused = reply.getRefused();
-      
-      Kind kind = refused.getCode() == Refused.Code.OTHER_BANK ? Kind.OTHER_SETTINGS : Kind.CONFLICT;
+
+      Kind kind =
+          refused.getCode() == Refused.Code.OTHER_BANK ? Kind.OTHER_SETTINGS : Kind.CONFLICT;
       String reason = Untrusted.line(refused.getReason());
       return Optional.of(new ControllerException(kind, branch + ": " + reason, branch));
     }

@@ -37,7 +37,10 @@ public final class ControllerException extends Exception {
     return kind;
   }
 
-  /** Returns the branch that has refused, or one at whose address nothing listens; {@code null} if there is none. */
+  /**
+   * Returns the branch that has refused, or one at whose address nothing listens; {@code null} if
+   * there is none.
+   */
   public @Nullable String branch() {
     return branch;
   }

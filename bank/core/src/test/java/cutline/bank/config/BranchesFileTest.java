@@ -79,7 +79,8 @@ class BranchesFileTest {
         "' is not a valid name: use 1 to 64 characters, no spaces or control characters";
     return Stream.of(
         invalid("", " found no branches (expected lines of the form NAME HOST PORT)"),
-        invalid("\n \t\n# A h 1\n", " found no branches (expected lines of the form NAME HOST PORT)"),
+        invalid(
+            "\n \t\n# A h 1\n", " found no branches (expected lines of the form NAME HOST PORT)"),
         invalid("A", "1: expected NAME HOST PORT, found 1 field"),
         invalid("A h 1\nB h", "2: expected NAME HOST PORT, found 2 fields"),
         invalid("A h # 1", "1: expected NAME HOST PORT, found 2 fields"),

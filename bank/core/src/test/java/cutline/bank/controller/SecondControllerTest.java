@@ -1,13 +1,12 @@
 package cutline.bank.controller;
 
-import cutline.bank.controller.ControllerException.Kind;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.bank.MemoryBank;
 import cutline.bank.RecordingListener;
 import cutline.bank.config.BankDefinition;
+import cutline.bank.controller.ControllerException.Kind;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import java.time.Duration;
@@ -51,8 +50,7 @@ class SecondControllerTest {
   private static void assertRefused(Kind kind, String message, ThrowingCallable run) {
     assertThatThrownBy(run)
         .isInstanceOfSatisfying(
-            ControllerException.class,
-            e -> assertThat(e.kind()).isEqualTo(kind))
+            ControllerException.class, e -> assertThat(e.kind()).isEqualTo(kind))
         .hasMessageMatching("[ABCD]" + Pattern.quote(message));
   }
 
@@ -65,8 +63,10 @@ class SecondControllerTest {
   @Test
   void anotherTotalIsRefused() throws Exception {
     branches.take(bank, 1);
-    assertRefused(Kind.OTHER_SETTINGS, 
-        ": this bank holds $4,000, not $8,000", () -> branches.take(branches.of(8_000), 1));
+    assertRefused(
+        Kind.OTHER_SETTINGS,
+        ": this bank holds $4,000, not $8,000",
+        () -> branches.take(branches.of(8_000), 1));
   }
 
   @Test
@@ -79,14 +79,16 @@ class SecondControllerTest {
     differences.put(
         "this bank has a different number of accounts, or started with different balances",
         BankDefinition.ofBranches(4_000, bank.members(), 2, OTHER_TRAFFIC));
-    differences.forEach(
-        (difference, other) -> assertRefused(Kind.OTHER_SETTINGS, ": " + difference, () -> branches.take(other, 1)));
+    differences.forEach((difference, other) ->
+        assertRefused(Kind.OTHER_SETTINGS, ": " + difference, () -> branches.take(other, 1)));
   }
 
   @Test
   void swappedAddressesAreNoticed() {
     BankDefinition confused = branches.of(4_000, List.of("A", "B"));
-    assertRefused(Kind.CONFLICT, " (memory:2): this is branch A",
+    assertRefused(
+        Kind.CONFLICT,
+        " (memory:2): this is branch A",
         () -> {
           RecordingListener taken = new RecordingListener();
           try (Controller controller =

@@ -25,7 +25,8 @@ class BankTest {
     assertThatThrownBy(() -> Banks.ofClients(1, -2)).hasMessage("B can't start with $-2");
     assertThatThrownBy(() -> Banks.ofClients(Long.MAX_VALUE, 0, 1))
         .hasMessage("the balances add up to more than $9223372036854775807");
-    assertThatThrownBy(() -> Banks.ofClients(1).openingBalance("B")).hasMessage("B is not one of [A]");
+    assertThatThrownBy(() -> Banks.ofClients(1).openingBalance("B"))
+        .hasMessage("B is not one of [A]");
   }
 
   @Test

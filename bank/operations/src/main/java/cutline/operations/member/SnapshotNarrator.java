@@ -63,7 +63,8 @@ final class SnapshotNarrator {
       case ProcessEvent.MarkerReceived(var from, _, var id) -> narration(id).markerReceived(from);
       case ProcessEvent.Received(var from, _, var transfer, var ids) ->
           ids.forEach(id -> narration(id).caught(from, transfer));
-      case ProcessEvent.ChannelClosed(var from, var id, var held) -> narration(id).closed(from, held);
+      case ProcessEvent.ChannelClosed(var from, var id, var held) ->
+          narration(id).closed(from, held);
       case ProcessEvent.PartComplete(var part) -> narration(part.id()).finished(part);
       case ProcessEvent.SnapshotFailed(var id, var reason) ->
           narration(id).end("gave up (%s)".formatted(Untrusted.line(reason)));

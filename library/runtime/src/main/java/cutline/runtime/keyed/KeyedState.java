@@ -79,7 +79,9 @@ public final class KeyedState {
   /** Old values that aren't in the store yet, by cut. Saving them together is faster. */
   private final NavigableMap<Long, KeyedEntries.Builder> unsaved = new TreeMap<>();
 
-  /** The keys whose current values aren't in the next commit yet. One step may change a key often. */
+  /**
+   * The keys whose current values aren't in the next commit yet. One step may change a key often.
+   */
   private Set<String> changed = new LinkedHashSet<>();
 
   /** The cuts that are being read piece by piece. */

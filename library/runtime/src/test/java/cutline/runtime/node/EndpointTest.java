@@ -217,7 +217,8 @@ class EndpointTest implements ControlConnection.Handler {
   void aPeerCannotTurnIntoAController() throws MalformedException {
     attachNode();
     receiver.received(hello());
-    assertMalformed(control("hello"), "a process sent a frame that only control connections may carry");
+    assertMalformed(
+        control("hello"), "a process sent a frame that only control connections may carry");
     assertMalformed(hello(), "a second hello");
     assertMalformed(new byte[0], "a frame of an unknown kind");
   }
