@@ -11,7 +11,7 @@ import cutline.cli.command.ExitCode;
 import cutline.cli.command.Platform;
 import cutline.cli.command.ThisProgram;
 import cutline.cli.command.TransportOptions;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.cli.terminal.Colors;
 import cutline.cli.web.WebAddress;
 import cutline.core.SnapshotId;
@@ -150,7 +150,7 @@ public final class Main implements Runnable {
     if (command != null && command.hasSubcommand()) {
       CommandSpec last = command.subcommand().commandSpec();
       for (OptionSpec option : command.matchedOptions()) {
-        Usage.require(
+        UsageErrors.require(
             last,
             option.inherited() || option.usageHelp(),
             "%s can't come before %s".formatted(option.longestName(), last.name()));

@@ -12,7 +12,7 @@ import cutline.bank.controller.ControllerSettings;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.bank.member.MemberEnvironment;
-import cutline.bank.member.MemberListener;
+import cutline.bank.member.MemberCallbacks;
 import cutline.bank.wire.Inquiry;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.Status;
@@ -221,7 +221,7 @@ public final class MemoryBank implements AutoCloseable {
     executor.shutdownNow();
   }
 
-  private final class Log implements MemberListener {
+  private final class Log implements MemberCallbacks {
 
     private final String name;
 

@@ -86,7 +86,7 @@ final class LogLine {
     if (channels != null
         && !channels.equals(EventJson.FIFO)
         && !channels.equals(EventJson.NON_FIFO)) {
-      throw wrong("channels", shown(channels), EventJson.FIFO + " or " + EventJson.NON_FIFO);
+      throw invalid("channels", shown(channels), EventJson.FIFO + " or " + EventJson.NON_FIFO);
     }
     return new LogHeader(
         optionalText("bank"),
@@ -137,7 +137,7 @@ final class LogLine {
         String reason = optionalText("reason");
         yield new EventDetails.Gap(reason == null ? "events are missing" : reason, balance());
       }
-      default -> throw wrong("type", shown(type), TYPES);
+      default -> throw invalid("type", shown(type), TYPES);
     };
   }
 
@@ -151,7 +151,7 @@ final class LogLine {
 
   private VectorClock clock(ProcessNames processes) throws EventLogException {
     if (!(fields.get("clock") instanceof ObjectNode counts)) {
-      throw wrong(
+      throw invalid(
           "clock",
           shown(fields.get("clock")),
           "an object with a count for each process, as in {\"A\":3}");
@@ -166,7 +166,7 @@ final class LogLine {
       }
       JsonNode count = entry.getValue();
       if (!count.canConvertToInt() || !count.isIntegralNumber() || count.intValue() < 0) {
-        throw wrong(
+        throw invalid(
             "clock." + entry.getKey(),
             shown(count),
             "a whole number from 0 to " + Integer.MAX_VALUE);
@@ -206,7 +206,7 @@ final class LogLine {
       return null;
     }
     if (!value.isString()) {
-      throw wrong(name, shown(value), "a string");
+      throw invalid(name, shown(value), "a string");
     }
     if (!isText(value.stringValue())) {
       throw error(
@@ -239,7 +239,7 @@ final class LogLine {
       return null;
     }
     if (!value.isIntegralNumber() || !value.canConvertToLong() || value.longValue() < min) {
-      throw wrong(name, shown(value), numberFrom(min));
+      throw invalid(name, shown(value), numberFrom(min));
     }
     return value.longValue();
   }
@@ -260,7 +260,7 @@ final class LogLine {
       }
     }
     if (!value.isArray() || texts.size() < value.size()) {
-      throw wrong(
+      throw invalid(
           name,
           shown(value),
           "a list of strings of at most %d characters, without control characters"
@@ -276,7 +276,7 @@ final class LogLine {
     return value;
   }
 
-  private EventLogException wrong(String name, String shown, String allowed) {
+  private EventLogException invalid(String name, String shown, String allowed) {
     return error("\"%s\" is %s, but must be %s".formatted(name, shown, allowed));
   }
 

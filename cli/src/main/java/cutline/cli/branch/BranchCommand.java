@@ -9,10 +9,10 @@ import cutline.cli.command.Interrupts;
 import cutline.cli.command.ListenAddress;
 import cutline.cli.command.LogOptions;
 import cutline.cli.command.ShutdownLatch;
-import cutline.cli.command.StoreOptions;
+import cutline.cli.command.DataDirectoryOptions;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.operations.TransportProtocol;
@@ -98,13 +98,13 @@ public final class BranchCommand implements Callable<Integer> {
   private boolean ledger;
 
   @Mixin private LogOptions logOptions = new LogOptions();
-  @Mixin private StoreOptions storeOptions = new StoreOptions();
+  @Mixin private DataDirectoryOptions dataOptions = new DataDirectoryOptions();
   @Mixin private TransportOptions transportOptions = new TransportOptions();
   @Mixin private TlsOptions tls = new TlsOptions();
 
   @Override
   public Integer call() throws Exception {
-    storeOptions.prepare();
+    dataOptions.prepare();
     TransportProtocol protocol = transportOptions.protocol();
     check();
     String address = address(protocol);
@@ -121,7 +121,7 @@ public final class BranchCommand implements Callable<Integer> {
         BranchHost host =
             new BranchHost(
                 network,
-                () -> storeOptions.executor(network.executor()),
+                () -> dataOptions.executor(network.executor()),
                 new BranchHost.Settings(bank, quiet, ledger),
                 log::line,
                 shutdown::halted)) {
@@ -145,14 +145,14 @@ public final class BranchCommand implements Callable<Integer> {
   private void startBranches(BranchHost host, Consumer<String> log)
       throws CommandException, ConfigurationException {
     for (String each : names()) {
-      Store store = storeOptions.open(each + "-" + port, suffix(each), log);
+      Store store = dataOptions.open(each + "-" + port, suffix(each), log);
       host.add(each, store, logOptions.open(suffix(each), log));
     }
     for (String each : names()) {
       try {
         host.start(each);
       } catch (Store.StoreException e) {
-        throw storeOptions.unusable(each + "-" + port, suffix(each), e);
+        throw dataOptions.unusable(each + "-" + port, suffix(each), e);
       }
     }
   }
@@ -172,13 +172,13 @@ public final class BranchCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    Usage.require(
+    UsageErrors.require(
         spec, Set.copyOf(names()).size() == names().size(), name + " contains a name twice");
-    Usage.require(
+    UsageErrors.require(
         spec,
         names().size() <= Bank.MAX_MEMBERS,
         "a bank can have at most %d branches".formatted(Bank.MAX_MEMBERS));
-    Usage.require(
+    UsageErrors.require(
         spec, port >= 0 && port <= 65_535, "port " + port + " is not between 1 and 65535");
   }
 

@@ -4,7 +4,7 @@ import cutline.bank.member.Role;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.FileNames;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.netty.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -57,7 +57,7 @@ public final class CertificatesCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException {
-    Usage.require(spec, days >= 1 && days <= 36_500, "--days must be between 1 and 36500");
+    UsageErrors.require(spec, days >= 1 && days <= 36_500, "--days must be between 1 and 36500");
     List<Holder> parsed = holders.stream().map(this::parse).toList();
     try {
       CertificateAuthority authority = new CertificateAuthority(directory);
@@ -81,8 +81,8 @@ public final class CertificatesCommand implements Callable<Integer> {
     String name = colon < 0 ? text : text.substring(0, colon);
     Role usual = name.equals("controller") ? Role.ADMINISTER : Role.VIEW;
     String role = colon < 0 ? usual.word() : text.substring(colon + 1);
-    Usage.require(spec, !name.isEmpty(), "a NAME is empty");
-    Usage.require(
+    UsageErrors.require(spec, !name.isEmpty(), "a NAME is empty");
+    UsageErrors.require(
         spec,
         Arrays.stream(Role.values()).anyMatch(each -> each.word().equals(role)),
         text + ": the role must be view, operate or administer");

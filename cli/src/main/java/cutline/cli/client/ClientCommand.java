@@ -14,10 +14,10 @@ import cutline.cli.command.Interrupts;
 import cutline.cli.command.ListenAddress;
 import cutline.cli.command.LogOptions;
 import cutline.cli.command.ShutdownLatch;
-import cutline.cli.command.StoreOptions;
+import cutline.cli.command.DataDirectoryOptions;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.Prompt;
@@ -26,7 +26,7 @@ import cutline.cli.web.BankPage;
 import cutline.cli.web.WebOptions;
 import cutline.operations.RunningBanks;
 import cutline.operations.TransportProtocol;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.operations.member.ClientLog;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
@@ -101,7 +101,7 @@ public final class ClientCommand implements Callable<Integer> {
   private boolean quiet;
 
   @Mixin private LogOptions logOptions = new LogOptions();
-  @Mixin private StoreOptions storeOptions = new StoreOptions();
+  @Mixin private DataDirectoryOptions dataOptions = new DataDirectoryOptions();
   @Mixin private ArchiveOptions archiveOptions = new ArchiveOptions();
   @Mixin private WebOptions webOptions = new WebOptions();
   @Mixin private TransportOptions transportOptions = new TransportOptions();
@@ -109,8 +109,8 @@ public final class ClientCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    storeOptions.prepare();
-    Usage.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
+    dataOptions.prepare();
+    UsageErrors.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
     ClientsConfig config = ClientsFile.read(file);
     TransportProtocol protocol =
         transportOptions
@@ -130,8 +130,8 @@ public final class ClientCommand implements Callable<Integer> {
     Interrupts interrupts = new Interrupts();
     ShutdownLatch shutdown = new ShutdownLatch();
     try (ClientIo io = openIo(bank);
-        LocalLogWriter eventLog = logOptions.open("", io::log);
-        Store store = storeOptions.open("client-" + id, "", io::log);
+        MemberEventWriter eventLog = logOptions.open("", io::log);
+        Store store = dataOptions.open("client-" + id, "", io::log);
         Network network = tls.open(protocol)) {
       DependencyLog.to(io::log);
       MemberEnvironment environment =
@@ -141,7 +141,7 @@ public final class ClientCommand implements Callable<Integer> {
               store,
               Ticker.system(),
               Clock.systemUTC(),
-              storeOptions.executor(network.executor()),
+              dataOptions.executor(network.executor()),
               random::nextLong,
               new ClientLog(id, io::log, quiet, shutdown::halted, eventLog),
               true,
@@ -169,7 +169,7 @@ public final class ClientCommand implements Callable<Integer> {
         return runPrompt(client, prompt, io, shutdown, interrupts);
       }
     } catch (Store.StoreException e) {
-      throw storeOptions.unusable("client-" + id, "", e);
+      throw dataOptions.unusable("client-" + id, "", e);
     }
   }
 
@@ -180,7 +180,7 @@ public final class ClientCommand implements Callable<Integer> {
     if (self.isLoopback()) {
       return self.host();
     }
-    Usage.require(
+    UsageErrors.require(
         spec,
         insecure || ListenAddress.hasTlsOption(spec) || config.tls().isPresent(),
         "%s lists client %s at %s, so other machines must be able to connect; add --tls DIR (see ./cutline certificates), or `--insecure` to let anyone connect"

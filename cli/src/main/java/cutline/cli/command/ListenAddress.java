@@ -38,7 +38,7 @@ public final class ListenAddress {
     String what = "--bind " + bind;
     try {
       InetAddress address = InetAddress.getByName(bind);
-      Usage.require(
+      UsageErrors.require(
           spec,
           !address.isLoopbackAddress() || Member.isLoopbackHost(bind),
           "%s means %s here, which other machines can't reach; leave out --bind, or give an IP address"

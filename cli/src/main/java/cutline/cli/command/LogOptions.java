@@ -1,7 +1,7 @@
 package cutline.cli.command;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.operations.log.LogFile;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -26,13 +26,13 @@ public final class LogOptions {
    *     there is only one process
    * @param warnings receives a message if the log ends early
    */
-  public LocalLogWriter open(String branch, Consumer<String> warnings)
+  public MemberEventWriter open(String branch, Consumer<String> warnings)
       throws ConfigurationException {
     if (file == null) {
-      return LocalLogWriter.NONE;
+      return MemberEventWriter.NONE;
     }
     if (branch.isEmpty()) {
-      return new LocalLogWriter(LogFile.append(file, warnings), warnings);
+      return new MemberEventWriter(LogFile.append(file, warnings), warnings);
     }
     if (file.toString().equals(LogFile.STANDARD_OUTPUT)) {
       throw new ConfigurationException(
@@ -40,6 +40,6 @@ public final class LogOptions {
               + " file");
     }
     Path own = file.resolveSibling(file.getFileName() + "." + FileNames.of(branch));
-    return new LocalLogWriter(LogFile.append(own, warnings), warnings);
+    return new MemberEventWriter(LogFile.append(own, warnings), warnings);
   }
 }

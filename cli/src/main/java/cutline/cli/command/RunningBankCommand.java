@@ -51,7 +51,7 @@ public abstract class RunningBankCommand implements Callable<Integer> {
   @Override
   public final Integer call() throws Exception {
     check(spec);
-    Usage.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
+    UsageErrors.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
     Interrupts interrupts = new Interrupts();
     try (RemoteBank found = attach()) {
       return run(found, Colors.chosen(spec));

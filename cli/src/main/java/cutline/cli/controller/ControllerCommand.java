@@ -15,7 +15,7 @@ import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.web.BankPage;
 import cutline.cli.web.WebOptions;
@@ -135,15 +135,15 @@ public final class ControllerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     TransportProtocol protocol = transportOptions.protocol();
-    Usage.require(spec, total >= 0, "TOTAL must be at least 0");
-    Usage.require(spec, count == null || count >= 1, "--count must be at least 1");
-    Usage.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
-    Usage.require(spec, maxAmount >= 1, "--max-amount must be at least 1");
-    Usage.require(
+    UsageErrors.require(spec, total >= 0, "TOTAL must be at least 0");
+    UsageErrors.require(spec, count == null || count >= 1, "--count must be at least 1");
+    UsageErrors.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
+    UsageErrors.require(spec, maxAmount >= 1, "--max-amount must be at least 1");
+    UsageErrors.require(
         spec,
         accounts >= 1 && accounts <= Bank.MAX_ACCOUNTS,
         "--accounts must be between 1 and " + Bank.MAX_ACCOUNTS);
-    Usage.require(spec, from != null || heirs.isEmpty(), "--heir needs --from");
+    UsageErrors.require(spec, from != null || heirs.isEmpty(), "--heir needs --from");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? new SecureRandom().nextLong() : seed;
     BankDefinition listed =
@@ -214,8 +214,8 @@ public final class ControllerCommand implements Callable<Integer> {
     Map<String, String> byBranch = new LinkedHashMap<>();
     for (String heir : heirs) {
       String[] names = heir.split("=", 2);
-      Usage.require(spec, names.length == 2, "--heir must have the form OLD=NEW");
-      Usage.require(
+      UsageErrors.require(spec, names.length == 2, "--heir must have the form OLD=NEW");
+      UsageErrors.require(
           spec, byBranch.put(names[0], names[1]) == null, names[0] + " can have only one --heir");
     }
     return byBranch;

@@ -7,7 +7,7 @@ import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.ThisProgram;
 import cutline.cli.command.TransportOptions;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.cli.controller.ControllerRunner;
 import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.terminal.Colors;
@@ -129,9 +129,9 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     TransportProtocol protocol = transportOptions.protocol();
-    Usage.require(spec, branches >= 1 && branches <= 26, "--branches must be between 1 and 26");
-    Usage.require(spec, total >= 0, "--total must be at least 0");
-    Usage.require(spec, count == null || count >= 1, "--count must be at least 1");
+    UsageErrors.require(spec, branches >= 1 && branches <= 26, "--branches must be between 1 and 26");
+    UsageErrors.require(spec, total >= 0, "--total must be at least 0");
+    UsageErrors.require(spec, count == null || count >= 1, "--count must be at least 1");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? ThreadLocalRandom.current().nextLong(1_000_000) : seed;
     BankDefinition bank =

@@ -2,7 +2,7 @@ package cutline.cli.logs;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.ExitCode;
-import cutline.console.web.Site;
+import cutline.console.web.StaticSiteExport;
 import cutline.operations.log.LogFile;
 import cutline.operations.log.OutputFiles;
 import cutline.trace.EventJson;
@@ -72,7 +72,7 @@ public final class ExportCommand implements Callable<Integer> {
             directory + " already exists and isn't an earlier export; choose a new directory");
       }
       try {
-        Site.write(directory, "A recorded bank", log);
+        StaticSiteExport.write(directory, "A recorded bank", log);
       } catch (IOException e) {
         throw LogFile.failed(directory, e);
       } catch (ArithmeticException e) {

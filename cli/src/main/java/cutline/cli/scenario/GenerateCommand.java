@@ -2,7 +2,7 @@ package cutline.cli.scenario;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.ExitCode;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.operations.log.OutputFiles;
 import cutline.simulation.scenario.CourseScenario;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ public final class GenerateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws ConfigurationException {
-    Usage.require(spec, count >= 1, "--count must be at least 1");
+    UsageErrors.require(spec, count >= 1, "--count must be at least 1");
     if (Files.exists(directory)) {
       throw new ConfigurationException(directory + " already exists; choose a new directory");
     }

@@ -6,7 +6,7 @@ import cutline.bank.controller.SnapshotProgress;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.RunningBankCommand;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.ProgressBar;
 import cutline.cli.terminal.Terminals;
@@ -51,7 +51,7 @@ public final class SnapshotCommand extends RunningBankCommand {
 
   @Override
   protected void check(CommandSpec command) {
-    Usage.require(command, count >= 1, "--count must be at least 1");
+    UsageErrors.require(command, count >= 1, "--count must be at least 1");
   }
 
   @Override

@@ -12,7 +12,7 @@ import cutline.bank.domain.TransferSchedule;
 import cutline.bank.member.MemberEnvironment;
 import cutline.cli.testing.SocketBank;
 import cutline.core.ChannelOrder;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.operations.member.ClientLog;
 import cutline.runtime.Ticker;
 import cutline.runtime.memory.MemoryNetwork;
@@ -82,7 +82,7 @@ final class MemoryClients implements AutoCloseable {
                 Clock.systemUTC(),
                 executor,
                 nonces::incrementAndGet,
-                new ClientLog(id, log::add, false, (_, _) -> {}, LocalLogWriter.NONE),
+                new ClientLog(id, log::add, false, (_, _) -> {}, MemberEventWriter.NONE),
                 true,
                 false));
     processes.put(id, process);

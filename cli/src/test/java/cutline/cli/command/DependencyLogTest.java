@@ -28,7 +28,7 @@ class DependencyLogTest {
         .singleElement()
         .asString()
         .startsWith("a bug\njava.lang.IllegalStateException: impossible\n")
-        .contains("LibraryLogTest.printsBugsWithTheirStackTrace")
+        .contains("DependencyLogTest.printsBugsWithTheirStackTrace")
         .doesNotEndWith("\n");
   }
 

@@ -12,7 +12,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.bank.member.MemberEnvironment;
-import cutline.bank.member.MemberListener;
+import cutline.bank.member.MemberCallbacks;
 import cutline.netty.ConnectionLimits;
 import cutline.operations.TransportProtocol;
 import cutline.runtime.HaltCause;
@@ -194,7 +194,7 @@ public final class SocketBank implements AutoCloseable {
     }
   }
 
-  private final class Log implements MemberListener {
+  private final class Log implements MemberCallbacks {
 
     @Override
     public void joined(BankDefinition bank) {}

@@ -6,7 +6,7 @@ import cutline.cli.Main;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.Platform;
 import cutline.cli.command.TransportOptions;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.cli.text.Formats;
 import cutline.operations.TransportProtocol;
 import java.time.Duration;
@@ -85,8 +85,8 @@ public final class ChaosCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Platform.requireUnix();
     TransportProtocol protocol = transportOptions.protocol();
-    Usage.require(spec, branches >= 2 && branches <= 26, "--branches must be between 2 and 26");
-    Usage.require(spec, kills >= 1, "--kills must be at least 1");
+    UsageErrors.require(spec, branches >= 2 && branches <= 26, "--branches must be between 2 and 26");
+    UsageErrors.require(spec, kills >= 1, "--kills must be at least 1");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? ThreadLocalRandom.current().nextLong(1_000_000) : seed;
     long total = SHARE * branches;

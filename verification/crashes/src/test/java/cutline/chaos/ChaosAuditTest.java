@@ -12,7 +12,7 @@ import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.bank.domain.TransferSchedule;
 import cutline.bank.member.MemberEnvironment;
-import cutline.bank.member.MemberListener;
+import cutline.bank.member.MemberCallbacks;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Status;
 import cutline.cli.testing.SocketBank;
@@ -139,7 +139,7 @@ class ChaosAuditTest {
     assertThat(audit.duplicated()).isEqualTo(1);
   }
 
-  private static final class Silence implements MemberListener {
+  private static final class Silence implements MemberCallbacks {
 
     @Override
     public void warning(Warning warning) {}

@@ -4,7 +4,7 @@ import { h, setText } from "./dom.js";
 
 /** @typedef {import("./app.js").App} App */
 
-export class LogOptions extends HTMLElement {
+export class LogChoice extends HTMLElement {
   #mode = h("span", { class: "mode" });
   #title = h("span", { class: "title" });
   #home = h("button", { type: "button", onclick: () => this.#app?.open("main") });
@@ -44,4 +44,4 @@ export class LogOptions extends HTMLElement {
   }
 }
 
-customElements.define("log-choice", LogOptions);
+customElements.define("log-choice", LogChoice);

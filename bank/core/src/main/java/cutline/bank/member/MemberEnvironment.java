@@ -27,6 +27,6 @@ public record MemberEnvironment(
     InstantSource clock,
     ScheduledExecutorService executor,
     LongSupplier nonce,
-    MemberListener listener,
+    MemberCallbacks listener,
     boolean logsTransfers,
     boolean keepsLedger) {}

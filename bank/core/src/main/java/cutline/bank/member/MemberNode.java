@@ -158,7 +158,7 @@ public final class MemberNode implements AutoCloseable {
     return isEarlierOver || delay.compareTo(earlierDelay) > 0 ? delay : earlierDelay;
   }
 
-  MemberListener listener() {
+  MemberCallbacks listener() {
     return environment.listener();
   }
 

@@ -37,13 +37,13 @@ public final class Permissions implements ControlConnection.Handler {
   private static final int MAX_LOGGED = 10;
 
   private final String member;
-  private final MemberListener listener;
+  private final MemberCallbacks listener;
   private final InstantSource clock;
   private final Handler handler;
   private final Map<Identity, Integer> logged = new HashMap<>();
   private Instant second = Instant.MIN;
 
-  public Permissions(String member, MemberListener listener, InstantSource clock, Handler handler) {
+  public Permissions(String member, MemberCallbacks listener, InstantSource clock, Handler handler) {
     this.member = member;
     this.listener = listener;
     this.clock = clock;

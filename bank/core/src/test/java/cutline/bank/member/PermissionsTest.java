@@ -52,7 +52,7 @@ class PermissionsTest {
   private final Permissions permissions =
       new Permissions(
           "A",
-          new MemberListener() {
+          new MemberCallbacks() {
             @Override
             public void commandGiven(String line) {
               written.add(line);

@@ -20,7 +20,7 @@ public final class LiveLog {
    */
   private static final int MAX_HELD = 100_000;
 
-  private final long start = LocalLogWriter.now();
+  private final long start = MemberEventWriter.now();
   private final Collector collector;
   private boolean ended;
 

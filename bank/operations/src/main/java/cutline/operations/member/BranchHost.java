@@ -5,7 +5,7 @@ import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.member.MemberEnvironment;
 import cutline.operations.RunningBanks;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
@@ -38,7 +38,7 @@ public final class BranchHost implements AutoCloseable {
    */
   public record Settings(@Nullable String onlyBank, boolean quiet, boolean keepsLedger) {}
 
-  private record Storage(Store store, LocalLogWriter eventLog) {}
+  private record Storage(Store store, MemberEventWriter eventLog) {}
 
   private final Network network;
   private final Supplier<ScheduledExecutorService> newThread;
@@ -68,7 +68,7 @@ public final class BranchHost implements AutoCloseable {
   }
 
   /** Adds a branch. The host closes its store and its event log in the end. */
-  public void add(String name, Store store, LocalLogWriter eventLog) {
+  public void add(String name, Store store, MemberEventWriter eventLog) {
     storages.put(name, new Storage(store, eventLog));
   }
 

@@ -4,7 +4,7 @@ import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.core.SnapshotId;
 import cutline.operations.RunningBanks;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.runtime.HaltCause;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -22,7 +22,7 @@ final class BranchLog extends MemberLog {
       NarrationLimit narrationLimit,
       RunningBanks banks,
       BiConsumer<HaltCause, String> halted,
-      LocalLogWriter eventLog) {
+      MemberEventWriter eventLog) {
     super(lines, quiet, narrationLimit, halted, eventLog);
     this.name = name;
     this.banks = banks;

@@ -1,7 +1,7 @@
 package cutline.operations.member;
 
 import cutline.core.SnapshotId;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Ticker;
@@ -26,7 +26,7 @@ public final class ClientLog extends MemberLog {
       Consumer<String> lines,
       boolean quiet,
       BiConsumer<HaltCause, String> halted,
-      LocalLogWriter eventLog) {
+      MemberEventWriter eventLog) {
     super(lines, quiet, new NarrationLimit(lines, Ticker.system()), halted, eventLog);
     this.id = id;
   }

@@ -3,9 +3,9 @@ package cutline.operations.member;
 import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
-import cutline.bank.member.MemberListener;
+import cutline.bank.member.MemberCallbacks;
 import cutline.core.SnapshotId;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.runtime.HaltCause;
 import cutline.runtime.ProcessObserver;
 import cutline.runtime.Ticker;
@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What branches and clients log in the same way. */
-abstract class MemberLog implements MemberListener {
+abstract class MemberLog implements MemberCallbacks {
 
   final Consumer<String> lines;
   final WarningLog warnings;
   final boolean quiet;
   private final BiConsumer<HaltCause, String> halted;
-  private final LocalLogWriter eventLog;
+  private final MemberEventWriter eventLog;
   private final NarrationLimit narrationLimit;
   private @Nullable SnapshotNarrator narrator;
 
@@ -30,7 +30,7 @@ abstract class MemberLog implements MemberListener {
       boolean quiet,
       NarrationLimit narrationLimit,
       BiConsumer<HaltCause, String> halted,
-      LocalLogWriter eventLog) {
+      MemberEventWriter eventLog) {
     this.lines = lines;
     this.quiet = quiet;
     this.narrationLimit = narrationLimit;

@@ -2,7 +2,7 @@ package cutline.operations.remote;
 
 import cutline.bank.controller.EventFetcher;
 import cutline.core.SnapshotId;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.trace.EventDetails;
 import cutline.trace.LocalEvent;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class MemberView implements EventFetcher.Sink {
 
   @Override
   public void started(long opening, long newEpoch, @Nullable SnapshotId restored) {
-    long now = LocalLogWriter.now();
+    long now = MemberEventWriter.now();
     String reason = wasObserved ? "it was not observed for a while" : "its log starts here";
     if (!wasObserved) {
       viewStart = startEpoch.applyAsLong(newEpoch);
@@ -75,7 +75,7 @@ final class MemberView implements EventFetcher.Sink {
   public void resumed() {
     if (isUnreachable) {
       isUnreachable = false;
-      add(LocalLogWriter.now(), new EventDetails.Restart(balance));
+      add(MemberEventWriter.now(), new EventDetails.Restart(balance));
       notices.accept(member + " is online.");
     }
   }
@@ -106,7 +106,7 @@ final class MemberView implements EventFetcher.Sink {
   public void unreachable(String reason) {
     if (!isUnreachable) {
       isUnreachable = true;
-      add(LocalLogWriter.now(), new EventDetails.Kill());
+      add(MemberEventWriter.now(), new EventDetails.Kill());
       notices.accept("%s can't be observed: %s.".formatted(member, reason));
     }
   }
@@ -120,7 +120,7 @@ final class MemberView implements EventFetcher.Sink {
   }
 
   private void add(long at, EventDetails details) {
-    long now = LocalLogWriter.now();
+    long now = MemberEventWriter.now();
     balance = details.balance() == null ? balance : details.balance();
     boolean isCredible = at > now - MAX_CLOCK_ERROR && at < now + MAX_CLOCK_ERROR;
     log.accept(new LocalEvent(member, isCredible ? at : now, details));

@@ -1,7 +1,7 @@
 package cutline.operations.supervisor;
 
 import cutline.operations.log.LiveLog;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.trace.Event;
 import cutline.trace.EventDetails;
 import cutline.trace.EventLogException;
@@ -61,7 +61,7 @@ public final class MergedBranchLogs implements AutoCloseable {
         take(branch.name(), line);
       }
       if (branch.awaitKill()) {
-        log.take(new LocalEvent(branch.name(), LocalLogWriter.now(), new EventDetails.Kill()));
+        log.take(new LocalEvent(branch.name(), MemberEventWriter.now(), new EventDetails.Kill()));
       }
     } catch (IOException | InterruptedException e) {
       // Stop reading. If events are missing, there will be a gap in the sequence numbers.

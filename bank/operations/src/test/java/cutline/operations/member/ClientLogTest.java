@@ -2,7 +2,7 @@ package cutline.operations.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Warning;
@@ -17,7 +17,7 @@ class ClientLogTest {
   private final List<String> lines = new ArrayList<>();
   private final Map<HaltCause, String> halts = new HashMap<>();
   private final ClientLog log =
-      new ClientLog("1", lines::add, false, halts::put, LocalLogWriter.NONE);
+      new ClientLog("1", lines::add, false, halts::put, MemberEventWriter.NONE);
 
   @Test
   void logsTransfers() {
@@ -31,7 +31,7 @@ class ClientLogTest {
 
   @Test
   void quietLeavesOutTransfers() {
-    ClientLog quiet = new ClientLog("1", lines::add, true, halts::put, LocalLogWriter.NONE);
+    ClientLog quiet = new ClientLog("1", lines::add, true, halts::put, MemberEventWriter.NONE);
     quiet.sent("3", 40, 1_960);
     quiet.received("2", 1_200, 3_160);
     quiet.connected("2");

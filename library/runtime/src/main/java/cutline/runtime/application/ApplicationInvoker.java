@@ -43,7 +43,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private final Application<S, M> application;
   private final PeerSet peers;
   private final Supplier<SnapshotMachine<?>> machine;
-  private final EventReporter<S, M> events;
+  private final CommittedEventReporter<S, M> events;
   private final KeyedState keyed;
   private final KeyedMaps maps;
   private final Map<String, Peer> receivers = new HashMap<>();
@@ -76,7 +76,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
       NodeContext<S, M> context,
       PeerSet peers,
       Supplier<SnapshotMachine<?>> machine,
-      EventReporter<S, M> events,
+      CommittedEventReporter<S, M> events,
       KeyedState keyed) {
     this.context = context;
     this.store = context.store();

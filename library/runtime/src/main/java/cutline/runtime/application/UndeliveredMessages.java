@@ -50,7 +50,7 @@ public final class UndeliveredMessages<M> {
   private final NodeContext<?, M> context;
   private final BufferedStore store;
   private final ApplicationInvoker<?, M> invoker;
-  private final EventReporter<?, M> events;
+  private final CommittedEventReporter<?, M> events;
 
   /** The messages found in the store, until {@link #replay} has tried to deliver them. */
   private final List<ArrivedMessage<M>> loaded = new ArrayList<>();
@@ -64,7 +64,7 @@ public final class UndeliveredMessages<M> {
   private long lastPlace;
 
   public UndeliveredMessages(
-      NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, EventReporter<?, M> events) {
+      NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, CommittedEventReporter<?, M> events) {
     this.invoker = invoker;
     this.events = events;
     this.context = context;

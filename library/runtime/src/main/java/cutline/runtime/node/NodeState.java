@@ -17,7 +17,7 @@ import cutline.runtime.TaggedId;
 import cutline.runtime.Transport;
 import cutline.runtime.Warning;
 import cutline.runtime.application.ApplicationInvoker;
-import cutline.runtime.application.EventReporter;
+import cutline.runtime.application.CommittedEventReporter;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Handshakes;
@@ -58,7 +58,7 @@ final class NodeState<S, M> {
   private final NodeContext<S, M> context;
   private final LocalProcess local;
   private final PeerSet peers;
-  private final EventReporter<S, M> events;
+  private final CommittedEventReporter<S, M> events;
   private final ApplicationInvoker<S, M> invoker;
   private final UndeliveredMessages<M> undelivered;
   private final SnapshotParticipant<S, M> snapshots;
@@ -81,7 +81,7 @@ final class NodeState<S, M> {
     this.context = context;
     local = LocalProcess.load(context);
     peers = new PeerSet(context);
-    events = new EventReporter<>(context, local);
+    events = new CommittedEventReporter<>(context, local);
     KeyedState keyed = new KeyedState(context.store());
     invoker = new ApplicationInvoker<>(context, peers, this::machine, events, keyed);
     undelivered = new UndeliveredMessages<>(context, invoker, events);

@@ -22,7 +22,7 @@ import cutline.runtime.saved.SavedTopology;
 import cutline.runtime.snapshot.Initiator;
 import cutline.runtime.snapshot.PartRecorder;
 import cutline.runtime.snapshot.RestoreProtocol;
-import cutline.runtime.snapshot.SavedMachine;
+import cutline.runtime.snapshot.SnapshotMachineStore;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
@@ -56,8 +56,8 @@ public record StoredProcess(
       List.of(
           Peer.PEER,
           Outbox.ENTRIES,
-          SavedMachine.RECORDING,
-          SavedMachine.DECISIONS,
+          SnapshotMachineStore.RECORDING,
+          SnapshotMachineStore.DECISIONS,
           UndeliveredMessages.REPLAY,
           RestoreProtocol.RESTORE);
 
@@ -214,9 +214,9 @@ public record StoredProcess(
       throws Store.StoreException {
     // Deletes the recordings of undecided snapshots, because these snapshots will never be decided.
     buffered.scan(
-        SavedMachine.RECORDING,
+        SnapshotMachineStore.RECORDING,
         (key, value) -> {
-          SnapshotId id = SnapshotId.parse(key.substring(SavedMachine.RECORDING.length()));
+          SnapshotId id = SnapshotId.parse(key.substring(SnapshotMachineStore.RECORDING.length()));
           if (!id.equals(snapshot)) {
             buffered.deletePrefix(PartRecorder.key(id, ""));
             Initiator.delete(buffered, id);

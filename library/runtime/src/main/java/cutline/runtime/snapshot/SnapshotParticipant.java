@@ -18,7 +18,7 @@ import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Warning;
 import cutline.runtime.application.ApplicationInvoker;
-import cutline.runtime.application.EventReporter;
+import cutline.runtime.application.CommittedEventReporter;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.NodeContext;
@@ -54,9 +54,9 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private static final long MAX_REPORT_BYTES = Fragments.MAX_TOTAL;
 
   private final NodeContext<S, M> context;
-  private final SavedMachine saved;
+  private final SnapshotMachineStore saved;
   private final PeerSet peers;
-  private final EventReporter<S, M> events;
+  private final CommittedEventReporter<S, M> events;
   private final KeyedState keyed;
   private final SnapshotMachine<ArrivedMessage<M>> machine;
   private final ApplicationInvoker<S, M> invoker;
@@ -71,13 +71,13 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       NodeContext<S, M> context,
       LocalProcess local,
       PeerSet peers,
-      EventReporter<S, M> events,
+      CommittedEventReporter<S, M> events,
       KeyedState keyed,
       ApplicationInvoker<S, M> invoker,
       UndeliveredMessages<M> undelivered)
       throws Store.StoreException {
     this.context = context;
-    this.saved = new SavedMachine(context.store(), context.topology());
+    this.saved = new SnapshotMachineStore(context.store(), context.topology());
     this.peers = peers;
     this.events = events;
     this.keyed = keyed;

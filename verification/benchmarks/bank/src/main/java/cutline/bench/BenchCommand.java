@@ -5,7 +5,7 @@ import cutline.cli.command.Interrupts;
 import cutline.cli.command.Platform;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
-import cutline.cli.command.Usage;
+import cutline.cli.command.UsageErrors;
 import cutline.cli.text.TextTable;
 import cutline.operations.RunningBanks;
 import java.io.IOException;
@@ -144,10 +144,10 @@ public final class BenchCommand implements Callable<Integer> {
       return 0;
     }
     Platform.requireUnix();
-    Usage.require(
+    UsageErrors.require(
         spec, warmUp >= 0 && warmUp <= 1_000_000, "--warm-up must be between 0 and 1,000,000");
-    Usage.require(spec, seconds >= 1 && seconds <= 3_600, "--seconds must be between 1 and 3,600");
-    Usage.require(
+    UsageErrors.require(spec, seconds >= 1 && seconds <= 3_600, "--seconds must be between 1 and 3,600");
+    UsageErrors.require(
         spec,
         Files.isDirectory(directory) && Files.isWritable(directory),
         "--data %s: not a writable directory".formatted(directory));
@@ -180,7 +180,7 @@ public final class BenchCommand implements Callable<Integer> {
             new FigureOutput(System.out, json, transportOptions.protocol()));
     List<Benchmark> wanted =
         ALL.stream().filter(each -> each.names().stream().anyMatch(setting::wants)).toList();
-    Usage.require(
+    UsageErrors.require(
         spec,
         !wanted.isEmpty(),
         "no figure is named %s; to see all names, run `verification/bench list`".formatted(name));

@@ -4,7 +4,7 @@ import cutline.bank.client.Client;
 import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.member.MemberEnvironment;
-import cutline.bank.member.MemberListener;
+import cutline.bank.member.MemberCallbacks;
 import cutline.bank.member.MemberStatus;
 import cutline.operations.TransportProtocol;
 import cutline.rocksdb.RocksDbStore;
@@ -159,7 +159,7 @@ final class EmbeddedBank implements AutoCloseable {
     stores.forEach(Store::close);
   }
 
-  private record Log(LongConsumer amounts) implements MemberListener {
+  private record Log(LongConsumer amounts) implements MemberCallbacks {
 
     @Override
     public void received(String from, long amount, long balance) {

@@ -15,7 +15,7 @@ import cutline.console.lesson.Lessons;
 import cutline.console.log.LogInfo;
 import cutline.console.log.LogState;
 import cutline.console.log.WatchedLog;
-import cutline.console.web.Site;
+import cutline.console.web.StaticSiteExport;
 import cutline.simulation.scenario.Caption;
 import cutline.trace.EventDetails;
 import java.io.IOException;
@@ -116,7 +116,7 @@ class LessonsPageIT {
   }
 
   private void playSite(Page page) throws IOException {
-    Site.write(directory, "A recorded bank", Consoles.log());
+    StaticSiteExport.write(directory, "A recorded bank", Consoles.log());
     HttpServer server =
         SimpleFileServer.createFileServer(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -12,7 +12,7 @@ import cutline.bank.domain.TrafficSettings;
 import cutline.bank.member.MemberEnvironment;
 import cutline.core.ChannelOrder;
 import cutline.fuzz.Texts;
-import cutline.operations.log.LocalLogWriter;
+import cutline.operations.log.MemberEventWriter;
 import cutline.operations.member.ClientLog;
 import cutline.runtime.Ticker;
 import cutline.runtime.memory.MemoryNetwork;
@@ -47,7 +47,7 @@ class ClientPromptFuzzTest implements ClientIo {
             List.of(new Member("1", "memory", 9_101), new Member("2", "memory", 9_102)),
             List.of(1_000L, 1_000L),
             TRAFFIC);
-    ClientLog log = new ClientLog("1", _ -> {}, true, (_, _) -> {}, LocalLogWriter.NONE);
+    ClientLog log = new ClientLog("1", _ -> {}, true, (_, _) -> {}, MemberEventWriter.NONE);
     MemoryNetwork network = new MemoryNetwork();
     process =
         new Client(

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class ProtocolTest {
+class TransportProtocolTest {
 
   @ParameterizedTest
   @EnumSource

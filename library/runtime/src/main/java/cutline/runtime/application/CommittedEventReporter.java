@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Reports committed events to a permanent {@link ProcessObserver} and to a temporary watcher,
  * either of which may be missing. Only the events for the observer are numbered.
  */
-public final class EventReporter<S, M> {
+public final class CommittedEventReporter<S, M> {
 
   private static final String EVENT_COUNT = "observed";
 
@@ -43,7 +43,7 @@ public final class EventReporter<S, M> {
   /** Reports an event. Unlike other actions after a commit, it holds up nobody if it waits. */
   private interface Notice extends Runnable {}
 
-  public EventReporter(NodeContext<S, M> context, LocalProcess local) {
+  public CommittedEventReporter(NodeContext<S, M> context, LocalProcess local) {
     this.context = context;
     this.store = context.store();
     this.local = local;
@@ -104,7 +104,7 @@ public final class EventReporter<S, M> {
     watcher = by;
   }
 
-  public void takeOver(EventReporter<S, M> before) {
+  public void takeOver(CommittedEventReporter<S, M> before) {
     watcher = before.watcher;
   }
 

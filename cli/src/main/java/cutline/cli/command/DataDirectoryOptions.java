@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options {@code --store} and {@code --data}, which say where a member keeps its state. */
-public final class StoreOptions {
+public final class DataDirectoryOptions {
 
   private static final String START_OVER =
       "start a new bank: stop all members and run `rm -r cutline-data` (this deletes all"

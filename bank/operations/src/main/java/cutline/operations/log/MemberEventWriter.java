@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Writes the log of one process on a separate thread, so that the process never waits for the log.
  * If the buffer is full, events are dropped, which leaves a gap in the log's sequence numbers.
  */
-public final class LocalLogWriter implements AutoCloseable {
+public final class MemberEventWriter implements AutoCloseable {
 
-  public static final LocalLogWriter NONE = new LocalLogWriter(null, _ -> {});
+  public static final MemberEventWriter NONE = new MemberEventWriter(null, _ -> {});
 
   private static final int BUFFER = 65_536;
 
@@ -46,7 +46,7 @@ public final class LocalLogWriter implements AutoCloseable {
   /** Only the writer's thread may use this converter, because it isn't thread-safe. */
   private EventConverter<BranchState, Transfer> converter = EventConverter.from(0);
 
-  public LocalLogWriter(@Nullable LogFile file, Consumer<String> warnings) {
+  public MemberEventWriter(@Nullable LogFile file, Consumer<String> warnings) {
     this.file = file;
     this.warnings = warnings;
   }

@@ -8,7 +8,7 @@ import cutline.trace.Verdict;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class ChangesTest {
+class MessageChangesTest {
 
   private static final String TOPOLOGY = "2\nA 10\nB 10\nA B\nB A\n";
 

@@ -21,7 +21,7 @@ import java.util.Set;
  * The {@link MachineState} in the store. A commit writes only the recordings and decisions that
  * have changed. Each {@link Peer} saves its own message counts.
  */
-public final class SavedMachine {
+public final class SnapshotMachineStore {
 
   public static final String RECORDING = "recording ";
   public static final String DECISIONS = "decisions ";
@@ -31,7 +31,7 @@ public final class SavedMachine {
   private final Set<SnapshotId> changedRecordings = new LinkedHashSet<>();
   private final Set<Integer> changedDecisions = new LinkedHashSet<>();
 
-  SavedMachine(BufferedStore store, Topology topology) {
+  SnapshotMachineStore(BufferedStore store, Topology topology) {
     this.store = store;
     this.topology = topology;
   }

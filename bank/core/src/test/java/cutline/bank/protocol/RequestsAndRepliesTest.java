@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class BankMessagesTest {
+class RequestsAndRepliesTest {
 
   static final SnapshotId ID = new SnapshotId("A", 1, 7);
 

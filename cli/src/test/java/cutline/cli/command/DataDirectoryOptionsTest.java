@@ -6,11 +6,11 @@ import cutline.runtime.OtherProcessException;
 import cutline.runtime.Store;
 import org.junit.jupiter.api.Test;
 
-class StoreOptionsTest {
+class DataDirectoryOptionsTest {
 
   @Test
   void suggestsStartingOverAfterNewSettingsButNotAfterDamage() {
-    StoreOptions options = new StoreOptions();
+    DataDirectoryOptions options = new DataDirectoryOptions();
     assertThat(options.unusable("client-1", "", new OtherProcessException("other")).hint())
         .contains("rm -r cutline-data");
     assertThat(options.unusable("client-1", "", new Store.StoreException("damaged")).hint())

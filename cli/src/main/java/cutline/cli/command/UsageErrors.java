@@ -6,9 +6,9 @@ import picocli.CommandLine.ParameterException;
 /**
  * Reports an invalid argument as a usage error, as picocli does for those that it checks itself.
  */
-public final class Usage {
+public final class UsageErrors {
 
-  private Usage() {}
+  private UsageErrors() {}
 
   public static void require(CommandSpec command, boolean isValid, String message) {
     if (!isValid) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-class ProtocolIT {
+class TransportProtocolIT {
 
   @TempDir private Path directory;
 

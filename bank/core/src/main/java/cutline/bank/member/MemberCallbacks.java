@@ -10,7 +10,7 @@ import cutline.runtime.ProcessObserver;
 import org.jspecify.annotations.Nullable;
 
 /** Learns what a branch or a client does, so that it can be logged. */
-public interface MemberListener extends TransferListener, NodeListener<BranchState, Transfer> {
+public interface MemberCallbacks extends TransferListener, NodeListener<BranchState, Transfer> {
 
   /**
    * Called once per incarnation of the process. The returned observer receives all of the process's

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * The console as static files, which any web server can publish. They show the lessons and a
  * recorded log. {@code site.js} reads the answers that a server would compute from {@code data}.
  */
-public final class Site {
+public final class StaticSiteExport {
 
   private static final Pattern IMPORT = Pattern.compile("(?<=import |from )\"\\./([a-z-]+)\\.js\"");
 
@@ -65,12 +65,12 @@ public final class Site {
 
   private final Path directory;
 
-  private Site(Path directory) {
+  private StaticSiteExport(Path directory) {
     this.directory = directory;
   }
 
   public static void write(Path directory, String title, EventLog log) throws IOException {
-    new Site(directory).write(title, log);
+    new StaticSiteExport(directory).write(title, log);
   }
 
   private void write(String title, EventLog log) throws IOException {
@@ -206,7 +206,7 @@ public final class Site {
   }
 
   private static String page(String file) throws IOException {
-    try (InputStream in = Site.class.getResourceAsStream("/cutline/console/page/" + file)) {
+    try (InputStream in = StaticSiteExport.class.getResourceAsStream("/cutline/console/page/" + file)) {
       if (in == null) {
         throw new IllegalStateException("missing file " + file);
       }

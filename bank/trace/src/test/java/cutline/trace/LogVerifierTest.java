@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class VerificationTest {
+class LogVerifierTest {
 
   private final Histories history = new Histories().with("B", 100).with("D", 50);
 

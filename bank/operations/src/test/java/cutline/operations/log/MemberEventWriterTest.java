@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-class LocalLogWriterTest {
+class MemberEventWriterTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern NUMBER = Pattern.compile("\"number\":(\\d+)");
@@ -40,11 +40,11 @@ class LocalLogWriterTest {
 
   private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
 
-  private LocalLogWriter writer(LogFile file) {
-    return new LocalLogWriter(file, warnings::add);
+  private MemberEventWriter writer(LogFile file) {
+    return new MemberEventWriter(file, warnings::add);
   }
 
-  private ProcessObserver<BranchState, Transfer> observer(LocalLogWriter writer) {
+  private ProcessObserver<BranchState, Transfer> observer(MemberEventWriter writer) {
     return Objects.requireNonNull(writer.observer("A", bank));
   }
 
@@ -59,7 +59,7 @@ class LocalLogWriterTest {
   @Test
   @EnabledIf("hasFullDevice")
   void onAFullDiskTheLogEndsWithOneMessage() throws Exception {
-    try (LocalLogWriter writer = writer(LogFile.append(Path.of("/dev/full"), warnings::add))) {
+    try (MemberEventWriter writer = writer(LogFile.append(Path.of("/dev/full"), warnings::add))) {
       ProcessObserver<BranchState, Transfer> observer = observer(writer);
       await().atMost(TIMEOUT).until(() -> !warnings.isEmpty());
       for (long number = 1; number <= 200_000; number++) {
@@ -104,7 +104,7 @@ class LocalLogWriterTest {
     long events = 300_000;
     int kept = 65_000;
     Stalled disk = new Stalled();
-    try (LocalLogWriter writer = writer(new LogFile("a slow disk", disk, warnings::add))) {
+    try (MemberEventWriter writer = writer(new LogFile("a slow disk", disk, warnings::add))) {
       ProcessObserver<BranchState, Transfer> observer = observer(writer);
       for (long number = 1; number <= events; number++) {
         observer.event(number, sent(number));
@@ -128,7 +128,7 @@ class LocalLogWriterTest {
   @Test
   void closeDoesNotWaitForever() {
     Stalled disk = new Stalled();
-    LocalLogWriter writer = writer(new LogFile("a dead disk", disk, warnings::add));
+    MemberEventWriter writer = writer(new LogFile("a dead disk", disk, warnings::add));
     ProcessObserver<BranchState, Transfer> observer = observer(writer);
     for (long number = 1; number <= 100_000; number++) {
       observer.event(number, sent(number));
