@@ -41,16 +41,15 @@ public final class TlsOptions {
   }
 
   /** Refuses another member's certificate now, because every peer would refuse it later. */
-  public void requireOwner(List<String> names) throws ConfigurationException {
+  public void requireOwner(List<String> names) throws ConfigurationException, CommandException {
     if (directory == null) {
       return;
     }
     try {
       Identity owner = new Credentials(directory).owner();
       if (!owner.names().containsAll(names)) {
-        throw new ConfigurationException(
-            "%s has a certificate for %s, but not for %s"
-                .formatted(directory, owner, String.join(",", names)));
+        throw new CommandException(ExitCode.CONFIGURATION, "%s has a certificate for %s, but not for %s"
+                .formatted(directory, owner, String.join(",", names)), "choose another directory with --tls");
       }
     } catch (IOException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));

@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** The commands that act on a branch of a running demo, through the demo's supervisor. */
 public abstract class BranchSubprocessCommand extends RunningBankCommand {
 
   private static final String REFUSED = "no: ";

@@ -165,7 +165,7 @@ public final class Branch implements AutoCloseable {
 
   private @Nullable String reasonNotToJoin(BankDefinition bank) {
     if (bank.order() != environment.order()) {
-      return "its channels use a different message order from the rest of the bank";
+      return "its channels use a different message order; all members need the same transport";
     }
     return node() == null && isForbidden(bank)
         ? "%s may only join bank %s, not %s".formatted(name, onlyBank, bank.id())

@@ -33,8 +33,7 @@ import java.util.random.RandomGenerator;
  * <p>A client moves money and takes part in snapshots exactly as a branch does, in a {@link
  * MemberNode}. The difference is who is in charge. A branch gets its bank and its commands from a
  * controller, over the network. A client reads its bank from a file, starts by itself, and gets its
- * commands from its user, through the methods below. Its peers may not have started yet, so it pays
- * only those that are online.
+ * commands from its user, through the methods below. Its peers may not have started yet, so it refuses a transfer to one that is offline.
  *
  * <p>A future completes once its result is durable, and never if the client stops first.
  */
@@ -59,7 +58,7 @@ public final class Client implements AutoCloseable {
         new TrafficSettings(
             // C2: every interval, an automatic transfer with this probability.
             new TransferSchedule.Regular(config.interval(), config.probability()),
-            // C3: each transfer waits this long in its channel. A marker has no delay of its own.
+            // C3: the runtime's Outbox holds each transfer this long. A marker has no delay of its own.
             config.delay(),
             config.maxAmount(),
             config.seed().orElseGet(random::nextLong)));
@@ -103,7 +102,7 @@ public final class Client implements AutoCloseable {
         access -> node.application().transfer(to, fromAccount, toAccount, amount, access));
   }
 
-  /** C3: changes the settings, such as the delay. Money that is in flight keeps its delay. */
+  /** Changes the settings, such as the delay. Money that is in flight keeps its delay. */
   public CompletableFuture<MemberStatus> changeTraffic(UnaryOperator<TrafficSettings> change) {
     return node.call(access -> {
       node.changeTraffic(change);

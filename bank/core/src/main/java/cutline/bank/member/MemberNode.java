@@ -219,8 +219,7 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * B7 and B8: starts a snapshot here. {@link SnapshotMachine} is the algorithm: it records this
-   * member's balance, sends a marker to every other member, and records the transfers in flight.
+   * B7: starts a snapshot here. {@link SnapshotMachine} is the algorithm, and the runtime's {@code SnapshotParticipant} carries out its steps: it records this member's balance, sends a marker to every other member, and records the transfers in flight (B8). The others do the same when their first marker arrives, and report their parts to this member.
    * Unless the result is {@code Busy}, {@code whenDecided} receives all members' parts, or the
    * reason why some are missing.
    */

@@ -71,7 +71,7 @@ public final class RequestHandler implements Permissions.Handler {
         String reason =
             String.format(
                 Locale.ROOT, "this bank holds $%,d and needs no controller", node.bank().total());
-        reply(access, connection, BankReplies.refused(Refused.Code.OTHER_BANK, reason, ""));
+        reply(access, connection, BankReplies.refused(Refused.Code.INVALID, reason, ""));
       }
       case OBSERVE -> throw new IllegalStateException("this request never reaches the node");
       case INQUIRY, START, KIND_NOT_SET ->

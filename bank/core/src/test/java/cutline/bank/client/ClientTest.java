@@ -1,5 +1,9 @@
 package cutline.bank.client;
 
+import cutline.bank.controller.ControllerException;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -187,6 +191,17 @@ class ClientTest {
     await()
         .atMost(MemoryBank.TIMEOUT)
         .until(() -> get(second.status()).peers().getFirst().isConnected());
+  }
+
+  /** The advice for other settings, to delete the bank and start over, would be wrong here. */
+  @Test
+  void aControllerIsRefused() throws Exception {
+    BankDefinition clients = joinAll(NONE).getFirst().bank();
+    assertThatThrownBy(() -> memory.take(memory.of(3_000, clients.names()), 1))
+        .hasMessageEndingWith("needs no controller")
+        .isInstanceOfSatisfying(
+            ControllerException.class,
+            e -> assertThat(e.kind()).isEqualTo(ControllerException.Kind.CONFLICT));
   }
 
   @Test
