@@ -1,7 +1,7 @@
 package cutline.backupcli;
 
 import cutline.backup.Backup;
-import cutline.backup.BrakeScripts;
+import cutline.backup.QuiesceScripts;
 import cutline.backup.Check;
 import cutline.backup.Metrics;
 import cutline.backup.Trust;
@@ -188,15 +188,15 @@ final class BackupCommand implements Runnable {
       description = {
         "Prints the SQL that lets backups hold a database's writes.",
         "You need it only if no cut is found. Run it as the tables' owner, in each database:",
-        "  cutline-backup brake | psql -v ON_ERROR_STOP=1 URL"
+        "  cutline-backup quiesce | psql -v ON_ERROR_STOP=1 URL"
       },
       mixinStandardHelpOptions = true)
-  void brake(
-      @Option(names = "--remove", description = "Print the SQL that removes the brake.")
+  void quiesce(
+      @Option(names = "--remove", description = "Print the SQL that removes the quiesce triggers.")
           boolean remove) {
     spec.commandLine()
         .getOut()
-        .println((remove ? BrakeScripts.remove() : BrakeScripts.install()).strip());
+        .println((remove ? QuiesceScripts.remove() : QuiesceScripts.install()).strip());
   }
 
   /** A failure here must not hide the backup's own result. Stale metrics raise the alert anyway. */

@@ -36,7 +36,7 @@ public record Check(List<String> findings, List<BackupException> failures) {
 
   /**
    * Surveys the servers and tries a cut, for which it reads the compacted topics and the outboxes'
-   * events. Changes nothing, but uses the brake if it is installed and needed.
+   * events. Changes nothing, but quiesces writes if that is possible and needed.
    *
    * @param configuration the application
    * @param pin how the backup would save the databases

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.concurrent.Source;
-import cutline.backup.cut.Brake;
+import cutline.backup.cut.Quiescer;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.DoubleCollect;
 import cutline.backup.cut.Survey;
@@ -76,14 +76,14 @@ class AuditedCutsIT {
     Fixture.deleteTopics("transfers-");
   }
 
-  @ParameterizedTest(name = "with the brake: {0}")
+  @ParameterizedTest(name = "quiesced: {0}")
   @ValueSource(booleans = {false, true})
-  void everyCutHasAllTheMoney(boolean isBraked) throws Exception {
-    List<Audit> audits = audits(isBraked, true, CUTS);
+  void everyCutHasAllTheMoney(boolean isQuiesced) throws Exception {
+    List<Audit> audits = audits(isQuiesced, true, CUTS);
     long inKafka = audits.stream().filter(audit -> audit.onlyInKafka() > 0).count();
     System.out.printf(
-        "brake %b: %d cuts, %d distinct, %d with money only in Kafka%n",
-        isBraked, audits.size(), Set.copyOf(audits).size(), inKafka);
+        "quiescer %b: %d cuts, %d distinct, %d with money only in Kafka%n",
+        isQuiesced, audits.size(), Set.copyOf(audits).size(), inKafka);
     assertThat(audits).extracting(Audit::total).containsOnly(servers.bank.total());
     assertThat(inKafka).isGreaterThanOrEqualTo(CUTS / 10);
   }
@@ -96,28 +96,28 @@ class AuditedCutsIT {
   }
 
   /** Stops at the first wrong cut. */
-  private List<Audit> audits(boolean isBraked, boolean readsAgain, int count) throws Exception {
-    servers.everywhere(isBraked ? BrakeScripts.install() : BrakeScripts.remove());
+  private List<Audit> audits(boolean isQuiesced, boolean readsAgain, int count) throws Exception {
+    servers.everywhere(isQuiesced ? QuiesceScripts.install() : QuiesceScripts.remove());
     List<Audit> audits = new ArrayList<>();
     try (Kafka kafka = new Kafka(servers.source());
-        var _ = servers.bank.start(isBraked ? BUSY : STEADY)) {
+        var _ = servers.bank.start(isQuiesced ? BUSY : STEADY)) {
       servers.awaitTransfers();
       Survey survey = Survey.of(servers.source(), kafka, Pin.LSN);
-      Brake brake = new Brake(survey.databases());
+      Quiescer quiescer = new Quiescer(survey.databases());
       try (Cut cut = new Cut(survey, kafka, Spool.in(new BackupFiles(directory)))) {
         var sources =
             cut.sources().stream().<Source>map(source -> new Stalling(source, readsAgain)).toList();
         do {
-          DoubleCollect collect = new DoubleCollect(sources, cut.middleReadings(), brake);
-          if (isBraked) { // Otherwise, many cuts would be found before the brake is used.
-            Fixture.until(collect::attemptWithBrake);
+          DoubleCollect collect = new DoubleCollect(sources, cut.middleReadings(), quiescer);
+          if (isQuiesced) { // Otherwise, many cuts would be found before quiescing starts.
+            Fixture.until(collect::attemptQuiesced);
           } else {
             collect.find(Fixture.TIMEOUT);
           }
           audits.add(audit(cut));
         } while (audits.size() < count && audits.getLast().total() == servers.bank.total());
       } finally {
-        brake.close();
+        quiescer.close();
       }
     }
     return audits;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.concurrent.MiddleReading;
 import cutline.backup.concurrent.Source;
-import cutline.backup.cut.Brake;
+import cutline.backup.cut.Quiescer;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.DoubleCollect;
 import cutline.backup.cut.Survey;
@@ -111,7 +111,7 @@ class BackupBenchmark {
     int found = 0;
     while (System.nanoTime() < end) {
       try {
-        distant(cut, roundTrip, new Brake(List.of()))
+        distant(cut, roundTrip, new Quiescer(List.of()))
             .find(Duration.ofNanos(end - System.nanoTime()));
         found += System.nanoTime() < end ? 1 : 0;
       } catch (BackupException e) {
@@ -122,7 +122,7 @@ class BackupBenchmark {
     return found;
   }
 
-  private static DoubleCollect distant(Cut cut, int roundTrip, Brake brake) {
+  private static DoubleCollect distant(Cut cut, int roundTrip, Quiescer quiescer) {
     var sources =
         cut.sources().stream().<Source>map(source -> new Distant(source, roundTrip)).toList();
     List<MiddleReading> middle = new ArrayList<>();
@@ -132,16 +132,16 @@ class BackupBenchmark {
         return reading.read();
       });
     }
-    return new DoubleCollect(sources, middle, brake);
+    return new DoubleCollect(sources, middle, quiescer);
   }
 
-  /** Alternates between 3 and 30 braked databases, while the bank saturates three of them. */
+  /** Alternates between 3 and 30 databases with quiesce triggers, while the bank saturates three of them. */
   @Test
-  void timeToABrakedCut() throws Exception {
+  void timeToAQuiescedCut() throws Exception {
     try (KafkaCluster cluster = new KafkaCluster(1, "");
         BankServers servers = new BankServers(cluster, "", "A", "B", "C");
         Kafka kafka = new Kafka(servers.source())) {
-      servers.everywhere(BrakeScripts.install());
+      servers.everywhere(QuiesceScripts.install());
       Map<String, String> urls = new TreeMap<>();
       for (var server : servers.servers.entrySet()) {
         urls.put(server.getKey(), server.getValue().url("bank", PostgresCluster.BACKUP));
@@ -149,7 +149,7 @@ class BackupBenchmark {
           server.getValue().create("more" + i);
           String owner = server.getValue().url("more" + i, PostgresCluster.OWNER);
           Fixture.sql(owner, "CREATE TABLE sale ()");
-          Fixture.sql(owner, BrakeScripts.install());
+          Fixture.sql(owner, QuiesceScripts.install());
           urls.put(server.getKey() + i, server.getValue().url("more" + i, PostgresCluster.BACKUP));
         }
       }
@@ -169,9 +169,9 @@ class BackupBenchmark {
           few.add(millisToACut(servers.source(), kafka));
           many.add(millisToACut(thirty, kafka));
         }
-        print("braked.3", "ms", few);
-        print("braked.30", "ms", many);
-        print("braked.30.commits", "1/s", List.of(commitsPerSecond(servers, before, start)));
+        print("quiesced.3", "ms", few);
+        print("quiesced.30", "ms", many);
+        print("quiesced.30.commits", "1/s", List.of(commitsPerSecond(servers, before, start)));
       }
     }
   }
@@ -200,7 +200,7 @@ class BackupBenchmark {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void effectOnCommits(boolean isBraked) throws Exception {
+  void effectOnCommits(boolean isQuiesced) throws Exception {
     try (KafkaCluster cluster = new KafkaCluster(1, "");
         BankServers servers = new BankServers(cluster, "", "A", "B", "C");
         Kafka kafka = new Kafka(servers.source());
@@ -209,10 +209,10 @@ class BackupBenchmark {
                 servers.servers.firstEntry().getValue().url("bank", PostgresCluster.OWNER));
         var _ =
             servers.bank.start(
-                new BranchService.Pace(2, Duration.ofMillis(isBraked ? 0 : 14), Duration.ZERO))) {
-      servers.everywhere(isBraked ? BrakeScripts.install() : "");
+                new BranchService.Pace(2, Duration.ofMillis(isQuiesced ? 0 : 14), Duration.ZERO))) {
+      servers.everywhere(isQuiesced ? QuiesceScripts.install() : "");
       Thread.sleep(3_000);
-      String prefix = isBraked ? "braked." : "free.";
+      String prefix = isQuiesced ? "quiesced." : "free.";
       Map<String, List<Double>> millis = new TreeMap<>();
       Function<String, List<Double>> series =
           name -> millis.computeIfAbsent(name, _ -> new ArrayList<>());
@@ -252,22 +252,22 @@ class BackupBenchmark {
 
   /** Without fsync, pgbench is bound by the processor, which is the worst case for triggers. */
   @Test
-  void costOfTheIdleBrake() throws Exception {
+  void costOfTheIdleTriggers() throws Exception {
     Fixture app = new Fixture();
     String url = Fixture.postgres().url(app.name, PostgresCluster.OWNER);
     start("pgbench", "-iq", "-s4", url).assertSucceeds();
     List<Double> ratios = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       double[] rates = new double[2];
-      for (int braked : List.of(i % 2, 1 - i % 2)) {
-        app.sql(braked == 1 ? BrakeScripts.install() : BrakeScripts.remove());
-        rates[braked] =
+      for (int quiesced : List.of(i % 2, 1 - i % 2)) {
+        app.sql(quiesced == 1 ? QuiesceScripts.install() : QuiesceScripts.remove());
+        rates[quiesced] =
             Double.parseDouble(
                 start("pgbench", "-c4", "-T1", url).readUntil("tps").split(" ", -1)[2]);
       }
       ratios.add(rates[1] / rates[0]);
     }
-    print("idle-brake.ratio", "ratio", ratios);
+    print("idle-triggers.ratio", "ratio", ratios);
   }
 
   /** Cutline's time includes the start of its JVM. */

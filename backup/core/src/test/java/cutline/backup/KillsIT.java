@@ -43,7 +43,7 @@ class KillsIT {
                 3, "broker.session.timeout.ms=4000\nbroker.heartbeat.interval.ms=500");
         BankServers servers = new BankServers(kafka, "", "A", "B");
         var _ = new BranchService(servers.bank, "B", BankServers.CALM)) {
-      servers.everywhere(BrakeScripts.install());
+      servers.everywhere(QuiesceScripts.install());
       for (int i = 0; i < Integer.getInteger("cutline.kills", 4); i += Victim.values().length) {
         try (Child service =
             Child.start("branch", JsonMapper.shared().writeValueAsString(servers.bank), "A")) {

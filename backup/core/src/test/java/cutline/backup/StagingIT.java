@@ -36,7 +36,7 @@ class StagingIT {
         Map.of("PATH", programs + File.pathSeparator + System.getenv("PATH"));
 
     Fixture app = new Fixture();
-    app.sql(BrakeScripts.install());
+    app.sql(QuiesceScripts.install());
     app.createTopic(app.name, 1, Map.of());
     Fixture.send(app.name, "finished", "in flight");
     Fixture.commit(app.name, app.name, 0, 1);

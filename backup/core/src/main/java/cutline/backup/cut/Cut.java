@@ -41,7 +41,7 @@ public final class Cut implements AutoCloseable {
   private final EndOffsets ends;
   private final GroupOffsets groups;
   private final RecordCopy records;
-  private final Brake brake;
+  private final Quiescer quiescer;
 
   /** Copies the compacted topics as they are now, which may take long, and then connects. */
   public Cut(Survey survey, Kafka kafka, Spool spool)
@@ -51,11 +51,11 @@ public final class Cut implements AutoCloseable {
     ends = new EndOffsets(kafka, survey.kafka().partitions());
     groups = new GroupOffsets(kafka, survey.kafka().subscriptions());
     records = new RecordCopy(kafka, survey.kafka(), ends, spool);
-    brake = new Brake(survey.databases());
+    quiescer = new Quiescer(survey.databases());
     try {
       records.copyAhead();
       Parallel.each(survey.databases(), each -> connect(each.database()));
-      brake.connect(); // Connecting later would keep the tables locked for longer.
+      quiescer.connect(); // Connecting later would keep the tables locked for longer.
     } catch (BackupException | IOException | InterruptedException | RuntimeException e) {
       close();
       throw e;
@@ -86,7 +86,7 @@ public final class Cut implements AutoCloseable {
   public String find(Duration timeout) throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
     while (true) {
-      String found = new DoubleCollect(sources(), middleReadings(), brake).find(timeout);
+      String found = new DoubleCollect(sources(), middleReadings(), quiescer).find(timeout);
       Set<String> ahead = new ConcurrentSkipListSet<>();
       Parallel.each(
           slots.values(),
@@ -102,7 +102,7 @@ public final class Cut implements AutoCloseable {
       if (System.nanoTime() - start > timeout.toNanos()) {
         throw new BackupException(
             Kind.BUSY,
-            "no cut was found, because commits to the outbox of %s were in the log but not yet visible: check its synchronous standbys, or install the brake"
+            "no cut was found, because commits to the outbox of %s were in the log but not yet visible: check its synchronous standbys, or install the quiesce triggers"
                 .formatted(String.join(", ", ahead)));
       }
     }
@@ -149,7 +149,7 @@ public final class Cut implements AutoCloseable {
 
   @Override
   public void close() {
-    brake.close();
+    quiescer.close();
     sessions.forEach(Session::close);
     records.close();
   }

@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
  * all again. If none has moved, the first readings were all true between the two rounds.
  *
  * <p>This is the double collect of Afek, Attiya, Dolev, Gafni, Merritt and Shavit ("Atomic
- * Snapshots of Shared Memory", 1993). The {@link Brake} only makes an attempt more likely to
+ * Snapshots of Shared Memory", 1993). The {@link Quiescer} only makes an attempt more likely to
  * succeed.
  */
 public final class DoubleCollect {
 
-  /** How long to try before the brake is used at all. */
+  /** How long to try before quiescing at all. */
   private static final Duration FIRST_HOLD_DELAY = Duration.ofMillis(450);
 
   /** After each hold, the application runs freely for this many times as long. */
@@ -34,15 +34,15 @@ public final class DoubleCollect {
 
   private final List<Source> sources;
   private final List<MiddleReading> middle;
-  private final Brake brake;
+  private final Quiescer quiescer;
   private final Map<String, Integer> movements = new ConcurrentHashMap<>();
   private int attempts;
   private Duration longestHold = Duration.ZERO;
 
-  public DoubleCollect(List<Source> sources, List<MiddleReading> middle, Brake brake) {
+  public DoubleCollect(List<Source> sources, List<MiddleReading> middle, Quiescer quiescer) {
     this.middle = middle;
     this.sources = sources;
-    this.brake = brake;
+    this.quiescer = quiescer;
   }
 
   private boolean attempt() throws BackupException, IOException, InterruptedException {
@@ -63,20 +63,20 @@ public final class DoubleCollect {
   public String find(Duration timeout) throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
     Duration free = FIRST_HOLD_DELAY;
-    while (!attemptFor(free) && !attemptWithBrake()) {
+    while (!attemptFor(free) && !attemptQuiesced()) {
       Duration left = timeout.minus(since(start));
       if (left.isNegative()) {
         throw busy(timeout);
       }
-      free = Collections.min(List.of(Brake.MAX_HOLD.multipliedBy(FREE_PER_HOLD), left));
+      free = Collections.min(List.of(Quiescer.MAX_HOLD.multipliedBy(FREE_PER_HOLD), left));
     }
     return "Found a cut in %d ms, at attempt %d, %s."
         .formatted(
             since(start).toMillis(),
             attempts,
             longestHold.isZero()
-                ? "without the brake"
-                : "braking for at most %d ms at a time".formatted(longestHold.toMillis()));
+                ? "without quiescing"
+                : "quiescing for at most %d ms at a time".formatted(longestHold.toMillis()));
   }
 
   private boolean attemptFor(Duration duration)
@@ -90,17 +90,17 @@ public final class DoubleCollect {
     return false;
   }
 
-  /** Holds the brake until a cut is found, or until the servers release it. */
-  public boolean attemptWithBrake() throws BackupException, IOException, InterruptedException {
-    if (!brake.connect()) {
+  /** Quiesces writes until a cut is found, or until the servers release it. */
+  public boolean attemptQuiesced() throws BackupException, IOException, InterruptedException {
+    if (!quiescer.connect()) {
       return false;
     }
     long start = System.nanoTime();
     try {
-      brake.hold();
-      return attemptFor(Brake.MAX_HOLD.minus(since(start)));
+      quiescer.hold();
+      return attemptFor(Quiescer.MAX_HOLD.minus(since(start)));
     } finally {
-      brake.release();
+      quiescer.release();
       longestHold = Collections.max(List.of(longestHold, since(start)));
     }
   }
@@ -115,7 +115,7 @@ public final class DoubleCollect {
     return new BackupException(
         Kind.BUSY,
         "no cut was found in %d s. Of %d attempts, %s. %s"
-            .formatted(timeout.toSeconds(), attempts, busiest, brake.remedy()));
+            .formatted(timeout.toSeconds(), attempts, busiest, quiescer.remedy()));
   }
 
   private static Duration since(long nanos) {

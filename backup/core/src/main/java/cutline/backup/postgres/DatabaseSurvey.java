@@ -15,14 +15,14 @@ public record DatabaseSurvey(
     String origin,
     int version,
     int tables,
-    int brakedTables,
+    int tablesWithTrigger,
     List<String> refusals) {
 
   private static final int MIN_VERSION = 14;
 
   private static final String TABLES =
       """
-      SELECT count(*) AS total, count(t.oid) AS braked FROM %s LEFT JOIN pg_trigger t ON tgrelid = c.oid AND tgname = 'cutline_brake'
+      SELECT count(*) AS total, count(t.oid) AS with_trigger FROM %s LEFT JOIN pg_trigger t ON tgrelid = c.oid AND tgname = 'cutline_quiesce'
       WHERE relkind IN ('r', 'p')
       """
           .formatted(Sql.RELATIONS);
@@ -58,7 +58,7 @@ public record DatabaseSurvey(
           database.address() + " " + session.text(IDENTITY),
           version,
           tables.integer("total"),
-          tables.integer("braked"),
+          tables.integer("with_trigger"),
           refusals);
     }
   }
@@ -69,6 +69,6 @@ public record DatabaseSurvey(
             database,
             version,
             Words.count(tables, "table"),
-            brakedTables == 0 ? "no brake" : "brake on " + brakedTables);
+            tablesWithTrigger == 0 ? "no quiesce triggers" : "quiesce triggers on " + tablesWithTrigger);
   }
 }

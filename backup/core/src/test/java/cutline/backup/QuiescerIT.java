@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.concurrent.Source;
-import cutline.backup.cut.Brake;
+import cutline.backup.cut.Quiescer;
 import cutline.backup.cut.DoubleCollect;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Pin;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
-class BrakeIT {
+class QuiescerIT {
 
   private static final String HOLDERS = "SELECT pid FROM pg_locks WHERE locktype = 'advisory'";
 
@@ -28,33 +28,33 @@ class BrakeIT {
   @BeforeEach
   void install() throws Exception {
     app = new Fixture();
-    app.sql(BrakeScripts.install());
+    app.sql(QuiesceScripts.install());
   }
 
-  private Brake brake() throws Exception {
-    return new Brake(
+  private Quiescer quiescer() throws Exception {
+    return new Quiescer(
         List.of(
             DatabaseSurvey.of(
                 app.source().databases().values().iterator().next(), app.source(), Pin.LSN)));
   }
 
   @Test
-  void theServerReleasesTheBrakeOfAFrozenBackup() throws Exception {
-    Brake brake = brake();
+  void theServerReleasesTheLockOfAFrozenBackup() throws Exception {
+    Quiescer quiescer = quiescer();
     try (Session service =
         Fixture.session(Fixture.postgres().url(app.name, PostgresCluster.OWNER))) {
       for (int i = 0; i < 2; i++) {
-        assertThat(brake.connect()).isTrue();
+        assertThat(quiescer.connect()).isTrue();
         long start = System.nanoTime();
-        brake.hold();
+        quiescer.hold();
         // The application's own timeout doesn't make it fail, and stays as it was.
         assertThat(service.text("BEGIN; SET lock_timeout = 1; DELETE FROM sale; SHOW lock_timeout"))
             .isEqualTo("1ms");
         assertThat(Duration.ofNanos(System.nanoTime() - start))
-            .isGreaterThanOrEqualTo(Brake.MAX_HOLD);
+            .isGreaterThanOrEqualTo(Quiescer.MAX_HOLD);
         Fixture.until(() -> app.sql(HOLDERS).isEmpty());
         service.execute("COMMIT");
-        brake.release();
+        quiescer.release();
       }
     }
   }
@@ -64,10 +64,10 @@ class BrakeIT {
     Fixture.sql(
         Fixture.postgres().url(app.name, PostgresCluster.SUPERUSER),
         "REVOKE EXECUTE ON FUNCTION pg_advisory_xact_lock(bigint) FROM PUBLIC");
-    Brake brake = brake();
-    brake.connect();
-    assertThatThrownBy(brake::hold).hasMessageContaining("permission denied");
-    brake.close();
+    Quiescer quiescer = quiescer();
+    quiescer.connect();
+    assertThatThrownBy(quiescer::hold).hasMessageContaining("permission denied");
+    quiescer.close();
   }
 
   @Test
@@ -78,47 +78,47 @@ class BrakeIT {
         CREATE FUNCTION format(text, regclass) RETURNS text LANGUAGE plpgsql AS $$BEGIN RAISE 'hijacked'; END$$
         """);
     String superuser = Fixture.postgres().url(app.name, PostgresCluster.SUPERUSER);
-    Fixture.sql(superuser, BrakeScripts.remove());
-    Fixture.sql(superuser, BrakeScripts.install());
+    Fixture.sql(superuser, QuiesceScripts.remove());
+    Fixture.sql(superuser, QuiesceScripts.install());
     assertThat(app.sql("SELECT tgname FROM pg_trigger")).hasSize(3);
   }
 
   @Test
   void migrationsKeepWorking() throws Exception {
-    Brake brake = brake();
-    brake.connect();
-    brake.hold();
+    Quiescer quiescer = quiescer();
+    quiescer.connect();
+    quiescer.hold();
     app.sql(
         """
         BEGIN; SET CONSTRAINTS ALL IMMEDIATE; UPDATE sale SET id = 2; ALTER TABLE sale ALTER id TYPE bigint;
         CREATE TABLE sales (id bigint) PARTITION BY LIST (id); CREATE TABLE old (); COMMIT
         """);
-    brake.close();
-    app.sql(BrakeScripts.install());
+    quiescer.close();
+    app.sql(QuiesceScripts.install());
     app.sql(
         "ALTER TABLE sales ATTACH PARTITION sale DEFAULT; INSERT INTO sales VALUES (3); DROP TABLE old");
     assertThat(app.sql("SELECT tgrelid::regclass FROM pg_trigger"))
         .containsExactlyInAnyOrder("sale", "sales");
-    app.sql(BrakeScripts.remove());
-    assertThat(app.sql("SELECT tgname FROM pg_trigger; SELECT to_regnamespace('cutline_brake')"))
+    app.sql(QuiesceScripts.remove());
+    assertThat(app.sql("SELECT tgname FROM pg_trigger; SELECT to_regnamespace('cutline_quiesce')"))
         .isEmpty();
   }
 
   @Test
   void withoutACutTheMessageNamesTheBusyPartAndTheRemedy() throws Exception {
-    app.sql(BrakeScripts.remove());
+    app.sql(QuiesceScripts.remove());
     assertThatThrownBy(() ->
-            new DoubleCollect(List.of(new StillWhenBraked()), List.of(), brake())
+            new DoubleCollect(List.of(new StillWhenQuiesced()), List.of(), quiescer())
                 .find(Duration.ZERO))
-        .hasMessageContainingAll("database shop committed", "install the brake in shop");
+        .hasMessageContainingAll("database shop committed", "install the quiesce triggers in shop");
   }
 
   @Test
-  void aSearchUsesTheBrakeIfItHasTo() throws Exception {
+  void aSearchQuiescesIfItHasTo() throws Exception {
     assertThat(
-            new DoubleCollect(List.of(new StillWhenBraked()), List.of(), brake())
+            new DoubleCollect(List.of(new StillWhenQuiesced()), List.of(), quiescer())
                 .find(Fixture.TIMEOUT))
-        .contains("braking for");
+        .contains("quiescing for");
   }
 
   @Test
@@ -130,10 +130,10 @@ class BrakeIT {
     }
   }
 
-  private final class StillWhenBraked implements Source {
+  private final class StillWhenQuiesced implements Source {
     private final Session session;
 
-    StillWhenBraked() throws Exception {
+    StillWhenQuiesced() throws Exception {
       session = Fixture.session(Fixture.postgres().url(app.name, PostgresCluster.BACKUP));
     }
 

@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
  * Makes a busy application hold still. Triggers make each write wait while a backup holds an
  * advisory lock. Transactions that have done their last write still commit, and then nothing moves.
  *
- * <p>A cut's correctness never depends on the brake, so a missing trigger can only cost time.
+ * <p>A cut's correctness never depends on quiescing, so a missing trigger can only cost time.
  */
-public final class Brake {
+public final class Quiescer {
 
-  /** After this time, the server releases the brake, even if this process is frozen. */
+  /** After this time, the server releases the lock, even if this process is frozen. */
   public static final Duration MAX_HOLD = Duration.ofMillis(300);
 
-  /** The lock's key is "cutline" in ASCII, as in {@code install-brake.sql}. */
+  /** The lock's key is "cutline" in ASCII, as in {@code install-quiesce.sql}. */
   private static final String HOLD =
       """
       BEGIN; SET LOCAL lock_timeout = 50; SET LOCAL idle_in_transaction_session_timeout = %d;
@@ -42,16 +42,16 @@ public final class Brake {
   private final Collection<DatabaseSurvey> databases;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
 
-  public Brake(Collection<DatabaseSurvey> databases) {
+  public Quiescer(Collection<DatabaseSurvey> databases) {
     this.databases = databases;
   }
 
-  /** Opens the sessions that are missing, and returns whether any database has the brake. */
+  /** Opens the sessions that are missing, and returns whether any database has the quiesce triggers. */
   public boolean connect() throws BackupException, IOException, InterruptedException {
     Parallel.each(
         databases,
         survey -> {
-          if (survey.brakedTables() > 0 && !sessions.containsKey(survey.database().name())) {
+          if (survey.tablesWithTrigger() > 0 && !sessions.containsKey(survey.database().name())) {
             sessions.put(survey.database().name(), Session.open(survey.database()));
           }
         });
@@ -90,14 +90,14 @@ public final class Brake {
   String remedy() {
     String lacking =
         databases.stream()
-            .filter(survey -> survey.brakedTables() < survey.tables())
+            .filter(survey -> survey.tablesWithTrigger() < survey.tables())
             .map(survey -> survey.database().name())
             .collect(Collectors.joining(", "));
     return (lacking.isEmpty()
             ? ""
-            : "To hold writes for a moment, install the brake in %s (see \"cutline-backup brake --help\"). "
+            : "To hold writes for a moment, install the quiesce triggers in %s (see \"cutline-backup quiesce --help\"). "
                 .formatted(lacking))
-        + "The brake can't hold unlisted databases on the same server, open Kafka or prepared transactions,"
+        + "Quiescing can't hold unlisted databases on the same server, open Kafka or prepared transactions,"
         + " or Kafka clients without a database: pause those, or raise \"timeoutSeconds\"";
   }
 

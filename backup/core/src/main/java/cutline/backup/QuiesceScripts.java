@@ -8,25 +8,25 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /** The triggers that let a backup hold the writes of a busy application for a moment. */
-public final class BrakeScripts {
+public final class QuiesceScripts {
 
-  private BrakeScripts() {}
+  private QuiesceScripts() {}
 
   /**
-   * {@return SQL that adds the brake to all tables that the user owns} Run it outside a
+   * {@return SQL that adds the quiesce triggers to all tables that the user owns} Run it outside a
    * transaction.
    */
   public static String install() {
-    return script("install-brake.sql");
+    return script("install-quiesce.sql");
   }
 
-  /** {@return SQL that removes the brake} Run it outside a transaction. */
+  /** {@return SQL that removes the quiesce triggers} Run it outside a transaction. */
   public static String remove() {
-    return script("remove-brake.sql");
+    return script("remove-quiesce.sql");
   }
 
   private static String script(String name) {
-    try (InputStream in = requireNonNull(BrakeScripts.class.getResourceAsStream(name))) {
+    try (InputStream in = requireNonNull(QuiesceScripts.class.getResourceAsStream(name))) {
       return new String(in.readAllBytes(), UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
