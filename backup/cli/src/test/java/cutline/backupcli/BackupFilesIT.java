@@ -25,7 +25,7 @@ class BackupFilesIT {
         """
         {'schema':'cutline.backup/1','id':'2026010%sT000000.000Z','status':'COMPLETE','durationMicros':1,
         'databases':{'orders':{'origin':'db','version':15,'recovery':{'system':'7','timeline':1,'lsn':'0/1'}}},
-        'topics':{},'outside':[],'files':{},'inFlight':0,'hmac':'%s'}
+        'topics':{},'excluded':[],'files':{},'inFlight':0,'hmac':'%s'}
         """
             .formatted(id, "0".repeat(64)));
   }

@@ -83,7 +83,7 @@ final class BackupRun {
           databases,
           topics,
           cut.connectors(),
-          Stream.concat(configuration.outside().stream(), leftOut.stream()).toList(),
+          Stream.concat(configuration.excluded().stream(), leftOut.stream()).toList(),
           files);
     } catch (BackupException e) {
       throw explained(e);

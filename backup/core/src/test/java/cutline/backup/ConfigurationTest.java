@@ -37,11 +37,11 @@ class ConfigurationTest {
           {'databases': {'a': {'url': 'jdbc:x://u:secret@h/d'}}}   | needs a "url" like
           {'databases': {'a': {'url': 'postgresql://h/d%'}}}       | needs a "url" like
           {'databases': {'a': {'url': 'postgresql://h/d?x=y'}}}    | may only set
-          {DB, 'outside': {'tables': ['public.a']}}                | beside its "url"
+          {DB, 'exclude': {'tables': ['public.a']}}                | beside its "url"
           {'databases': {'a': {URL, 'jobs': 0}}}                   | from 1 to 64
           {'databases': {'a': {URL, 'accept': ['all']}}}           | may only list encoding
           {'databases': {'a': {URL, 'loadedByHand': 'no'}}}        | true or false
-          {'databases': {'a': {URL, 'outside': {'tables': ['*']}}}}| not a regular expression
+          {'databases': {'a': {URL, 'exclude': {'tables': ['*']}}}}| not a regular expression
           """)
   void explainsAMistakeInOneLineWithoutSecrets(String json, String words) {
     assertThatThrownBy(() ->

@@ -125,8 +125,8 @@ class DatabaseRulesIT {
         postgres().url(app.name, SUPERUSER),
         "SELECT pg_create_logical_replication_slot('feed', 'pgoutput')");
     app.assertRefused("logical replication slot feed");
-    app.extra = ", 'outside': {'slots': ['feed']}";
-    assertThat(app.take().manifest().outside()).containsExactly("slot feed");
+    app.extra = ", 'exclude': {'slots': ['feed']}";
+    assertThat(app.take().manifest().excluded()).containsExactly("slot feed");
   }
 
   @Test

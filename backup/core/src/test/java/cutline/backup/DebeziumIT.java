@@ -94,7 +94,7 @@ class DebeziumIT {
     }
 
     String withoutSlots =
-        source.replace("\"topics\"", "\"outside\": {\"slots\": [\".*\"]}, \"topics\"");
+        source.replace("\"topics\"", "\"exclude\": {\"slots\": [\".*\"]}, \"topics\"");
     destroyAndRestore(takeUnderLoad(withoutSlots, Pin.DUMP, Connector.STOPPED), false);
     startConnectors();
     assertThat(settle()).isLessThan(servers.bank.total());

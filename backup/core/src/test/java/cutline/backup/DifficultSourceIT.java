@@ -60,18 +60,18 @@ class DifficultSourceIT {
   }
 
   @Test
-  void aJobMayTruncateAnOutsideTableDuringTheBackup() throws Exception {
+  void aJobMayTruncateAnExcludedTableDuringTheBackup() throws Exception {
     servers.inSource(
         OWNER,
         """
         CREATE TABLE scratch (id serial PRIMARY KEY) PARTITION BY RANGE (id);
         CREATE TABLE part PARTITION OF scratch DEFAULT; CREATE VIEW report AS TABLE scratch
         """);
-    servers.set("\"outside\": {\"tables\": [\"public.scratch\"]}");
+    servers.set("\"exclude\": {\"tables\": [\"public.scratch\"]}");
     assertThat(TwoServers.reasons(servers::take).getFirst())
         .contains("needs table public.scratch to restore view public.report");
 
-    servers.set("\"outside\": {\"tables\": [\"public.scratch\", \"public.report\"]}");
+    servers.set("\"exclude\": {\"tables\": [\"public.scratch\", \"public.report\"]}");
     FutureTask<?> job =
         new FutureTask<>(() ->
             servers.inSource(
@@ -88,7 +88,7 @@ class DifficultSourceIT {
               }
             });
     job.get(0, TimeUnit.SECONDS);
-    assertThat(backup.manifest().outside())
+    assertThat(backup.manifest().excluded())
         .containsExactly("table public.scratch in shop", "view public.report in shop");
 
     servers.createTarget("OWNER app");
@@ -98,7 +98,7 @@ class DifficultSourceIT {
 
     try (Session longJob = Fixture.session(servers.source.url("shop", OWNER))) {
       longJob.execute("BEGIN; TRUNCATE scratch");
-      assertThat(servers.take().manifest().outside())
+      assertThat(servers.take().manifest().excluded())
           .anyMatch(name -> name.contains("definitions"));
     }
   }
@@ -113,7 +113,7 @@ class DifficultSourceIT {
         """);
     servers.follow(TwoServers.reasons(servers::take).getFirst());
     Backup backup = servers.take();
-    assertThat(backup.manifest().outside()).singleElement().asString().contains("user mappings");
+    assertThat(backup.manifest().excluded()).singleElement().asString().contains("user mappings");
     servers.restore(backup, SUPERUSER);
     servers.inTarget(
         SUPERUSER, "ALTER USER MAPPING FOR app SERVER remote OPTIONS (password 'secret')");

@@ -97,7 +97,7 @@ class DumpIT {
   @Test
   void tablesCannotBeTruncatedBeforeTheDumpStarts() throws Exception {
     Database place = database("reloads", "CREATE UNLOGGED TABLE price ()");
-    try (TableLocks locks = TableLocks.take(place, Fixture.defaults().outside())) {
+    try (TableLocks locks = TableLocks.take(place, Fixture.defaults().exclude())) {
       assertThat(locks.session().connection().isValid(0)).isTrue();
       String reload = "--command=SET lock_timeout = '100ms'; TRUNCATE price";
       assertThatThrownBy(() -> tool(place).run("psql", reload)).hasMessageContaining("timeout");

@@ -28,7 +28,7 @@ class HostileSourceIT {
       servers.createTarget("");
       assertHarmless(servers, backup);
 
-      servers.set("\"outside\": {\"schemas\": [\"(?s)s.*\"], \"tables\": [\"(?s)public.t.*\"]}");
+      servers.set("\"exclude\": {\"schemas\": [\"(?s)s.*\"], \"tables\": [\"(?s)public.t.*\"]}");
       servers.createTarget("");
       servers.restore(servers.take(), SUPERUSER);
       assertThat(servers.inTarget(SUPERUSER, "SELECT relname FROM pg_catalog.pg_stat_user_tables"))

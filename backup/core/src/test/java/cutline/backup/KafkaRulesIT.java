@@ -191,7 +191,7 @@ class KafkaRulesIT {
     app.createTopic(name + "-news", 1, Map.of());
     commit(name, name + "-news", 0, 0);
     app.assertRefused("group %1$s also reads topic %1$s-news".formatted(name));
-    app.extra = ", 'outside': {'topics': ['.*-news']}";
+    app.extra = ", 'exclude': {'topics': ['.*-news']}";
     assertThat(app.take().manifest().coverage()).contains("left out   topic .*-news");
   }
 
@@ -508,7 +508,7 @@ class KafkaRulesIT {
         .all()
         .get();
     app.assertRefused(name + "-old", "if it is abandoned");
-    app.extra = ", 'outside': {'groups': ['.*-old']}";
+    app.extra = ", 'exclude': {'groups': ['.*-old']}";
     assertThat(app.take().manifest().groups()).containsExactly(name);
   }
 

@@ -33,7 +33,7 @@ class LockWatchIT {
       server.execute("CREATE TABLE price AS SELECT 1 AS price");
       String url = server.jdbcUrl("postgres", PostgresCluster.SUPERUSER);
       Database database = Database.parse("prices", server.url("postgres", PostgresCluster.BACKUP));
-      try (TableLocks locks = TableLocks.take(database, Fixture.defaults().outside());
+      try (TableLocks locks = TableLocks.take(database, Fixture.defaults().exclude());
           Statement dump = locks.session().connection().createStatement();
           Connection connection = DriverManager.getConnection(url);
           Statement administrator = connection.createStatement()) {

@@ -74,7 +74,7 @@ class ManagedTargetIT {
     assertThat(servers.refusals(backup, OWNER).getFirst()).contains("changed since");
 
     Backup without = servers.take();
-    assertThat(without.manifest().outside())
+    assertThat(without.manifest().excluded())
         .singleElement()
         .asString()
         .contains("schema auth", "sale_id_fkey");
@@ -117,7 +117,7 @@ class ManagedTargetIT {
     servers.inTarget(MASTER, "CREATE ROLE auditor");
     servers.set(
         """
-        "accept": ["encoding", "properties", "privileges"], "outside": {"tables": ["public.heartbeat"]},
+        "accept": ["encoding", "properties", "privileges"], "exclude": {"tables": ["public.heartbeat"]},
         "skip": ["EXTENSION - pg_stat_statements", "PUBLICATION - everything postgres",
           "FUNCTION public one() postgres"]
         """);

@@ -247,7 +247,7 @@ class OutboxIT {
   }
 
   @Test
-  void refusesAnythingButOutboxesUnlessItIsOutside() throws Exception {
+  void refusesAnythingButOutboxesUnlessItIsExcluded() throws Exception {
     createSlot("pgoutput");
     shop("SELECT pg_logical_emit_message(true, 'audit', '{}')");
     assertRefused("logical messages with the prefix \"audit\"");
@@ -258,9 +258,9 @@ class OutboxIT {
     deploy(Map.of("transforms", ""));
     assertRefused("plain change data capture");
 
-    app.extra = ", 'outside': {'slots': ['debezium']}"; // That may mean another server's slot.
+    app.extra = ", 'exclude': {'slots': ['debezium']}"; // That may mean another server's slot.
     assertRefused("plain change data capture");
-    app.extra = ", 'outside': {'connectors': ['shop']}";
+    app.extra = ", 'exclude': {'connectors': ['shop']}";
     assertThat(take().manifest().coverage()).contains("left out   connector shop");
     connect.deleteAll();
     assertRefused("has the logical replication slot debezium");

@@ -148,7 +148,7 @@ class SharedClusterIT {
     return Fixture.json(
         Map.of("shop", url),
         """
-        , 'topics': ['shop-.*'], 'outside': {'hiddenGroups': true},
+        , 'topics': ['shop-.*'], 'exclude': {'hiddenGroups': true},
         'kafka': {'bootstrap.servers': '127.0.0.1:%d', 'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'PLAIN',
           'ssl.truststore.location': '%s/tls.p12', 'ssl.truststore.password': 'secret',
           'sasl.jaas.config': '%s username=operator password=\\'%s\\';'}

@@ -2,7 +2,7 @@ package cutline.backup.debezium;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import cutline.backup.model.SavedConnector;
 import cutline.backup.model.SavedConnector.Table;
 import cutline.backup.postgres.Session;
@@ -20,7 +20,7 @@ import java.util.regex.PatternSyntaxException;
 record ConnectorSurvey(Connector connector, Session session) {
 
   static final String OR_LEAVE_OUT =
-      ", or leave the connector out with \"outside\": {\"connectors\": [...]}";
+      ", or leave the connector out with \"exclude\": {\"connectors\": [...]}";
 
   private static final String LOGGED_TABLES =
       """
@@ -72,11 +72,11 @@ record ConnectorSurvey(Connector connector, Session session) {
   /** Throws if the configuration leaves out a table that the connector's events are replayed to. */
   static void requireInside(SavedConnector saved, Configuration configuration)
       throws BackupException {
-    Outside outside = configuration.dumpOptions(saved.database()).outside();
+    Exclusions excluded = configuration.dumpOptions(saved.database()).exclude();
     for (Table table : saved.outboxes()) {
-      if (outside.hasTable(table.schema(), table.name())) {
+      if (excluded.hasTable(table.schema(), table.name())) {
         throw BackupException.refused(
-            "%s is an outbox of connector %s: remove it from the \"outside\" of database %s"
+            "%s is an outbox of connector %s: remove it from the \"exclude\" of database %s"
                 .formatted(table, saved.name(), saved.database()));
       }
     }

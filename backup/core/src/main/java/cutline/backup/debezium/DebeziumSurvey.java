@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Pairs the databases' logical replication slots with Kafka Connect's connectors. Each slot is a
- * channel, so it must be either saved or declared to be outside.
+ * channel, so it must be either saved or excluded.
  */
 public final class DebeziumSurvey {
 
@@ -140,7 +140,7 @@ public final class DebeziumSurvey {
   private void survey(Connector connector, List<Database> candidates, Connect connect)
       throws BackupException, InterruptedException {
     SlotName slot = new SlotName(candidates.getFirst(), connector.slot());
-    if (connector.isNamed(configuration.outsideConnectors()::contains)) {
+    if (connector.isNamed(configuration.excludedConnectors()::contains)) {
       if (candidates.size() == 1) {
         explained.add(slot);
       }
@@ -153,7 +153,7 @@ public final class DebeziumSurvey {
     Connector rival = readers.put(slot, connector);
     if (rival != null) {
       throw BackupException.refused(
-          "%s and %s both seem to read the slot %s of %s: list the one that doesn't in \"outside\": {\"connectors\": [...]}"
+          "%s and %s both seem to read the slot %s of %s: list the one that doesn't in \"exclude\": {\"connectors\": [...]}"
               .formatted(rival, connector, slot.name(), slot.database()));
     }
     try (Session session = Session.open(slot.database())) {
@@ -184,24 +184,24 @@ public final class DebeziumSurvey {
   }
 
   private void requireListed(String topic, Connector connector) {
-    if (!configuration.topics().contains(topic) && !configuration.outsideTopics().contains(topic)) {
+    if (!configuration.topics().contains(topic) && !configuration.excludedTopics().contains(topic)) {
       failures.add(
           BackupException.refused(
-              "%s publishes to topic %s: add it to \"topics\", or to \"outside\": {\"topics\": [...]} to leave it out"
+              "%s publishes to topic %s: add it to \"topics\", or to \"exclude\": {\"topics\": [...]} to leave it out"
                   .formatted(connector, topic)));
     }
   }
 
-  /** Slots often share a name, so {@code "outside"} excuses only those that no connector reads. */
+  /** Slots often share a name, so {@code "exclude"} excuses only those that no connector reads. */
   private void requireExplained(Database database, String slot) {
     if (!explained.contains(new SlotName(database, slot))
-        && !configuration.outsideSlots().contains(slot)) {
+        && !configuration.excludedSlots().contains(slot)) {
       failures.add(
           database.refused(
               """
               has the logical replication slot %s, whose unread changes would be lost: \
               name the Kafka Connect that reads it in "connect": {"url": ...}, \
-              or list the slot in "outside": {"slots": [...]}\
+              or list the slot in "exclude": {"slots": [...]}\
               """
                   .formatted(slot)));
     }

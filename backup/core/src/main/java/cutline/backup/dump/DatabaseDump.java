@@ -42,13 +42,13 @@ public record DatabaseDump(Database database, DumpOptions options, TableLocks lo
 
   public static DatabaseDump prepare(Database database, DumpOptions options)
       throws BackupException {
-    return new DatabaseDump(database, options, TableLocks.take(database, options.outside()));
+    return new DatabaseDump(database, options, TableLocks.take(database, options.exclude()));
   }
 
   /**
    * Saves the snapshot that {@link TableLocks#use} has returned, and releases the locks.
    *
-   * @param leftOut receives the name of everything that is outside
+   * @param leftOut receives the name of everything that is excluded
    */
   public Manifest.Dump save(String snapshot, Path path, Consumer<String> leftOut)
       throws BackupException, IOException, InterruptedException {
@@ -56,12 +56,12 @@ public record DatabaseDump(Database database, DumpOptions options, TableLocks lo
       // Read these first, because the connection may be lost during a long dump.
       Session session = locks.session();
       Inventory inventory = Inventory.read(session);
-      Scope scope = new Scope(inventory, options.outside());
+      Scope scope = new Scope(inventory, options.exclude());
       TextRules text = TextRules.read(session);
       Row properties = session.row(PROPERTIES);
       Map<String, List<String>> roles = DumpedRoles.needed(session, scope);
-      List<DatabaseObject> outsideTables = readable(session, scope.outsideRelations());
-      Catalog atCut = Catalog.read(session).without(scope.outsideKeys());
+      List<DatabaseObject> excludedTables = readable(session, scope.excludedRelations());
+      Catalog atCut = Catalog.read(session).without(scope.excludedKeys());
 
       DumpDirectory directory = new DumpDirectory(path);
       PgDump program = new PgDump(new PostgresTool(database, session.version()), text.encoding());
@@ -75,15 +75,15 @@ public record DatabaseDump(Database database, DumpOptions options, TableLocks lo
       }
       requireUnchanged(atCut, afterSchema);
       directory.write(inventory);
-      boolean areDefined = program.dumpDefinitions(outsideTables, directory.outsideTables());
-      if (!areDefined || outsideTables.size() < scope.outsideRelations().size()) {
+      boolean areDefined = program.dumpDefinitions(excludedTables, directory.excludedTables());
+      if (!areDefined || excludedTables.size() < scope.excludedRelations().size()) {
         leftOut.accept(
-            "the definitions of outside tables in %s (some were locked, dropped or unreadable)"
+            "the definitions of excluded tables in %s (some were locked, dropped or unreadable)"
                 .formatted(database.name()));
       }
 
-      scope.describeOutside(database).forEach(leftOut);
-      if (options.outside().credentials()) {
+      scope.describeExcluded(database).forEach(leftOut);
+      if (options.exclude().credentials()) {
         leftOut.accept("subscriptions and the options of user mappings in " + database.name());
       }
       return new Manifest.Dump(
@@ -92,7 +92,7 @@ public record DatabaseDump(Database database, DumpOptions options, TableLocks lo
           text.encoding(),
           text.locale(),
           properties.findText("comment").orElse(null),
-          options.outside());
+          options.exclude());
     }
   }
 
@@ -152,7 +152,7 @@ public record DatabaseDump(Database database, DumpOptions options, TableLocks lo
     String remedy =
         """
         . If a job keeps doing this to a table that you don't need, \
-        add "outside": {"tables": ["SCHEMA.TABLE"]} beside the database's "url"\
+        add "exclude": {"tables": ["SCHEMA.TABLE"]} beside the database's "url"\
         """;
     return new BackupException(Kind.CHANGED, what + remedy);
   }

@@ -28,9 +28,9 @@ public record DumpDirectory(Path path) {
     }
   }
 
-  /** Returns the script that creates the outside tables. It is missing if there are none. */
-  public Path outsideTables() {
-    return path.resolve("outside.sql");
+  /** Returns the script that creates the excluded tables. It is missing if there are none. */
+  public Path excludedTables() {
+    return path.resolve("excluded.sql");
   }
 
   /** {@code pg_dump} creates this file after it has read the schema, and before it reads rows. */

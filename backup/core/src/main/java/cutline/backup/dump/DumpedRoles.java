@@ -41,7 +41,7 @@ public final class DumpedRoles {
 
   static Map<String, List<String>> needed(Session session, Scope scope)
       throws BackupException, InterruptedException {
-    List<String> needed = session.texts(NEEDED.formatted(String.join(",", scope.outsideKeys())));
+    List<String> needed = session.texts(NEEDED.formatted(String.join(",", scope.excludedKeys())));
     Map<String, List<String>> roles = all(session);
     roles.keySet().retainAll(needed);
     return roles;

@@ -22,15 +22,15 @@ record PgDump(PostgresTool tool, String encoding) {
     List<String> arguments = arguments(to.path());
     arguments.addAll(List.of("--format=directory", "--jobs=" + jobs, "--snapshot=" + snapshot));
     scope
-        .outsideSchemas()
+        .excludedSchemas()
         .forEach(schema -> arguments.add("--exclude-schema=" + schema.identity()));
-    scope.outsideRelations().forEach(table -> arguments.add("--exclude-table=" + table.identity()));
+    scope.excludedRelations().forEach(table -> arguments.add("--exclude-table=" + table.identity()));
     run(arguments);
   }
 
   /**
    * This is a second, short run, because a dump locks each table that it defines until it ends.
-   * Returns whether it has succeeded: whatever a job does to an outside table must not cost a
+   * Returns whether it has succeeded: whatever a job does to an excluded table must not cost a
    * backup.
    */
   boolean dumpDefinitions(List<DatabaseObject> tables, Path to)

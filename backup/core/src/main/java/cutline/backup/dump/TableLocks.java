@@ -2,7 +2,7 @@ package cutline.backup.dump;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.Scope;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
@@ -11,7 +11,7 @@ import cutline.backup.postgres.Sql;
  * Locks all tables in a database, so that none can be truncated or rewritten before a dump has
  * started. Otherwise, a table that had rows at the time of the cut could be empty in the dump.
  */
-public record TableLocks(Session session, Outside outside, LockWatch watch)
+public record TableLocks(Session session, Exclusions excluded, LockWatch watch)
     implements AutoCloseable {
 
   private static final String LOCK_STATEMENT =
@@ -21,16 +21,16 @@ public record TableLocks(Session session, Outside outside, LockWatch watch)
       """;
 
   /** Call this before the cut. */
-  public static TableLocks take(Database database, Outside outside) throws BackupException {
+  public static TableLocks take(Database database, Exclusions excluded) throws BackupException {
     Session session = Session.open(database);
     LockWatch watch = null;
     try {
       // Look for tables first, because the transaction must not have a snapshot yet.
-      String lock = lockStatement(session, outside);
+      String lock = lockStatement(session, excluded);
       session.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = '5s'");
       watch = new LockWatch(database);
       session.execute(lock);
-      return new TableLocks(session, outside, watch);
+      return new TableLocks(session, excluded, watch);
     } catch (BackupException e) {
       session.close();
       if (watch != null) {
@@ -48,13 +48,13 @@ public record TableLocks(Session session, Outside outside, LockWatch watch)
    */
   public String use(String snapshot) throws BackupException {
     session.execute("SET TRANSACTION SNAPSHOT " + Sql.literal(snapshot));
-    session.execute(lockStatement(session, outside));
+    session.execute(lockStatement(session, excluded));
     return session.text("SELECT pg_export_snapshot()");
   }
 
-  private static String lockStatement(Session session, Outside outside) throws BackupException {
+  private static String lockStatement(Session session, Exclusions excluded) throws BackupException {
     return session
-        .findText(LOCK_STATEMENT.formatted(Scope.read(session, outside).relations()))
+        .findText(LOCK_STATEMENT.formatted(Scope.read(session, excluded).relations()))
         .orElse("");
   }
 

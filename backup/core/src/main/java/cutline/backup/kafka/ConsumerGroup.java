@@ -29,7 +29,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 record ConsumerGroup(String name, Set<String> topics, boolean hasMembers, boolean isShareGroup) {
 
   private static final String OR_SKIP =
-      " (if it may describe all of your own groups, set \"outside\": {\"hiddenGroups\": true})";
+      " (if it may describe all of your own groups, set \"exclude\": {\"hiddenGroups\": true})";
 
   /**
    * Returns the cluster's groups that {@code isWanted} accepts. Hidden groups are those that the

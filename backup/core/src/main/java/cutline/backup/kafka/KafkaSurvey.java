@@ -59,7 +59,7 @@ public final class KafkaSurvey {
 
   private void surveyTopics() throws BackupException, InterruptedException {
     unlisted.addAll(kafka.topicNames());
-    unlisted.removeIf(configuration.outsideTopics()::contains);
+    unlisted.removeIf(configuration.excludedTopics()::contains);
     List<String> listed =
         matching(configuration.topics(), unlisted, "that Kafka's user may describe");
     for (TopicDescription description : kafka.describe(listed).values()) {
@@ -84,8 +84,8 @@ public final class KafkaSurvey {
     List<ConsumerGroup> known =
         ConsumerGroup.discover(
             kafka,
-            group -> !configuration.outsideGroups().contains(group),
-            configuration.areHiddenGroupsOutside());
+            group -> !configuration.excludedGroups().contains(group),
+            configuration.areHiddenGroupsExcluded());
     for (ConsumerGroup group : known) {
       if (!Collections.disjoint(group.topics(), topics.keySet())) {
         checkGroup(group);
@@ -114,7 +114,7 @@ public final class KafkaSurvey {
   }
 
   private void checkGroup(ConsumerGroup group) {
-    String leaveOut = "whose state can't be backed up: list it in \"outside\": {\"groups\": [...]}";
+    String leaveOut = "whose state can't be backed up: list it in \"exclude\": {\"groups\": [...]}";
     if (group.isShareGroup()) {
       refusals.add("group %s is a share group, %s".formatted(group.name(), leaveOut));
       return;
@@ -122,13 +122,13 @@ public final class KafkaSurvey {
     for (String topic : unlisted) {
       if (topic.startsWith(group.name() + "-") && TopicNames.belongsToStreams(topic)) {
         refusals.add(
-            "group %s seems to be a Kafka Streams application, %s. If it isn't, list topic %s in \"topics\" or \"outside\""
+            "group %s seems to be a Kafka Streams application, %s. If it isn't, list topic %s in \"topics\" or \"exclude\""
                 .formatted(group.name(), leaveOut, topic));
         return;
       }
     }
     for (String topic : group.topics()) {
-      if (!topics.containsKey(topic) && !configuration.outsideTopics().contains(topic)) {
+      if (!topics.containsKey(topic) && !configuration.excludedTopics().contains(topic)) {
         refuseUnlisted("group %s also reads topic %s".formatted(group.name(), topic));
       }
     }
@@ -136,7 +136,7 @@ public final class KafkaSurvey {
 
   private void refuseUnlisted(String why) {
     refusals.add(
-        why + ": add it to \"topics\", or to \"outside\": {\"topics\": [...]} to leave it out");
+        why + ": add it to \"topics\", or to \"exclude\": {\"topics\": [...]} to leave it out");
   }
 
   private void subscribe(String group, Collection<String> names) {

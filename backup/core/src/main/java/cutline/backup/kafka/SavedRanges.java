@@ -85,7 +85,7 @@ public final class SavedRanges {
           """
           group %1$s has no valid offset for partition %2$s: say where it starts, as in \
           "groups": {"%1$s": {"auto.offset.reset": "earliest"}}, \
-          or list it in "outside": {"groups": [...]} if it is abandoned%3$s\
+          or list it in "exclude": {"groups": [...]} if it is abandoned%3$s\
           """
               .formatted(first.getKey(), first.getValue(), others));
     }

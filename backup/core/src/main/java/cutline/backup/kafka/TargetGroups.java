@@ -21,8 +21,8 @@ record TargetGroups(RestoreJob job, Kafka kafka) {
     for (ConsumerGroup group :
         ConsumerGroup.discover(
             kafka,
-            name -> own.contains(name) || !job.target().outsideGroups().contains(name),
-            job.target().areHiddenGroupsOutside())) {
+            name -> own.contains(name) || !job.target().excludedGroups().contains(name),
+            job.target().areHiddenGroupsExcluded())) {
       if (own.contains(group.name()) && group.hasMembers()) {
         throw BackupException.refused(
             "group %s has members: stop the application, and give Kafka up to a minute to notice"
@@ -32,7 +32,7 @@ record TargetGroups(RestoreJob job, Kafka kafka) {
         Manifest.Topic known = job.manifest().topics().get(topic);
         if (known != null && !known.groups().contains(group.name())) {
           throw BackupException.refused(
-              "group %s reads topic %s, but isn't in the backup, so it would see records twice: delete the group, or list it in \"outside\": {\"groups\": [...]}"
+              "group %s reads topic %s, but isn't in the backup, so it would see records twice: delete the group, or list it in \"exclude\": {\"groups\": [...]}"
                   .formatted(group.name(), topic));
         }
       }

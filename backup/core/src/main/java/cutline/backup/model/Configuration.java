@@ -64,11 +64,11 @@ public final class Configuration {
   private final Names topics;
   private final Names wholeTopics;
   private final Names queueTopics;
-  private final Names outsideTopics;
-  private final Names outsideGroups;
-  private final Names outsideSlots;
-  private final Names outsideConnectors;
-  private final boolean areHiddenGroupsOutside;
+  private final Names excludedTopics;
+  private final Names excludedGroups;
+  private final Names excludedSlots;
+  private final Names excludedConnectors;
+  private final boolean areHiddenGroupsExcluded;
   private final Duration timeout;
 
   /**
@@ -121,7 +121,7 @@ public final class Configuration {
         "queueTopics",
         "connect",
         "groups",
-        "outside",
+        "exclude",
         "timeoutSeconds");
     for (var each : object(root.path("databases"), "\"databases\"").properties()) {
       String name = each.getKey();
@@ -139,7 +139,7 @@ public final class Configuration {
                       each.getValue(),
                       "database " + name,
                       "url",
-                      "outside",
+                      "exclude",
                       "jobs",
                       "skip",
                       "accept",
@@ -150,8 +150,8 @@ public final class Configuration {
       dumpOptions.put(name, DumpOptions.parse(each.getValue()));
     }
     require(
-        !root.path("outside").has("schemas") && !root.path("outside").has("tables"),
-        "schemas and tables belong to one database: put their \"outside\" beside its \"url\"");
+        !root.path("exclude").has("schemas") && !root.path("exclude").has("tables"),
+        "schemas and tables belong to one database: put their \"exclude\" beside its \"url\"");
     require(!databases.isEmpty(), "\"databases\" must list at least one database");
 
     for (var each : object(root.path("kafka"), "\"kafka\"").properties()) {
@@ -173,20 +173,20 @@ public final class Configuration {
       groups.put(each.getKey(), group(each.getValue(), "group " + each.getKey()));
     }
 
-    JsonNode outside =
+    JsonNode excluded =
         object(
-            root.path("outside"),
-            "\"outside\"",
+            root.path("exclude"),
+            "\"exclude\"",
             "topics",
             "groups",
             "slots",
             "connectors",
             "hiddenGroups");
-    outsideSlots = names(outside, "slots");
-    outsideConnectors = names(outside, "connectors");
-    areHiddenGroupsOutside = outside.path("hiddenGroups").asBoolean(false);
-    outsideTopics = names(outside, "topics");
-    outsideGroups = names(outside, "groups");
+    excludedSlots = names(excluded, "slots");
+    excludedConnectors = names(excluded, "connectors");
+    areHiddenGroupsExcluded = excluded.path("hiddenGroups").asBoolean(false);
+    excludedTopics = names(excluded, "topics");
+    excludedGroups = names(excluded, "groups");
 
     JsonNode seconds = root.path("timeoutSeconds");
     require(
@@ -240,28 +240,28 @@ public final class Configuration {
   }
 
   /** {@return the connectors that are left out on purpose, with their slots} */
-  public Names outsideConnectors() {
-    return outsideConnectors;
+  public Names excludedConnectors() {
+    return excludedConnectors;
   }
 
   /** {@return the topics that are left out on purpose} */
-  public Names outsideTopics() {
-    return outsideTopics;
+  public Names excludedTopics() {
+    return excludedTopics;
   }
 
   /** {@return the groups that are left out on purpose} */
-  public Names outsideGroups() {
-    return outsideGroups;
+  public Names excludedGroups() {
+    return excludedGroups;
   }
 
   /** {@return the replication slots that are left out on purpose} */
-  public Names outsideSlots() {
-    return outsideSlots;
+  public Names excludedSlots() {
+    return excludedSlots;
   }
 
   /** {@return whether groups that Kafka's user may not describe are left out} */
-  public boolean areHiddenGroupsOutside() {
-    return areHiddenGroupsOutside;
+  public boolean areHiddenGroupsExcluded() {
+    return areHiddenGroupsExcluded;
   }
 
   /** {@return how long to look for a cut, and to wait for a restored connector's next event} */
@@ -270,16 +270,16 @@ public final class Configuration {
   }
 
   /** {@return a description of everything that is left out on purpose} */
-  public List<String> outside() {
-    List<String> outside = new ArrayList<>();
-    outsideTopics.patterns().forEach(name -> outside.add("topic " + name));
-    outsideGroups.patterns().forEach(name -> outside.add("group " + name));
-    outsideSlots.patterns().forEach(name -> outside.add("slot " + name));
-    outsideConnectors.patterns().forEach(name -> outside.add("connector " + name));
-    if (areHiddenGroupsOutside) {
-      outside.add("groups that Kafka's user may not describe");
+  public List<String> excluded() {
+    List<String> excluded = new ArrayList<>();
+    excludedTopics.patterns().forEach(name -> excluded.add("topic " + name));
+    excludedGroups.patterns().forEach(name -> excluded.add("group " + name));
+    excludedSlots.patterns().forEach(name -> excluded.add("slot " + name));
+    excludedConnectors.patterns().forEach(name -> excluded.add("connector " + name));
+    if (areHiddenGroupsExcluded) {
+      excluded.add("groups that Kafka's user may not describe");
     }
-    return outside;
+    return excluded;
   }
 
   private static Group group(JsonNode group, String what) throws BackupException {

@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * How to take and load one database's dump. {@code docs/backup/databases.md} describes the JSON.
  *
- * @param outside what to leave out of a backup or a restore
+ * @param exclude what to leave out of a backup or a restore
  * @param jobs how many tables to dump or load at once; {@code null} to choose by size
  * @param skip the entries of the dump that a restore leaves out, as {@code pg_restore --list} names
  *     them
@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
  * @param isLoadedByHand whether the user loads the dump
  */
 public record DumpOptions(
-    Outside outside,
+    Exclusions exclude,
     @Nullable Integer jobs,
     List<String> skip,
     Set<Difference> accepted,
@@ -77,18 +77,18 @@ public record DumpOptions(
     Configuration.require(
         path.isMissingNode() || path.isString(),
         "\"searchPath\" must be a string, such as \"public\"");
-    JsonNode outside =
+    JsonNode excluded =
         Configuration.object(
-            database.path("outside"),
-            "a database's \"outside\"",
+            database.path("exclude"),
+            "a database's \"exclude\"",
             "schemas",
             "tables",
             "credentials");
     return new DumpOptions(
-        new Outside(
-            patterns(outside, "schemas"),
-            patterns(outside, "tables"),
-            flag(outside, "credentials")),
+        new Exclusions(
+            patterns(excluded, "schemas"),
+            patterns(excluded, "tables"),
+            flag(excluded, "credentials")),
         jobs.isMissingNode() ? null : jobs.asInt(),
         strings(database, "skip"),
         differences(strings(database, "accept")),

@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param topics by name; empty without Kafka
  * @param connectors Debezium's connectors, ordered by name
  * @param inFlight the number of saved records
- * @param outside what the configuration declares to be outside the backup
+ * @param excluded what the configuration excludes the backup
  * @param files the SHA-256 of each other file in the backup
  */
 public record Manifest(
@@ -46,7 +46,7 @@ public record Manifest(
     Map<String, Topic> topics,
     List<SavedConnector> connectors,
     long inFlight,
-    List<String> outside,
+    List<String> excluded,
     Map<String, String> files) {
 
   /** The name and version of the format. */
@@ -67,7 +67,7 @@ public record Manifest(
     databases = sorted(databases);
     topics = sorted(topics);
     connectors = List.copyOf(Objects.requireNonNullElse(connectors, List.of()));
-    outside = List.copyOf(outside);
+    excluded = List.copyOf(excluded);
     files = sorted(files);
     Set<String> expected = new HashSet<>(topics.isEmpty() ? Set.of() : Set.of(RECORDS_FILE));
     for (SavedConnector connector : connectors) {
@@ -109,7 +109,7 @@ public record Manifest(
    * @param encoding as in {@code UTF8}
    * @param locale the options of {@code CREATE DATABASE} that choose the database's locale
    * @param comment the database's comment; {@code null} if it has none
-   * @param outside what the dump leaves out
+   * @param excluded what the dump leaves out
    */
   public record Dump(
       Map<String, List<String>> roles,
@@ -117,11 +117,11 @@ public record Manifest(
       String encoding,
       String locale,
       @Nullable String comment,
-      Outside outside) {
+      Exclusions excluded) {
     /** Rejects missing parts. */
     public Dump {
       roles = sorted(roles);
-      require(firstSuperuser != null && encoding != null && locale != null && outside != null);
+      require(firstSuperuser != null && encoding != null && locale != null && excluded != null);
       require(roles.values().stream().noneMatch(List::isEmpty));
     }
   }
@@ -236,7 +236,7 @@ public record Manifest(
    * @param databases by their names in the configuration
    * @param topics by name
    * @param connectors ordered by name
-   * @param outside what is left out on purpose
+   * @param excluded what is left out on purpose
    * @param files the SHA-256 of each other file
    */
   public static Manifest of(
@@ -245,7 +245,7 @@ public record Manifest(
       Map<String, Database> databases,
       Map<String, Topic> topics,
       List<SavedConnector> connectors,
-      List<String> outside,
+      List<String> excluded,
       Map<String, String> files) {
     return new Manifest(
         SCHEMA,
@@ -256,7 +256,7 @@ public record Manifest(
         topics,
         connectors,
         topics.values().stream().mapToLong(Topic::records).sum(),
-        outside,
+        excluded,
         files);
   }
 
@@ -294,8 +294,8 @@ public record Manifest(
     }
     connectors.forEach(
         each -> lines.add("connector  %s: %s".formatted(each.name(), each.extent())));
-    if (!outside.isEmpty()) {
-      lines.add("left out   " + names(outside));
+    if (!excluded.isEmpty()) {
+      lines.add("left out   " + names(excluded));
     }
     return lines;
   }

@@ -1,7 +1,7 @@
 package cutline.backup.postgres;
 
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,11 +9,11 @@ import java.util.Optional;
 /** The reasons why a log position would be useless. Each continues "database x ...". */
 record ArchiveRefusals(Session session) {
 
-  static List<String> of(Session session, Outside outside) throws BackupException {
+  static List<String> of(Session session, Exclusions excluded) throws BackupException {
     var rules = new ArchiveRefusals(session);
     List<String> reasons = new ArrayList<>();
-    if (!outside.schemas().isEmpty() || !outside.tables().isEmpty()) {
-      reasons.add("is recovered as a whole with --pin lsn: remove its \"outside\"");
+    if (!excluded.schemas().isEmpty() || !excluded.tables().isEmpty()) {
+      reasons.add("is recovered as a whole with --pin lsn: remove its \"exclude\"");
     }
     if (!rules.archives()) {
       reasons.add(

@@ -2,7 +2,7 @@ package cutline.backup.postgres;
 
 import static java.util.Objects.requireNonNull;
 
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,14 +49,14 @@ public record DatabaseObject(
     return traits.stream().filter(trait -> !other.traits.contains(trait)).toList();
   }
 
-  boolean isNamedIn(Outside outside) {
+  boolean isNamedIn(Exclusions excluded) {
     if (schema == null) {
       return false;
     }
     // A pattern such as public.log.* must not take the sequence away from a table that is saved.
     boolean isTableOrView = relation != null && type.matches(".*(table|view)");
     return isTableOrView
-        ? outside.hasTable(schema, requireNonNull(relation))
-        : outside.hasSchema(schema);
+        ? excluded.hasTable(schema, requireNonNull(relation))
+        : excluded.hasSchema(schema);
   }
 }

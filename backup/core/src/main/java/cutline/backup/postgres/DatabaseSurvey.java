@@ -3,7 +3,7 @@ package cutline.backup.postgres;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import cutline.backup.model.Pin;
 import cutline.backup.text.Words;
 import java.util.List;
@@ -44,11 +44,11 @@ public record DatabaseSurvey(
       if (session.is("pg_is_in_recovery()")) {
         throw database.refused("is a standby: connect to the primary");
       }
-      Outside outside = configuration.dumpOptions(database.name()).outside();
+      Exclusions excluded = configuration.dumpOptions(database.name()).exclude();
       List<String> refusals =
           pin == Pin.DUMP
-              ? DumpRefusals.of(session, outside)
-              : ArchiveRefusals.of(session, outside);
+              ? DumpRefusals.of(session, excluded)
+              : ArchiveRefusals.of(session, excluded);
 
       refusals.replaceAll(why -> database + " " + why);
       Row tables = session.row(TABLES);

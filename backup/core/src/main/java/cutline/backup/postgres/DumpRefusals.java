@@ -1,7 +1,7 @@
 package cutline.backup.postgres;
 
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import cutline.backup.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,27 +10,27 @@ import java.util.Optional;
 /** The reasons why a dump would fail, or couldn't be restored. Each continues "database x ...". */
 record DumpRefusals(Session session, Scope scope, String role) {
 
-  static List<String> of(Session session, Outside outside)
+  static List<String> of(Session session, Exclusions excluded)
       throws BackupException, InterruptedException {
     PostgresTool tool = new PostgresTool(session.database(), session.version());
     tool.path("pg_dump");
     tool.path("pg_dumpall");
-    var rules = new DumpRefusals(session, Scope.read(session, outside), session.quotedRole());
-    List<String> reasons = new ArrayList<>(rules.neededOutsideTables());
+    var rules = new DumpRefusals(session, Scope.read(session, excluded), session.quotedRole());
+    List<String> reasons = new ArrayList<>(rules.neededExcludedTables());
     rules.unreadableTable().ifPresent(reasons::add);
     rules.hiddenRows().ifPresent(reasons::add);
     rules.unreadableLargeObjects().ifPresent(reasons::add);
     rules.ambiguousEncoding().ifPresent(reasons::add);
     rules.storedTransactionIds().ifPresent(reasons::add);
-    if (!outside.credentials()) {
+    if (!excluded.credentials()) {
       rules.hiddenCredentials().ifPresent(reasons::add);
     }
     return reasons;
   }
 
-  private List<String> neededOutsideTables() {
+  private List<String> neededExcludedTables() {
     List<String> reasons = new ArrayList<>();
-    for (DatabaseObject table : scope.outsideRelations()) {
+    for (DatabaseObject table : scope.excludedRelations()) {
       List<String> users = scope.usersOf(table);
       if (!users.isEmpty()) {
         reasons.add(
@@ -97,7 +97,7 @@ record DumpRefusals(Session session, Scope scope, String role) {
     String reason =
         """
         hides the credentials of %s from its role: back it up as a role that sees them, \
-        or add "outside": {"credentials": true} beside its "url", and enter them again after a restore\
+        or add "exclude": {"credentials": true} beside its "url", and enter them again after a restore\
         """;
     return session.findText(query).map(reason::formatted);
   }

@@ -1,7 +1,7 @@
 package cutline.backup.postgres;
 
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,14 +61,14 @@ public record Inventory(List<DatabaseObject> objects) {
     return found;
   }
 
-  public Set<DatabaseObject> outside(Outside outside) {
-    return withParts(object -> object.isNamedIn(outside));
+  public Set<DatabaseObject> excluded(Exclusions excluded) {
+    return withParts(object -> object.isNamedIn(excluded));
   }
 
-  /** Returns the tables that are neither outside nor part of an extension. */
-  public List<DatabaseObject> tables(Outside outside) {
+  /** Returns the tables that are neither excluded nor part of an extension. */
+  public List<DatabaseObject> tables(Exclusions excluded) {
     Set<DatabaseObject> others =
-        withParts(object -> object.isNamedIn(outside) || object.is("extension"));
+        withParts(object -> object.isNamedIn(excluded) || object.is("extension"));
     return objects.stream()
         .filter(object -> object.is("table") && !others.contains(object))
         .toList();

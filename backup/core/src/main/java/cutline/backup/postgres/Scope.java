@@ -5,53 +5,53 @@ import static java.util.stream.Collectors.toSet;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import cutline.backup.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Divides a database's objects into those that a backup covers and those that are outside. */
+/** Divides a database's objects into those that a backup covers and those that are excluded. */
 public final class Scope {
 
   private final Inventory inventory;
-  private final Outside declared;
-  private final Set<DatabaseObject> outside;
+  private final Exclusions declared;
+  private final Set<DatabaseObject> excluded;
 
-  public Scope(Inventory inventory, Outside declared) {
+  public Scope(Inventory inventory, Exclusions declared) {
     this.inventory = inventory;
     this.declared = declared;
-    outside = inventory.outside(declared);
+    excluded = inventory.excluded(declared);
   }
 
-  /** Reads the inventory only if something may be outside. */
-  public static Scope read(Session session, Outside declared) throws BackupException {
+  /** Reads the inventory only if something may be excluded. */
+  public static Scope read(Session session, Exclusions declared) throws BackupException {
     boolean isWhole = declared.schemas().isEmpty() && declared.tables().isEmpty();
     return new Scope(isWhole ? new Inventory(List.of()) : Inventory.read(session), declared);
   }
 
-  /** Returns {@link Sql#RELATIONS} without those that are outside. */
+  /** Returns {@link Sql#RELATIONS} without those that are excluded. */
   public String relations() {
     String oids =
-        outside.stream()
+        excluded.stream()
             .filter(object -> object.relation() != null)
             .map(object -> Long.toString(object.oid()))
             .collect(joining(","));
     return "(SELECT * FROM %s WHERE oid <> ALL ('{%s}')) c".formatted(Sql.RELATIONS, oids);
   }
 
-  public Set<String> outsideKeys() {
-    return outside.stream().map(DatabaseObject::key).collect(toSet());
+  public Set<String> excludedKeys() {
+    return excluded.stream().map(DatabaseObject::key).collect(toSet());
   }
 
-  public List<DatabaseObject> outsideSchemas() {
-    return outside.stream().filter(object -> object.is("schema")).toList();
+  public List<DatabaseObject> excludedSchemas() {
+    return excluded.stream().filter(object -> object.is("schema")).toList();
   }
 
-  /** Returns the tables, views and sequences that are outside, although their schemas aren't. */
-  public List<DatabaseObject> outsideRelations() {
-    return outside.stream()
+  /** Returns the tables, views and sequences that are excluded, although their schemas aren't. */
+  public List<DatabaseObject> excludedRelations() {
+    return excluded.stream()
         .filter(object ->
             object.relation() != null
                 && object.schema() != null
@@ -59,7 +59,7 @@ public final class Scope {
         .toList();
   }
 
-  /** Returns the covered objects that can't be restored without an outside schema or relation. */
+  /** Returns the covered objects that can't be restored without an excluded schema or relation. */
   public List<String> usersOf(DatabaseObject needed) {
     Set<String> keys =
         inventory
@@ -71,21 +71,21 @@ public final class Scope {
             .collect(toSet());
     return inventory.objects().stream()
         .filter(
-            object -> object.uses().stream().anyMatch(keys::contains) && !outside.contains(object))
+            object -> object.uses().stream().anyMatch(keys::contains) && !excluded.contains(object))
         .map(object -> object.name().replaceFirst("^rule \"_RETURN\" on", "view"))
         .toList();
   }
 
-  /** Names the outside schemas and tables, for a summary. */
-  public List<String> describeOutside(Database database) {
+  /** Names the excluded schemas and tables, for a summary. */
+  public List<String> describeExcluded(Database database) {
     List<String> names = new ArrayList<>();
-    for (DatabaseObject schema : outsideSchemas()) {
+    for (DatabaseObject schema : excludedSchemas()) {
       List<String> users = usersOf(schema);
       String need =
           users.isEmpty() ? "" : " (a restore needs it for %s)".formatted(Words.some(users));
       names.add(schema.name() + " in " + database.name() + need);
     }
-    outsideRelations().stream()
+    excludedRelations().stream()
         .filter(relation -> relation.isNamedIn(declared))
         .forEach(relation -> names.add(relation.name() + " in " + database.name()));
     return names;

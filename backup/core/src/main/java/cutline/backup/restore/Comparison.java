@@ -1,6 +1,6 @@
 package cutline.backup.restore;
 
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
 import cutline.backup.text.Words;
@@ -18,34 +18,34 @@ record Comparison(Inventory saved, Inventory restored, Findings findings) {
   private static final int MAX_LENGTH = 20_000;
 
   /** {@code wanted} are the objects that the load should have created. */
-  void run(List<DatabaseObject> wanted, Outside ofBackup, Outside ofRestore) {
+  void run(List<DatabaseObject> wanted, Exclusions ofBackup, Exclusions ofRestore) {
     Map<String, DatabaseObject> twins = restored.byName();
     twins.put(saved.database().name(), restored.database());
-    Set<DatabaseObject> outside = saved.outside(ofRestore);
+    Set<DatabaseObject> excluded = saved.excluded(ofRestore);
     note(
         "lacks ",
         wanted.stream()
             .map(DatabaseObject::name)
             .filter(name -> !twins.containsKey(name))
             .toList());
-    noteTraits(twins, outside);
-    noteLostRules(twins.keySet(), outside);
-    outside.removeAll(saved.outside(ofBackup));
+    noteTraits(twins, excluded);
+    noteLostRules(twins.keySet(), excluded);
+    excluded.removeAll(saved.excluded(ofBackup));
     note(
         "was restored without the backup's ",
-        outside.stream()
+        excluded.stream()
             .filter(object ->
                 object.is("schema") || (object.relation() != null && object.schema() != null))
             .map(DatabaseObject::name)
             .toList());
   }
 
-  private void noteTraits(Map<String, DatabaseObject> twins, Set<DatabaseObject> outside) {
+  private void noteTraits(Map<String, DatabaseObject> twins, Set<DatabaseObject> excluded) {
     List<String> gained = new ArrayList<>();
     List<String> lost = new ArrayList<>();
     for (DatabaseObject object : saved.objects()) {
       DatabaseObject twin = twins.get(object.name());
-      if (twin != null && !outside.contains(object)) {
+      if (twin != null && !excluded.contains(object)) {
         String where = object.is("database") ? "" : " (%s)".formatted(object.name());
         twin.traitsBeyond(object).forEach(trait -> gained.add(trait + where));
         object.traitsBeyond(twin).forEach(trait -> lost.add(trait + where));
@@ -56,10 +56,10 @@ record Comparison(Inventory saved, Inventory restored, Findings findings) {
   }
 
   /** Applications add triggers and policies to their providers' tables. */
-  private void noteLostRules(Set<String> present, Set<DatabaseObject> outside) {
+  private void noteLostRules(Set<String> present, Set<DatabaseObject> excluded) {
     note(
-        "lacks these on outside tables: ",
-        outside.stream()
+        "lacks these on excluded tables: ",
+        excluded.stream()
             .filter(object -> object.is("policy") || object.is("trigger"))
             .filter(object ->
                 object.partOf().stream()

@@ -12,7 +12,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
 import cutline.backup.model.DumpOptions;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.Inventory;
 import cutline.backup.postgres.PostgresTool;
 import cutline.backup.postgres.Scope;
@@ -43,7 +43,7 @@ final class DumpRestore implements AutoCloseable {
   private final Manifest.Dump saved;
   private final Findings findings;
   private final DumpOptions options;
-  private final Outside outside;
+  private final Exclusions excluded;
   private final DumpDirectory dump;
   private final Inventory inventory;
   private final Selection selection;
@@ -63,7 +63,7 @@ final class DumpRestore implements AutoCloseable {
     this.saved = saved;
     this.findings = findings;
     options = job.target().dumpOptions(target.name());
-    outside = saved.outside().and(options.outside());
+    excluded = saved.excluded().and(options.exclude());
     dump = new DumpDirectory(job.backup().file(Manifest.dumpFile(target.name())));
     inventory = dump.inventory();
     PostgresTool tool = new PostgresTool(target, server.version());
@@ -72,7 +72,7 @@ final class DumpRestore implements AutoCloseable {
         DatabaseDefinition.parse(
             new PgRestore(tool, dump).databaseScript(contents), saved.comment());
     selection = new Selection(dump, inventory, contents, findings);
-    selection.leaveOut(inventory.outside(outside));
+    selection.leaveOut(inventory.excluded(excluded));
     selection.skip(options.skip());
   }
 
@@ -145,10 +145,10 @@ final class DumpRestore implements AutoCloseable {
           throw target.refused(
               "may have been changed since it was restored: rename it, or restore to another database");
       case MISSING -> {
-        selection.leaveOut(inventory.outside(rules.checkEmpty(present, inventory, outside)));
+        selection.leaveOut(inventory.excluded(rules.checkEmpty(present, inventory, excluded)));
         selection.keepExisting(present);
         new ExtensionData(session, selection, findings).check(inventory, present);
-        rules.checkDefaultPrivileges(outside);
+        rules.checkDefaultPrivileges(excluded);
       }
     }
   }
@@ -210,17 +210,17 @@ final class DumpRestore implements AutoCloseable {
     try (Session session = Session.open(destination())) {
       Inventory restored = Inventory.read(session);
       new Comparison(inventory, restored, findings)
-          .run(selection.objects(), saved.outside(), outside);
-      Analysis.run(session, new Scope(restored, outside), options.searchPath(), findings);
+          .run(selection.objects(), saved.excluded(), excluded);
+      Analysis.run(session, new Scope(restored, excluded), options.searchPath(), findings);
     }
     job.progress()
         .accept(
             (isLoaded ? "Analyzed %s, which was already restored." : "Restored and analyzed %s.")
                 .formatted(target));
-    if (Files.exists(dump.outsideTables())) {
+    if (Files.exists(dump.excludedTables())) {
       findings.note(
           "was saved without some tables. To create them, empty, run psql %s --file=%s"
-              .formatted(url(), dump.outsideTables()));
+              .formatted(url(), dump.excludedTables()));
     }
   }
 
@@ -282,10 +282,10 @@ final class DumpRestore implements AutoCloseable {
             .formatted(
                 target.name(),
                 job.manifest().id(),
-                List.of(outside.schemas(), outside.tables(), options.skip()));
+                List.of(excluded.schemas(), excluded.tables(), options.skip()));
     return new RestoreMark(
         restore,
-        Scope.read(session, outside).relations(),
+        Scope.read(session, excluded).relations(),
         ConnectorTables.of(job.manifest(), target));
   }
 

@@ -35,7 +35,7 @@ record ExtensionData(Session target, Selection selection, Findings findings) {
       Optional<String> obstacle = obstacle(twin);
       if (obstacle.isPresent()) {
         if (filled.contains(object.key()) || !Collections.disjoint(filled, object.partOf())) {
-          findings.refuse(obstacle.get() + ", or list that table in \"outside\"");
+          findings.refuse(obstacle.get() + ", or list that table in \"exclude\"");
         }
         selection.leaveOut(saved.withParts(object::equals));
       }

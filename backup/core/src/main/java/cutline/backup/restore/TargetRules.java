@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.DumpOptions.Difference;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Outside;
+import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
 import cutline.backup.postgres.Row;
@@ -52,10 +52,10 @@ record TargetRules(Session target, Findings findings) {
     }
   }
 
-  void checkDefaultPrivileges(Outside outside) throws BackupException {
+  void checkDefaultPrivileges(Exclusions excluded) throws BackupException {
     for (Row row : target.rows(DEFAULT_PRIVILEGES)) {
       Optional<String> schema = row.findText("schema");
-      if (schema.filter(outside::hasSchema).isEmpty()) {
+      if (schema.filter(excluded::hasSchema).isEmpty()) {
         findings.differ(
             Difference.PRIVILEGES,
             "has default privileges in %s, which change who may use the restored objects"
@@ -66,20 +66,20 @@ record TargetRules(Session target, Findings findings) {
   }
 
   /**
-   * Refuses all tables that aren't outside. Throws if they seem to be the application's.
+   * Refuses all tables that aren't excluded. Throws if they seem to be the application's.
    *
-   * @return what would have to be outside, too; the other checks assume that it is
+   * @return what would have to be excluded, too; the other checks assume that it is
    */
-  Outside checkEmpty(Inventory present, Inventory saved, Outside outside) throws BackupException {
-    List<DatabaseObject> tables = present.tables(outside);
-    Outside suggestion = covering(tables);
+  Exclusions checkEmpty(Inventory present, Inventory saved, Exclusions excluded) throws BackupException {
+    List<DatabaseObject> tables = present.tables(excluded);
+    Exclusions suggestion = covering(tables);
     if (tables.isEmpty()) {
       return suggestion;
     }
     String reason =
         "is not empty (it has %s): rename it, or restore to another database"
             .formatted(Words.some(tables.stream().map(DatabaseObject::identity).toList()));
-    if (saved.tables(outside.and(suggestion)).isEmpty()) {
+    if (saved.tables(excluded.and(suggestion)).isEmpty()) {
       throw target
           .database()
           .refused(
@@ -93,12 +93,12 @@ record TargetRules(Session target, Findings findings) {
     findings.refuse(
         reason
             + ". If these tables are your provider's, and should stay as they are, without the backup's rows, "
-            + Findings.add("outside", json));
+            + Findings.add("exclude", json));
     return suggestion;
   }
 
   /** Providers share the schema public with the application, and keep the others to themselves. */
-  private static Outside covering(List<DatabaseObject> tables) {
+  private static Exclusions covering(List<DatabaseObject> tables) {
     Set<String> schemas = new TreeSet<>();
     Set<String> inPublic = new TreeSet<>();
     for (DatabaseObject table : tables) {
@@ -108,7 +108,7 @@ record TargetRules(Session target, Findings findings) {
         schemas.add(pattern(requireNonNull(table.schema())));
       }
     }
-    return new Outside(List.copyOf(schemas), List.copyOf(inPublic), false);
+    return new Exclusions(List.copyOf(schemas), List.copyOf(inPublic), false);
   }
 
   private static String pattern(String name) {
@@ -128,7 +128,7 @@ record TargetRules(Session target, Findings findings) {
     }
     if (!lackingTables.isEmpty()) {
       findings.refuse(
-          "lacks %s: finish loading its dump, or list them in \"outside\""
+          "lacks %s: finish loading its dump, or list them in \"exclude\""
               .formatted(Words.some(lackingTables)));
     }
     findings.note("was loaded by hand, so Cutline hasn't checked its rows");

@@ -148,7 +148,7 @@ final class TrialLoad {
     if (owner.matches()) {
       return target.is(MAY_JOIN.formatted(Sql.literal(owner.group(1))))
           ? "run GRANT %s TO %s".formatted(Sql.identifier(owner.group(1)), target.quotedRole())
-          : "restore as that role, list a provider's schemas in \"outside\", or " + otherwise;
+          : "restore as that role, list a provider's schemas in \"exclude\", or " + otherwise;
     }
     return rejected.entries().getFirst().is("EXTENSION")
         ? "have an administrator install the extension and create it in the database, or "

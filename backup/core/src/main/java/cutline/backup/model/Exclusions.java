@@ -13,16 +13,16 @@ import java.util.stream.Stream;
  * @param credentials whether a dump may lack the subscriptions and the options of user mappings
  *     that its role can't read
  */
-public record Outside(List<String> schemas, List<String> tables, boolean credentials) {
+public record Exclusions(List<String> schemas, List<String> tables, boolean credentials) {
 
   /** Copies the lists, and rejects invalid regular expressions. */
-  public Outside {
+  public Exclusions {
     schemas = schemas.stream().map(Pattern::compile).map(Pattern::pattern).toList();
     tables = tables.stream().map(Pattern::compile).map(Pattern::pattern).toList();
   }
 
   /**
-   * {@return whether a whole schema is outside}
+   * {@return whether a whole schema is excluded}
    *
    * @param schema its name, without quotes
    */
@@ -31,7 +31,7 @@ public record Outside(List<String> schemas, List<String> tables, boolean credent
   }
 
   /**
-   * {@return whether a table is outside, by itself or with its schema}
+   * {@return whether a table is excluded, by itself or with its schema}
    *
    * @param schema the name of its schema, without quotes
    * @param table its name, without quotes
@@ -41,12 +41,12 @@ public record Outside(List<String> schemas, List<String> tables, boolean credent
   }
 
   /**
-   * {@return everything that is outside here or there}
+   * {@return everything that is excluded here or there}
    *
    * @param other more parts
    */
-  public Outside and(Outside other) {
-    return new Outside(
+  public Exclusions and(Exclusions other) {
+    return new Exclusions(
         Stream.concat(schemas.stream(), other.schemas.stream()).distinct().toList(),
         Stream.concat(tables.stream(), other.tables.stream()).distinct().toList(),
         credentials || other.credentials);
