@@ -8,7 +8,7 @@ import cutline.backup.Trust;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,11 +46,11 @@ final class BackupCommand implements Runnable {
     Path config = Path.of("");
 
     @Option(
-        names = "--pin",
+        names = "--method",
         paramLabel = "dump|lsn",
         description =
             "Take dumps (the default), or note positions in the databases' archived logs.")
-    Pin pin = Pin.DUMP;
+    BackupMethod method = BackupMethod.DUMP;
   }
 
   static final class Saved {
@@ -76,7 +76,7 @@ final class BackupCommand implements Runnable {
       description = "Says whether a backup would work, and what it would cover.",
       mixinStandardHelpOptions = true)
   int check(@Mixin Source source, @Mixin BackupOutput out) throws Exception {
-    Check check = Check.of(Configuration.read(source.config), source.pin);
+    Check check = Check.of(Configuration.read(source.config), source.method);
     out.print(check);
     return check.failures().isEmpty() ? ExitCode.OK : ExitCode.of(check.failures().getFirst());
   }
@@ -108,7 +108,7 @@ final class BackupCommand implements Runnable {
     }
     Backup backup;
     try {
-      backup = Backup.take(Configuration.read(source.config), to, source.pin, out::progress);
+      backup = Backup.take(Configuration.read(source.config), to, source.method, out::progress);
     } catch (BackupException e) {
       out.printAborted(e);
       writeMetrics(metrics, to, false, out);

@@ -7,7 +7,7 @@ import cutline.backup.Trust;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.services.Audit;
@@ -126,7 +126,7 @@ public final class ServicesDemo {
         Backup.take(
             configuration(kafka, PostgresCluster.BACKUP),
             PostgresCluster.scratch(),
-            Pin.LSN,
+            BackupMethod.LSN,
             _ -> {});
     Manifest manifest = backup.verify(Trust.SIGNED);
     System.out.println(

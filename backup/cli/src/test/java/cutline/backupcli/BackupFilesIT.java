@@ -93,8 +93,8 @@ class BackupFilesIT {
   void reportsUserErrorsInOneLine() throws Exception {
     String services = "{'databases': {'a': {'url': 'postgresql://127.0.0.1:1/a'}}}";
     Path file = Files.writeString(directory.resolve("file"), services.replace('\'', '"'));
-    for (String pin : new String[] {"dump", "lsn"}) {
-      Result result = Result.of("take", "--config", "" + file, "--to", "" + file, "--pin", pin);
+    for (String method : new String[] {"dump", "lsn"}) {
+      Result result = Result.of("take", "--config", "" + file, "--to", "" + file, "--method", method);
       assertThat(result.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
       assertThat(result.err().lines()).last().asString().contains("is a file");
     }

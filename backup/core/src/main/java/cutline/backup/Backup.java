@@ -11,7 +11,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.restore.RestoreRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,14 +43,14 @@ public record Backup(Path directory) {
    *
    * @param configuration the application
    * @param parent the directory for all backups, which is created if necessary
-   * @param pin how to save the databases
+   * @param method how to save the databases
    * @param progress receives a sentence for each step, from several threads
    * @return the new backup
    * @throws BackupException if the backup has failed; nothing is left behind
    * @throws InterruptedException if this thread is interrupted
    */
   public static Backup take(
-      Configuration configuration, Path parent, Pin pin, Consumer<String> progress)
+      Configuration configuration, Path parent, BackupMethod method, Consumer<String> progress)
       throws BackupException, InterruptedException {
     SigningKey key = SigningKey.ofThisUser();
     key.prepare(progress);
@@ -60,7 +60,7 @@ public record Backup(Path directory) {
           UnfinishedBackup unfinished = new UnfinishedBackup(parent)) {
         return new Backup(
             unfinished.finish(
-                new BackupRun(configuration, kafka, pin, progress).saveTo(unfinished.backup()),
+                new BackupRun(configuration, kafka, method, progress).saveTo(unfinished.backup()),
                 key));
       } catch (IOException e) {
         throw BackupException.ofFile("the backup can't be saved in " + parent, e);
@@ -110,7 +110,7 @@ public record Backup(Path directory) {
   }
 
   /**
-   * Deletes old backups beside this one that have the same databases and the same {@link Pin}.
+   * Deletes old backups beside this one that have the same databases and the same {@link BackupMethod}.
    * Ignores backups that were renamed, lack files, or aren't signed with the user's key.
    *
    * @param count how many to keep, counting back from this one; at least 1
@@ -167,7 +167,7 @@ public record Backup(Path directory) {
   }
 
   /**
-   * Checks that all files are as they were written. With {@link Pin#LSN}, this says nothing about
+   * Checks that all files are as they were written. With {@link BackupMethod#LSN}, this says nothing about
    * the archived logs.
    *
    * @param trust whose backups to accept

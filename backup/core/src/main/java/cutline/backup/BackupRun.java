@@ -12,7 +12,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.SavedConnector;
 import cutline.backup.postgres.ArchivedLog;
 import cutline.backup.postgres.DatabaseSurvey;
@@ -41,7 +41,7 @@ final class BackupRun {
 
   private final Configuration configuration;
   private final Kafka kafka;
-  private final Pin pin;
+  private final BackupMethod method;
   private final Consumer<String> progress;
   private final Map<String, DatabaseDump> dumps = new ConcurrentHashMap<>();
   private final Map<String, Manifest.Database> databases = new ConcurrentHashMap<>();
@@ -49,18 +49,18 @@ final class BackupRun {
   private final Map<String, String> files = new ConcurrentHashMap<>();
   private final Map<String, Manifest.Topic> topics = new ConcurrentHashMap<>();
 
-  BackupRun(Configuration configuration, Kafka kafka, Pin pin, Consumer<String> progress) {
+  BackupRun(Configuration configuration, Kafka kafka, BackupMethod method, Consumer<String> progress) {
     this.configuration = configuration;
     this.kafka = kafka;
-    this.pin = pin;
+    this.method = method;
     this.progress = progress;
   }
 
   Manifest saveTo(BackupFiles backup) throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
-    Survey survey = Survey.of(configuration, kafka, pin).orThrow();
+    Survey survey = Survey.of(configuration, kafka, method).orThrow();
     try (Cut cut = new Cut(survey, kafka, Spool.in(backup))) {
-      if (pin == Pin.DUMP) {
+      if (method == BackupMethod.DUMP) {
         Parallel.each(
             survey.databases(),
             each ->

@@ -6,7 +6,7 @@ import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.SavedConnector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,14 +39,14 @@ public record Check(List<String> findings, List<BackupException> failures) {
    * events. Changes nothing, but quiesces writes if that is possible and needed.
    *
    * @param configuration the application
-   * @param pin how the backup would save the databases
+   * @param method how the backup would save the databases
    * @return the result, even if no server can be reached
    * @throws InterruptedException if this thread is interrupted
    */
-  public static Check of(Configuration configuration, Pin pin) throws InterruptedException {
+  public static Check of(Configuration configuration, BackupMethod method) throws InterruptedException {
     List<String> findings = new ArrayList<>();
     try (Kafka kafka = new Kafka(configuration)) {
-      Survey survey = Survey.of(configuration, kafka, pin);
+      Survey survey = Survey.of(configuration, kafka, method);
       survey.databases().forEach(database -> findings.add(database.finding()));
       List<BackupException> failures = new ArrayList<>(survey.failures());
       if (failures.isEmpty()) {

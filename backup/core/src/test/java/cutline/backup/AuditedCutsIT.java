@@ -15,7 +15,7 @@ import cutline.backup.kafka.RecordFile;
 import cutline.backup.kafka.SavedRecord;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.services.Audit;
 import cutline.services.BranchService;
 import cutline.services.Transfer;
@@ -102,7 +102,7 @@ class AuditedCutsIT {
     try (Kafka kafka = new Kafka(servers.source());
         var _ = servers.bank.start(isQuiesced ? BUSY : STEADY)) {
       servers.awaitTransfers();
-      Survey survey = Survey.of(servers.source(), kafka, Pin.LSN);
+      Survey survey = Survey.of(servers.source(), kafka, BackupMethod.LSN);
       Quiescer quiescer = new Quiescer(survey.databases());
       try (Cut cut = new Cut(survey, kafka, Spool.in(new BackupFiles(directory)))) {
         var sources =

@@ -14,7 +14,7 @@ import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.Session;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
@@ -84,7 +84,7 @@ class BackupBenchmark {
         Configuration configuration =
             Configuration.parse(servers.json(PostgresCluster.BACKUP, more));
         try (Kafka kafka = new Kafka(configuration);
-            Cut cut = new Cut(Survey.of(configuration, kafka, Pin.DUMP), kafka, Spool.NOWHERE)) {
+            Cut cut = new Cut(Survey.of(configuration, kafka, BackupMethod.DUMP), kafka, Spool.NOWHERE)) {
           for (int interval : List.of(64, 28, 12)) {
             try (var _ =
                 servers.bank.start(
@@ -177,7 +177,7 @@ class BackupBenchmark {
   }
 
   private static double millisToACut(Configuration configuration, Kafka kafka) throws Exception {
-    try (Cut cut = new Cut(Survey.of(configuration, kafka, Pin.DUMP), kafka, Spool.NOWHERE)) {
+    try (Cut cut = new Cut(Survey.of(configuration, kafka, BackupMethod.DUMP), kafka, Spool.NOWHERE)) {
       long start = System.nanoTime();
       cut.find(Fixture.TIMEOUT);
       return (System.nanoTime() - start) / 1e6;
@@ -216,7 +216,7 @@ class BackupBenchmark {
       Map<String, List<Double>> millis = new TreeMap<>();
       Function<String, List<Double>> series =
           name -> millis.computeIfAbsent(name, _ -> new ArrayList<>());
-      try (Cut cut = new Cut(Survey.of(servers.source(), kafka, Pin.DUMP), kafka, Spool.NOWHERE)) {
+      try (Cut cut = new Cut(Survey.of(servers.source(), kafka, BackupMethod.DUMP), kafka, Spool.NOWHERE)) {
         long before = committed(servers);
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < 20e9) {

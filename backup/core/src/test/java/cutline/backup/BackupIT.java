@@ -3,7 +3,7 @@ package cutline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.servers.PostgresCluster;
 import cutline.services.Audit;
 import cutline.services.BranchService;
@@ -25,7 +25,7 @@ class BackupIT {
           servers.awaitTransfers();
         }
         Fixture.until(() -> bank.audit().onlyInKafka() > 500);
-        backup = Backup.take(servers.source(), directory, Pin.LSN, _ -> {});
+        backup = Backup.take(servers.source(), directory, BackupMethod.LSN, _ -> {});
       }
       assertThat(backup.verify(Trust.SIGNED).groups()).containsExactly("branch-A", "branch-B");
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
 import cutline.services.ServiceBank;
@@ -52,7 +52,7 @@ record Child(Process process) implements AutoCloseable {
             Backup.take(
                 Configuration.parse(arguments[1]),
                 Path.of(arguments[2]),
-                Pin.DUMP,
+                BackupMethod.DUMP,
                 System.out::println);
         case "restore" ->
             new Backup(Path.of(arguments[2]))

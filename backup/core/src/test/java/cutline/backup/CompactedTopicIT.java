@@ -12,7 +12,7 @@ import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.RecordFile;
 import cutline.backup.kafka.SavedRecord;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,7 +111,7 @@ class CompactedTopicIT {
         Kafka kafka = new Kafka(app.source())) {
       producer.send(new ProducerRecord<>(app.name, "deleted", "value")).get();
       BackupFiles files = new BackupFiles(Files.createDirectories(app.directory));
-      try (Cut cut = new Cut(Survey.of(app.source(), kafka, Pin.DUMP), kafka, Spool.in(files))) {
+      try (Cut cut = new Cut(Survey.of(app.source(), kafka, BackupMethod.DUMP), kafka, Spool.in(files))) {
         producer.send(new ProducerRecord<>(app.name, "deleted", null)).get();
         Fixture.until(() -> {
           producer.send(new ProducerRecord<>(app.name, "kept", "value")).get();

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.SavedConnector;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ class ConnectorRestoreIT {
     try (OutboxServers old = new OutboxServers(directory, release)) {
       startShop(old);
       Fixture.until(() -> old.connect.call("GET", "payments/offsets", "").contains("lsn"));
-      assertThat(Check.of(old.configuration(BACKUP, DATABASES, "", ""), Pin.DUMP).failures())
+      assertThat(Check.of(old.configuration(BACKUP, DATABASES, "", ""), BackupMethod.DUMP).failures())
           .isEmpty();
       // This fills Debezium's cache of column types, which connectors share without a lock.
       sent.add(old.send("payments", "outbox", "alone"));
@@ -61,7 +61,7 @@ class ConnectorRestoreIT {
       sendEverywhere(old, "first");
       sendEverywhere(old, "it's the \"second\"\n\\ é");
       backup =
-          Backup.take(old.configuration(BACKUP, DATABASES, "", ""), directory, Pin.DUMP, said::add);
+          Backup.take(old.configuration(BACKUP, DATABASES, "", ""), directory, BackupMethod.DUMP, said::add);
       saved = List.copyOf(sent);
       assertThat(backup.manifest().connectors())
           .extracting(SavedConnector::plugin)
@@ -175,7 +175,7 @@ class ConnectorRestoreIT {
           Backup.take(
               servers.configuration(BACKUP, List.of("orders"), "", ""),
               directory,
-              Pin.DUMP,
+              BackupMethod.DUMP,
               said::add);
       servers.deleteConnectors();
       servers.postgres.execute("DROP DATABASE orders WITH (FORCE)");

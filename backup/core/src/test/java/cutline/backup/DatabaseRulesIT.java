@@ -13,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.PinnedDatabase;
 import cutline.backup.postgres.Session;
 import cutline.servers.Ports;
@@ -96,8 +96,8 @@ class DatabaseRulesIT {
       textBlock =
           """
           ALTER TABLE sale ADD tx xid8                                      | public.sale.tx, which mean nothing
-          ALTER TABLE sale ADD tx bigint DEFAULT txid_current()             | use --pin lsn
-          ALTER TABLE sale ADD tx text DEFAULT pg_current_xact_id()::text   | use --pin lsn
+          ALTER TABLE sale ADD tx bigint DEFAULT txid_current()             | use --method lsn
+          ALTER TABLE sale ADD tx text DEFAULT pg_current_xact_id()::text   | use --method lsn
           ALTER TABLE sale ENABLE ROW LEVEL SECURITY                        | ALTER ROLE backup BYPASSRLS
           SELECT lo_create(7)                                               | GRANT SELECT ON LARGE OBJECT
           """)
@@ -132,7 +132,7 @@ class DatabaseRulesIT {
   @Test
   void namesATableThatTheRoleCannotRead() throws Exception {
     sql(postgres().url(app.name, SUPERUSER), "CREATE TABLE secret ()");
-    assertThat(Check.of(configuration(postgres().url(app.name, OWNER)), Pin.DUMP).failures())
+    assertThat(Check.of(configuration(postgres().url(app.name, OWNER)), BackupMethod.DUMP).failures())
         .singleElement()
         .asString()
         .contains("public.secret", "GRANT pg_read_all_data TO app");
@@ -144,19 +144,19 @@ class DatabaseRulesIT {
         PostgresCluster standby = primary.standby()) {
       assertThatThrownBy(() ->
               Backup.take(
-                  configuration(standby.url("postgres", BACKUP)), app.directory, Pin.DUMP, _ -> {}))
+                  configuration(standby.url("postgres", BACKUP)), app.directory, BackupMethod.DUMP, _ -> {}))
           .hasMessage("database shop is a standby: connect to the primary");
       Configuration either =
           configuration(
               "postgresql://backup@[::ffff:127.0.0.1]:%d,127.0.0.1:%d/postgres"
                   .formatted(standby.port(), primary.port()));
-      Backup backup = Backup.take(either, app.directory, Pin.DUMP, _ -> {});
+      Backup backup = Backup.take(either, app.directory, BackupMethod.DUMP, _ -> {});
       assertThatThrownBy(() ->
               backup.restore(configuration(standby.url("copy", SUPERUSER)), Trust.SIGNED, _ -> {}))
           .hasMessageContaining("or is a standby");
       primary.kill();
       standby.execute("SELECT pg_promote()");
-      Fixture.until(() -> Check.of(either, Pin.DUMP).failures().isEmpty());
+      Fixture.until(() -> Check.of(either, BackupMethod.DUMP).failures().isEmpty());
     }
   }
 
@@ -179,7 +179,7 @@ class DatabaseRulesIT {
       assertThat(
               Check.of(
                       configuration("postgresql://127.0.0.1:%d/%s".formatted(port, app.name)),
-                      Pin.DUMP)
+                      BackupMethod.DUMP)
                   .failures())
           .singleElement()
           .asString()
@@ -218,7 +218,7 @@ class DatabaseRulesIT {
   void checksAllDatabasesBeforeItWritesToAny() throws Exception {
     Fixture other = new Fixture();
     Backup backup =
-        Backup.take(two(app.name, other.name, BACKUP), app.directory, Pin.DUMP, _ -> {});
+        Backup.take(two(app.name, other.name, BACKUP), app.directory, BackupMethod.DUMP, _ -> {});
     assertThatThrownBy(
             () -> backup.restore(two(app.copy, other.name, SUPERUSER), Trust.SIGNED, _ -> {}))
         .hasMessageStartingWith("database b is not empty");

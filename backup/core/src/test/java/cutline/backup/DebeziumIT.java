@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
@@ -83,11 +83,11 @@ class DebeziumIT {
 
     for (int i = 0; i < Integer.getInteger("cutline.restores", 2); i++) {
       Connector state = List.of(Connector.values()).get(i % 3);
-      Backup backup = takeUnderLoad(withConnect(source), i % 2 == 0 ? Pin.DUMP : Pin.LSN, state);
+      Backup backup = takeUnderLoad(withConnect(source), i % 2 == 0 ? BackupMethod.DUMP : BackupMethod.LSN, state);
       destroyAndRestore(backup, i % 5 == 1);
       long events = backup.manifest().connectors().getFirst().events();
       System.out.printf(
-          "%s, connector %s: %d events only in the log%n", backup.manifest().pin(), state, events);
+          "%s, connector %s: %d events only in the log%n", backup.manifest().method(), state, events);
       assertThat(events).isGreaterThanOrEqualTo(state == Connector.RUNNING ? 0 : 1);
       assertThat(servers.bank.audit().total()).isEqualTo(servers.bank.total());
       assertThat(settle()).isEqualTo(servers.bank.total());
@@ -95,7 +95,7 @@ class DebeziumIT {
 
     String withoutSlots =
         source.replace("\"topics\"", "\"exclude\": {\"slots\": [\".*\"]}, \"topics\"");
-    destroyAndRestore(takeUnderLoad(withoutSlots, Pin.DUMP, Connector.STOPPED), false);
+    destroyAndRestore(takeUnderLoad(withoutSlots, BackupMethod.DUMP, Connector.STOPPED), false);
     startConnectors();
     assertThat(settle()).isLessThan(servers.bank.total());
   }
@@ -107,7 +107,7 @@ class DebeziumIT {
     return json.replace("\"topics\"", entry.replace('\'', '"'));
   }
 
-  private Backup takeUnderLoad(String json, Pin pin, Connector state) throws Exception {
+  private Backup takeUnderLoad(String json, BackupMethod method, Connector state) throws Exception {
     try (var _ = run(BankServers.CALM)) {
       awaitMore("SELECT count(*) FROM received");
       if (state == Connector.PAUSED) {
@@ -116,7 +116,7 @@ class DebeziumIT {
         stopConnectors();
       }
       awaitMore("SELECT count(*) FROM outbox");
-      Backup backup = Backup.take(Configuration.parse(json), directory, pin, _ -> {});
+      Backup backup = Backup.take(Configuration.parse(json), directory, method, _ -> {});
 
       awaitMore("SELECT count(*) FROM outbox");
       return backup;
@@ -140,7 +140,7 @@ class DebeziumIT {
       }
     }
     for (String branch : BRANCHES) {
-      if (backup.manifest().pin() == Pin.DUMP) {
+      if (backup.manifest().method() == BackupMethod.DUMP) {
         server(branch).execute("DROP DATABASE bank WITH (FORCE)");
       } else {
         server(branch).recover(LogPositionIT.position(backup, branch).postgresql());

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
@@ -80,7 +80,7 @@ class DifficultSourceIT {
         Backup.take(
             Configuration.parse(servers.json(servers.source.url("shop", BACKUP))),
             servers.directory,
-            Pin.DUMP,
+            BackupMethod.DUMP,
             sentence -> {
               assertThat(sentence).doesNotStartWith("Starting over");
               if (sentence.startsWith("Found a cut")) {
@@ -145,14 +145,14 @@ class DifficultSourceIT {
           servers.source.url("shop", BACKUP)
               + "?sslmode=require&channel_binding=require&sslcert=%1$s.key.crt&sslkey=%1$s.key"
                   .formatted(keys.resolve(key));
-      for (BackupException failure : Check.of(Fixture.configuration(url), Pin.DUMP).failures()) {
+      for (BackupException failure : Check.of(Fixture.configuration(url), BackupMethod.DUMP).failures()) {
         assertThat(failure).hasMessageContaining("sslkey: openssl");
         shell(keys, failure.reasons().getFirst().replaceFirst(".*sslkey: ", ""));
         url += ".der";
       }
       servers.createTarget("OWNER app");
       servers.restore(
-          Backup.take(Fixture.configuration(url), servers.directory, Pin.DUMP, _ -> {}), OWNER);
+          Backup.take(Fixture.configuration(url), servers.directory, BackupMethod.DUMP, _ -> {}), OWNER);
       servers.assertSame();
     }
   }

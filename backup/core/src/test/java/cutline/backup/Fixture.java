@@ -9,7 +9,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.DumpOptions;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.Session;
 import cutline.servers.KafkaCluster;
@@ -201,7 +201,7 @@ final class Fixture {
   }
 
   Backup take() throws Exception {
-    return Backup.take(source(), directory, Pin.DUMP, said::add);
+    return Backup.take(source(), directory, BackupMethod.DUMP, said::add);
   }
 
   /** Runs {@code action} once, between the cut and the saving. */
@@ -211,7 +211,7 @@ final class Fixture {
         Backup.take(
             source(),
             directory,
-            Pin.DUMP,
+            BackupMethod.DUMP,
             sentence -> {
               said.add(sentence);
               if (sentence.startsWith("Found a cut")) {
@@ -233,7 +233,7 @@ final class Fixture {
    * Asserts that {@code check} and {@code take} fail with the same words, and leave nothing behind.
    */
   void assertRefused(String... words) throws Exception {
-    assertThat(Check.of(source(), Pin.DUMP).failures())
+    assertThat(Check.of(source(), BackupMethod.DUMP).failures())
         .anySatisfy(e -> assertThat(e).hasMessageContainingAll(words));
     assertThatThrownBy(this::take)
         .isInstanceOf(BackupException.class)

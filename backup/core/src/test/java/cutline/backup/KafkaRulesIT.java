@@ -16,7 +16,7 @@ import cutline.backup.kafka.RecordFile;
 import cutline.backup.kafka.SavedRecord;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.servers.PostgresCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -216,7 +216,7 @@ class KafkaRulesIT {
     commit(name, topic, 0, 2);
     app.extra = ", 'queueTopics': ['%s']".formatted(topic);
     String extent = "1 unfinished record (about 2 finished ones left out)";
-    assertThat(Check.of(app.source(), Pin.DUMP).findings())
+    assertThat(Check.of(app.source(), BackupMethod.DUMP).findings())
         .anyMatch(line -> line.contains(topic) && line.endsWith(extent));
     assertThat(app.take().manifest().coverage())
         .contains("topic      %s: %s".formatted(topic, extent));

@@ -12,7 +12,7 @@ import static org.awaitility.Awaitility.await;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
@@ -55,7 +55,7 @@ class LogPositionIT {
           Backup.take(
               both(server, BACKUP),
               directory,
-              Pin.LSN,
+              BackupMethod.LSN,
               sentence -> {
                 if (sentence.startsWith("Found")) {
                   commit.run();
@@ -87,7 +87,7 @@ class LogPositionIT {
       server.recover(target);
       assertThat(restore.call()).isEqualTo(List.of("1"));
 
-      Backup idle = Backup.take(both(server, BACKUP), directory, Pin.LSN, _ -> {});
+      Backup idle = Backup.take(both(server, BACKUP), directory, BackupMethod.LSN, _ -> {});
       assertThat(position(idle, "a").timeline()).isGreaterThan(1);
       sql(server.url("a", OWNER), "DELETE FROM sale");
       await()
@@ -134,7 +134,7 @@ class LogPositionIT {
 
   @Test
   void refusesAServerThatDoesNotArchive() throws Exception {
-    assertThat(Check.of(new Fixture().source(), Pin.LSN).failures())
+    assertThat(Check.of(new Fixture().source(), BackupMethod.LSN).failures())
         .singleElement()
         .asString()
         .contains("set archive_mode");

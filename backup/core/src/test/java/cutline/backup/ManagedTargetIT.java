@@ -6,7 +6,7 @@ import static cutline.servers.PostgresCluster.SUPERUSER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
 import java.util.List;
@@ -185,7 +185,7 @@ class ManagedTargetIT {
     servers.inSource(SUPERUSER, "CREATE ROLE payer; GRANT SELECT ON sale TO payer");
     servers.source.execute("CREATE DATABASE till OWNER payer TEMPLATE template0");
     servers.target.execute("DROP ROLE app");
-    Backup.take(both(servers.source, PostgresCluster.BACKUP), servers.directory, Pin.DUMP, _ -> {})
+    Backup.take(both(servers.source, PostgresCluster.BACKUP), servers.directory, BackupMethod.DUMP, _ -> {})
         .restore(both(servers.target, MASTER), Trust.SIGNED, _ -> {});
     assertThat(
             servers.inTarget(

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import cutline.servers.PostgresCluster;
@@ -105,11 +105,11 @@ class OutboxIT {
   }
 
   private Backup take() throws Exception {
-    return Backup.take(Configuration.parse(source()), app.directory, Pin.DUMP, _ -> {});
+    return Backup.take(Configuration.parse(source()), app.directory, BackupMethod.DUMP, _ -> {});
   }
 
   private void assertRefused(String words) throws Exception {
-    assertThat(Check.of(Configuration.parse(source()), Pin.DUMP).failures())
+    assertThat(Check.of(Configuration.parse(source()), BackupMethod.DUMP).failures())
         .asString()
         .contains(words);
     assertThatThrownBy(this::take).hasMessageContaining(words);
@@ -160,7 +160,7 @@ class OutboxIT {
         CREATE OPERATOR = (FUNCTION = hijack, LEFTARG = integer, RIGHTARG = integer);
         ALTER DATABASE shop SET search_path = public, pg_catalog
         """);
-    assertThat(Check.of(Configuration.parse(source()), Pin.DUMP).findings())
+    assertThat(Check.of(Configuration.parse(source()), BackupMethod.DUMP).findings())
         .asString()
         .contains("would save 6 events from its slot");
     Backup backup = take();
@@ -334,12 +334,12 @@ class OutboxIT {
               .replace(
                   "\"shop\":",
                   "\"twin\": {\"url\": \"%s\"}, \"shop\":".formatted(twin.url("shop", BACKUP)));
-      assertThat(Check.of(Configuration.parse(both), Pin.DUMP).failures())
+      assertThat(Check.of(Configuration.parse(both), BackupMethod.DUMP).failures())
           .singleElement()
           .asString()
           .contains("could be reading database shop or twin");
       String declared = both.replace("\"operator\": true", "\"databases\": {\"shop\": \"shop\"}");
-      assertThat(Check.of(Configuration.parse(declared), Pin.DUMP).failures())
+      assertThat(Check.of(Configuration.parse(declared), BackupMethod.DUMP).failures())
           .singleElement()
           .asString()
           .contains("database twin has the logical replication slot");

@@ -7,7 +7,7 @@ import cutline.backup.concurrent.Source;
 import cutline.backup.cut.Quiescer;
 import cutline.backup.cut.DoubleCollect;
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.DatabaseSurvey;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
@@ -35,7 +35,7 @@ class QuiescerIT {
     return new Quiescer(
         List.of(
             DatabaseSurvey.of(
-                app.source().databases().values().iterator().next(), app.source(), Pin.LSN)));
+                app.source().databases().values().iterator().next(), app.source(), BackupMethod.LSN)));
   }
 
   @Test

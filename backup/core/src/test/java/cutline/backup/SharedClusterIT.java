@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ class SharedClusterIT {
               "${env:KAFKA_PASSWORD}");
       Child.startWith(Map.of("KAFKA_PASSWORD", "secret"), "take", source, app.directory)
           .assertSucceeds();
-      assertThat(Check.of(Configuration.parse(source), Pin.DUMP).failures())
+      assertThat(Check.of(Configuration.parse(source), BackupMethod.DUMP).failures())
           .singleElement()
           .asString()
           .contains("Authentication failed");
@@ -116,7 +116,7 @@ class SharedClusterIT {
           ResourceType.CLUSTER,
           "kafka-cluster",
           AclOperation.DESCRIBE); // Shows the other group's name.
-      assertThat(Backup.take(target, app.directory, Pin.DUMP, _ -> {}).manifest().inFlight())
+      assertThat(Backup.take(target, app.directory, BackupMethod.DUMP, _ -> {}).manifest().inFlight())
           .isOne();
     }
   }

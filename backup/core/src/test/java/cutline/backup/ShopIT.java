@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.PartitionReader;
 import cutline.backup.model.Configuration;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.servers.KafkaCluster;
 import cutline.servers.Ports;
 import cutline.servers.PostgresCluster;
@@ -77,13 +77,13 @@ class ShopIT {
       }
       start(kafka);
       for (int i = 0; i < Integer.getInteger("cutline.restores", 2); i++) {
-        Backup backup = takeUnderLoad(kafka, i % 2 == 0 ? Pin.DUMP : Pin.LSN);
+        Backup backup = takeUnderLoad(kafka, i % 2 == 0 ? BackupMethod.DUMP : BackupMethod.LSN);
         int lost = rows("orders").size();
         destroyAndRestore(kafka, backup);
         List<String> orders = rows("orders");
         System.out.printf(
             "%s: %d orders, %d payments, %d shipments, %d records%n",
-            backup.manifest().pin(),
+            backup.manifest().method(),
             orders.size(),
             rows("payments").size(),
             rows("shipping").size(),
@@ -104,7 +104,7 @@ class ShopIT {
     }
   }
 
-  private Backup takeUnderLoad(KafkaCluster kafka, Pin pin) throws Exception {
+  private Backup takeUnderLoad(KafkaCluster kafka, BackupMethod method) throws Exception {
     HttpRequest order =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:%d/orders?dollars=7".formatted(port)))
             .POST(HttpRequest.BodyPublishers.noBody())
@@ -120,7 +120,7 @@ class ShopIT {
       requireNonNull(services.get("shipping")).signal("STOP"); // One subscriber falls behind.
       awaitMore("payments");
       Backup backup =
-          Backup.take(configuration(kafka, PostgresCluster.BACKUP), directory, pin, _ -> {});
+          Backup.take(configuration(kafka, PostgresCluster.BACKUP), directory, method, _ -> {});
       awaitMore("payments");
       return backup;
     }
@@ -130,7 +130,7 @@ class ShopIT {
     services.values().forEach(Child::close);
     kafka.wipe();
     for (String service : SERVICES) {
-      if (backup.manifest().pin() == Pin.DUMP) {
+      if (backup.manifest().method() == BackupMethod.DUMP) {
         replaceServer(service);
       } else {
         server(service).recover(LogPositionIT.position(backup, service).postgresql());

@@ -8,7 +8,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.DatabaseSurvey;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ public record Survey(
     List<String> survey() throws BackupException, InterruptedException;
   }
 
-  public static Survey of(Configuration configuration, Kafka kafka, Pin pin)
+  public static Survey of(Configuration configuration, Kafka kafka, BackupMethod method)
       throws BackupException, IOException, InterruptedException {
     SortedMap<String, DatabaseSurvey> databases = new ConcurrentSkipListMap<>();
     KafkaSurvey topics = new KafkaSurvey(configuration, kafka);
@@ -48,7 +48,7 @@ public record Survey(
               // The lock watch recognizes this backup's connections by their name.
               DatabaseSurvey survey =
                   DatabaseSurvey.of(
-                      database.as("cutline backup " + UUID.randomUUID()), configuration, pin);
+                      database.as("cutline backup " + UUID.randomUUID()), configuration, method);
               databases.put(name, survey);
               return survey.refusals();
             }));

@@ -89,8 +89,8 @@ public record Manifest(
    *
    * @param origin its address, its server's system identifier and its oid, separated by blanks
    * @param version PostgreSQL's major version
-   * @param dump {@code null} with {@link Pin#LSN}
-   * @param recovery {@code null} with {@link Pin#DUMP}
+   * @param dump {@code null} with {@link BackupMethod#LSN}
+   * @param recovery {@code null} with {@link BackupMethod#DUMP}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Database(
@@ -266,8 +266,8 @@ public record Manifest(
   }
 
   /** {@return how the databases were saved} */
-  public Pin pin() {
-    return databases.values().iterator().next().dump() == null ? Pin.LSN : Pin.DUMP;
+  public BackupMethod method() {
+    return databases.values().iterator().next().dump() == null ? BackupMethod.LSN : BackupMethod.DUMP;
   }
 
   /** {@return the consumer groups whose positions were saved} */
@@ -284,7 +284,7 @@ public record Manifest(
         "databases  %s (%s)"
             .formatted(
                 names(databases.keySet()),
-                pin() == Pin.DUMP ? "dumps" : "log positions; the data is in your own archive"));
+                method() == BackupMethod.DUMP ? "dumps" : "log positions; the data is in your own archive"));
     if (topics.isEmpty()) {
       lines.add("topics     none");
     } else {

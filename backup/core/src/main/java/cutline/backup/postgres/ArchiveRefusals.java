@@ -13,11 +13,11 @@ record ArchiveRefusals(Session session) {
     var rules = new ArchiveRefusals(session);
     List<String> reasons = new ArrayList<>();
     if (!excluded.schemas().isEmpty() || !excluded.tables().isEmpty()) {
-      reasons.add("is recovered as a whole with --pin lsn: remove its \"exclude\"");
+      reasons.add("is recovered as a whole with --method lsn: remove its \"exclude\"");
     }
     if (!rules.archives()) {
       reasons.add(
-          "doesn't archive its log, which --pin lsn needs: set archive_mode and archive_command");
+          "doesn't archive its log, which --method lsn needs: set archive_mode and archive_command");
     }
     rules.failingArchiver().ifPresent(reasons::add);
     rules.noRightToSwitch().ifPresent(reasons::add);

@@ -4,7 +4,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.Exclusions;
-import cutline.backup.model.Pin;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.text.Words;
 import java.util.List;
 
@@ -31,7 +31,7 @@ public record DatabaseSurvey(
   private static final String IDENTITY =
       "SELECT system_identifier || ' ' || oid FROM pg_control_system(), pg_database WHERE datname = current_database()";
 
-  public static DatabaseSurvey of(Database database, Configuration configuration, Pin pin)
+  public static DatabaseSurvey of(Database database, Configuration configuration, BackupMethod method)
       throws BackupException, InterruptedException {
     Connections.refusePooler(database);
     try (Session session = Session.open(database)) {
@@ -46,7 +46,7 @@ public record DatabaseSurvey(
       }
       Exclusions excluded = configuration.dumpOptions(database.name()).exclude();
       List<String> refusals =
-          pin == Pin.DUMP
+          method == BackupMethod.DUMP
               ? DumpRefusals.of(session, excluded)
               : ArchiveRefusals.of(session, excluded);
 

@@ -118,7 +118,7 @@ record DumpRefusals(Session session, Scope scope, String role) {
     return session
         .findText(query)
         .map(
-            "is in %s, so its roles and settings must be ASCII: rename them, or use --pin lsn"
+            "is in %s, so its roles and settings must be ASCII: rename them, or use --method lsn"
                 ::formatted);
   }
 
@@ -134,7 +134,7 @@ record DumpRefusals(Session session, Scope scope, String role) {
     return session
         .findText(query.formatted(scope.relations()))
         .map(
-            "stores transaction ids in %s, which mean nothing in a restored dump: use --pin lsn"
+            "stores transaction ids in %s, which mean nothing in a restored dump: use --method lsn"
                 ::formatted);
   }
 }

@@ -3,7 +3,7 @@ package cutline.backup.model;
 import java.util.Locale;
 
 /** How a backup saves the databases. */
-public enum Pin {
+public enum BackupMethod {
   /** Dumps each database with {@code pg_dump}. */
   DUMP,
   /** Only notes a position in each database's archived log ({@code recovery_target_lsn}). */
