@@ -1,14 +1,14 @@
 package cutline.backupcli;
 
 import cutline.backup.Backup;
-import cutline.backup.QuiesceScripts;
 import cutline.backup.Check;
 import cutline.backup.Metrics;
+import cutline.backup.QuiesceScripts;
 import cutline.backup.Trust;
 import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.BackupMethod;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +48,7 @@ final class BackupCommand implements Runnable {
     @Option(
         names = "--method",
         paramLabel = "dump|lsn",
-        description =
-            "Take dumps (the default), or note positions in the databases' archived logs.")
+        description = "Take dumps (the default), or note positions in the databases' archived WAL.")
     BackupMethod method = BackupMethod.DUMP;
   }
 

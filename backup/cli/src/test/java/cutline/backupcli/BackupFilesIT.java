@@ -39,7 +39,7 @@ class BackupFilesIT {
     assertThat(result.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
     assertThat(result.err()).contains("broken").hasLineCount(1);
     assertThat(result.out())
-        .containsSubsequence("3 (", "orders (log positions", "topics     none", "before-upgrade (");
+        .containsSubsequence("3 (", "orders (WAL positions", "topics     none", "before-upgrade (");
   }
 
   @Test
@@ -94,7 +94,8 @@ class BackupFilesIT {
     String services = "{'databases': {'a': {'url': 'postgresql://127.0.0.1:1/a'}}}";
     Path file = Files.writeString(directory.resolve("file"), services.replace('\'', '"'));
     for (String method : new String[] {"dump", "lsn"}) {
-      Result result = Result.of("take", "--config", "" + file, "--to", "" + file, "--method", method);
+      Result result =
+          Result.of("take", "--config", "" + file, "--to", "" + file, "--method", method);
       assertThat(result.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
       assertThat(result.err().lines()).last().asString().contains("is a file");
     }

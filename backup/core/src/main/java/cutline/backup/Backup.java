@@ -9,9 +9,9 @@ import cutline.backup.files.UnfinishedBackup;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.BackupMethod;
 import cutline.backup.restore.RestoreRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -110,8 +110,9 @@ public record Backup(Path directory) {
   }
 
   /**
-   * Deletes old backups beside this one that have the same databases and the same {@link BackupMethod}.
-   * Ignores backups that were renamed, lack files, or aren't signed with the user's key.
+   * Deletes old backups beside this one that have the same databases and the same {@link
+   * BackupMethod}. Ignores backups that were renamed, lack files, or aren't signed with the user's
+   * key.
    *
    * @param count how many to keep, counting back from this one; at least 1
    * @return the deleted backups
@@ -167,8 +168,8 @@ public record Backup(Path directory) {
   }
 
   /**
-   * Checks that all files are as they were written. With {@link BackupMethod#LSN}, this says nothing about
-   * the archived logs.
+   * Checks that all files are as they were written. With {@link BackupMethod#LSN}, this says
+   * nothing about the archived WAL.
    *
    * @param trust whose backups to accept
    * @return what the backup covers
@@ -196,7 +197,7 @@ public record Backup(Path directory) {
    * If it fails, call it again.
    *
    * @param target where to restore to. Topics must be missing or empty. So must databases, unless
-   *     the backup has log positions: then their servers must have been recovered to those
+   *     the backup has WAL positions: then their servers must have been recovered to those
    *     positions
    * @param trust whose backups to accept
    * @param progress receives a sentence for each step and for anything left to do, from several

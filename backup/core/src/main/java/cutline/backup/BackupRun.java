@@ -2,20 +2,20 @@ package cutline.backup;
 
 import cutline.backup.concurrent.Parallel;
 import cutline.backup.cut.Cut;
-import cutline.backup.cut.Survey;
+import cutline.backup.cut.Preflight;
 import cutline.backup.dump.DatabaseDump;
 import cutline.backup.files.BackupFiles;
 import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
-import cutline.backup.kafka.KafkaSurvey;
+import cutline.backup.kafka.KafkaPreflight;
 import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.BackupMethod;
 import cutline.backup.model.SavedConnector;
-import cutline.backup.postgres.ArchivedLog;
-import cutline.backup.postgres.DatabaseSurvey;
+import cutline.backup.postgres.DatabasePreflight;
+import cutline.backup.postgres.WalArchive;
 import cutline.backup.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** One attempt to take a backup: surveys, locks the tables, finds the cut, and saves it. */
+/**
+ * One attempt to take a backup: runs the preflight checks, locks the tables, finds the cut, and
+ * saves it.
+ */
 final class BackupRun {
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
@@ -49,7 +52,8 @@ final class BackupRun {
   private final Map<String, String> files = new ConcurrentHashMap<>();
   private final Map<String, Manifest.Topic> topics = new ConcurrentHashMap<>();
 
-  BackupRun(Configuration configuration, Kafka kafka, BackupMethod method, Consumer<String> progress) {
+  BackupRun(
+      Configuration configuration, Kafka kafka, BackupMethod method, Consumer<String> progress) {
     this.configuration = configuration;
     this.kafka = kafka;
     this.method = method;
@@ -58,11 +62,11 @@ final class BackupRun {
 
   Manifest saveTo(BackupFiles backup) throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
-    Survey survey = Survey.of(configuration, kafka, method).orThrow();
-    try (Cut cut = new Cut(survey, kafka, Spool.in(backup))) {
+    Preflight preflight = Preflight.of(configuration, kafka, method).orThrow();
+    try (Cut cut = new Cut(preflight, kafka, Spool.in(backup))) {
       if (method == BackupMethod.DUMP) {
         Parallel.each(
-            survey.databases(),
+            preflight.databases(),
             each ->
                 dumps.put(
                     each.database().name(),
@@ -76,7 +80,7 @@ final class BackupRun {
       for (SavedConnector connector : cut.connectors()) {
         files.put(connector.file(), backup.digest(connector.file()));
       }
-      save(survey, cut, backup);
+      save(preflight, cut, backup);
       return Manifest.of(
           at,
           Duration.ofNanos(System.nanoTime() - start),
@@ -105,12 +109,12 @@ final class BackupRun {
     return e;
   }
 
-  private void save(Survey survey, Cut cut, BackupFiles backup)
+  private void save(Preflight preflight, Cut cut, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
     List<Parallel.Step<BackupFiles>> parts = new ArrayList<>();
-    survey.databases().forEach(database -> parts.add(to -> saveDatabase(database, cut, to)));
+    preflight.databases().forEach(database -> parts.add(to -> saveDatabase(database, cut, to)));
     if (!cut.topics().isEmpty()) {
-      parts.add(to -> saveRecords(survey.kafka(), cut, to));
+      parts.add(to -> saveRecords(preflight.kafka(), cut, to));
     }
     try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
       long seconds = PROGRESS_INTERVAL.toSeconds();
@@ -124,9 +128,9 @@ final class BackupRun {
     }
   }
 
-  private void saveDatabase(DatabaseSurvey survey, Cut cut, BackupFiles backup)
+  private void saveDatabase(DatabasePreflight preflight, Cut cut, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
-    Database database = survey.database();
+    Database database = preflight.database();
     String name = database.name();
 
     DatabaseDump dump = dumps.get(name);
@@ -138,25 +142,25 @@ final class BackupRun {
       databases.put(
           name,
           new Manifest.Database(
-              survey.origin(),
-              survey.version(),
+              preflight.origin(),
+              preflight.version(),
               dump.save(snapshot, backup.file(file), leftOut::add),
               null));
       files.put(file, backup.digest(file));
       progress.accept("Dumped %s (%s).".formatted(database, size(backup.file(file))));
     } else {
-      Manifest.LogPosition position =
-          ArchivedLog.await(cut.database(name).session(), cut.lsn(name));
-      databases.put(name, new Manifest.Database(survey.origin(), survey.version(), null, position));
-      progress.accept("The log of %s is archived beyond %s.".formatted(database, position.lsn()));
+      Manifest.WalPosition position = WalArchive.await(cut.database(name).session(), cut.lsn(name));
+      databases.put(
+          name, new Manifest.Database(preflight.origin(), preflight.version(), null, position));
+      progress.accept("The WAL of %s is archived beyond %s.".formatted(database, position.lsn()));
     }
   }
 
-  private void saveRecords(KafkaSurvey survey, Cut cut, BackupFiles backup)
+  private void saveRecords(KafkaPreflight preflight, Cut cut, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
     topics.putAll(cut.saveRecords());
     long inFlight = topics.values().stream().mapToLong(Manifest.Topic::records).sum();
-    survey.requireUnchanged();
+    preflight.requireUnchanged();
     files.put(Manifest.RECORDS_FILE, backup.digest(Manifest.RECORDS_FILE));
     progress.accept("Copied %s from Kafka.".formatted(Words.count(inFlight, "record")));
   }

@@ -1,12 +1,12 @@
 package cutline.backup;
 
 import cutline.backup.cut.Cut;
-import cutline.backup.cut.Survey;
+import cutline.backup.cut.Preflight;
 import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.backup.model.SavedConnector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +35,7 @@ public record Check(List<String> findings, List<BackupException> failures) {
           "keeps its state only in these databases and topics");
 
   /**
-   * Surveys the servers and tries a cut, for which it reads the compacted topics and the outboxes'
+   * Checks the servers and tries a cut, for which it reads the compacted topics and the outboxes'
    * events. Changes nothing, but quiesces writes if that is possible and needed.
    *
    * @param configuration the application
@@ -43,15 +43,16 @@ public record Check(List<String> findings, List<BackupException> failures) {
    * @return the result, even if no server can be reached
    * @throws InterruptedException if this thread is interrupted
    */
-  public static Check of(Configuration configuration, BackupMethod method) throws InterruptedException {
+  public static Check of(Configuration configuration, BackupMethod method)
+      throws InterruptedException {
     List<String> findings = new ArrayList<>();
     try (Kafka kafka = new Kafka(configuration)) {
-      Survey survey = Survey.of(configuration, kafka, method);
-      survey.databases().forEach(database -> findings.add(database.finding()));
-      List<BackupException> failures = new ArrayList<>(survey.failures());
+      Preflight preflight = Preflight.of(configuration, kafka, method);
+      preflight.databases().forEach(database -> findings.add(database.finding()));
+      List<BackupException> failures = new ArrayList<>(preflight.failures());
       if (failures.isEmpty()) {
         try {
-          findings.addAll(tryCut(survey, kafka, configuration.timeout()));
+          findings.addAll(tryCut(preflight, kafka, configuration.timeout()));
           return new Check(findings, failures);
         } catch (BackupException e) {
           failures.add(e);
@@ -59,8 +60,11 @@ public record Check(List<String> findings, List<BackupException> failures) {
           failures.add(kafka.failed(e));
         }
       }
-      findings.addAll(survey.kafka().findings(Map.of()));
-      survey.debezium().connectors().forEach(each -> findings.add("connector " + each.summary()));
+      findings.addAll(preflight.kafka().findings(Map.of()));
+      preflight
+          .debezium()
+          .connectors()
+          .forEach(each -> findings.add("connector " + each.summary()));
       return new Check(findings, failures);
     } catch (BackupException e) {
       return new Check(findings, List.of(e));
@@ -70,15 +74,15 @@ public record Check(List<String> findings, List<BackupException> failures) {
   }
 
   /** Finds a cut in the same way as a backup, so that both refuse the same things. */
-  private static List<String> tryCut(Survey survey, Kafka kafka, Duration timeout)
+  private static List<String> tryCut(Preflight preflight, Kafka kafka, Duration timeout)
       throws BackupException, IOException, InterruptedException {
-    try (Cut cut = new Cut(survey, kafka, Spool.NOWHERE)) {
+    try (Cut cut = new Cut(preflight, kafka, Spool.NOWHERE)) {
       String found = cut.find(timeout);
-      List<String> findings = new ArrayList<>(survey.kafka().findings(cut.topics()));
+      List<String> findings = new ArrayList<>(preflight.kafka().findings(cut.topics()));
       for (SavedConnector each : cut.connectors()) {
         findings.add("connector %s; would save %s".formatted(each.summary(), each.extent()));
       }
-      findings.addAll(survey.debezium().warnings());
+      findings.addAll(preflight.debezium().warnings());
       findings.add(found);
       return findings;
     }

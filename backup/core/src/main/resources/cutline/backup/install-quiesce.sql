@@ -26,7 +26,7 @@ BEGIN
   ELSIF NOT EXISTS (SELECT FROM pg_proc p JOIN pg_roles r ON r.oid = proowner
       WHERE p.oid = to_regproc('cutline_quiesce.wait') AND pg_has_role(r.oid, current_user, 'MEMBER')) THEN
     -- Its owner could run code as anyone who writes to your tables.
-    RAISE 'cutline_quiesce.wait() belongs to a role that lacks your rights'
+    RAISE 'cutline_quiesce.wait() belongs to a role that lacks your privileges'
       USING HINT = 'Run this as that role. Or remove the triggers, and install them as a member of all owners.';
   END IF;
   FOR target IN

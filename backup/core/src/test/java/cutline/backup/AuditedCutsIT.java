@@ -4,18 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.concurrent.Source;
-import cutline.backup.cut.Quiescer;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.DoubleCollect;
-import cutline.backup.cut.Survey;
+import cutline.backup.cut.Preflight;
+import cutline.backup.cut.Quiescer;
 import cutline.backup.files.BackupFiles;
 import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.RecordFile;
 import cutline.backup.kafka.SavedRecord;
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Manifest;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Manifest;
 import cutline.services.Audit;
 import cutline.services.BranchService;
 import cutline.services.Transfer;
@@ -102,9 +102,9 @@ class AuditedCutsIT {
     try (Kafka kafka = new Kafka(servers.source());
         var _ = servers.bank.start(isQuiesced ? BUSY : STEADY)) {
       servers.awaitTransfers();
-      Survey survey = Survey.of(servers.source(), kafka, BackupMethod.LSN);
-      Quiescer quiescer = new Quiescer(survey.databases());
-      try (Cut cut = new Cut(survey, kafka, Spool.in(new BackupFiles(directory)))) {
+      Preflight preflight = Preflight.of(servers.source(), kafka, BackupMethod.LSN);
+      Quiescer quiescer = new Quiescer(preflight.databases());
+      try (Cut cut = new Cut(preflight, kafka, Spool.in(new BackupFiles(directory)))) {
         var sources =
             cut.sources().stream().<Source>map(source -> new Stalling(source, readsAgain)).toList();
         do {

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.concurrent.MiddleReading;
 import cutline.backup.concurrent.Source;
-import cutline.backup.cut.Quiescer;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.DoubleCollect;
-import cutline.backup.cut.Survey;
+import cutline.backup.cut.Preflight;
+import cutline.backup.cut.Quiescer;
 import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.backup.postgres.Session;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
@@ -84,7 +84,9 @@ class BackupBenchmark {
         Configuration configuration =
             Configuration.parse(servers.json(PostgresCluster.BACKUP, more));
         try (Kafka kafka = new Kafka(configuration);
-            Cut cut = new Cut(Survey.of(configuration, kafka, BackupMethod.DUMP), kafka, Spool.NOWHERE)) {
+            Cut cut =
+                new Cut(
+                    Preflight.of(configuration, kafka, BackupMethod.DUMP), kafka, Spool.NOWHERE)) {
           for (int interval : List.of(64, 28, 12)) {
             try (var _ =
                 servers.bank.start(
@@ -135,7 +137,10 @@ class BackupBenchmark {
     return new DoubleCollect(sources, middle, quiescer);
   }
 
-  /** Alternates between 3 and 30 databases with quiesce triggers, while the bank saturates three of them. */
+  /**
+   * Alternates between 3 and 30 databases with quiesce triggers, while the bank saturates three of
+   * them.
+   */
   @Test
   void timeToAQuiescedCut() throws Exception {
     try (KafkaCluster cluster = new KafkaCluster(1, "");
@@ -177,7 +182,8 @@ class BackupBenchmark {
   }
 
   private static double millisToACut(Configuration configuration, Kafka kafka) throws Exception {
-    try (Cut cut = new Cut(Survey.of(configuration, kafka, BackupMethod.DUMP), kafka, Spool.NOWHERE)) {
+    try (Cut cut =
+        new Cut(Preflight.of(configuration, kafka, BackupMethod.DUMP), kafka, Spool.NOWHERE)) {
       long start = System.nanoTime();
       cut.find(Fixture.TIMEOUT);
       return (System.nanoTime() - start) / 1e6;
@@ -216,7 +222,8 @@ class BackupBenchmark {
       Map<String, List<Double>> millis = new TreeMap<>();
       Function<String, List<Double>> series =
           name -> millis.computeIfAbsent(name, _ -> new ArrayList<>());
-      try (Cut cut = new Cut(Survey.of(servers.source(), kafka, BackupMethod.DUMP), kafka, Spool.NOWHERE)) {
+      try (Cut cut =
+          new Cut(Preflight.of(servers.source(), kafka, BackupMethod.DUMP), kafka, Spool.NOWHERE)) {
         long before = committed(servers);
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < 20e9) {

@@ -23,7 +23,7 @@ class BackupDirectoryTest {
   @TempDir private Path directory;
 
   private Backup write(int second, String origin) throws Exception {
-    var database = new Manifest.Database(origin, 15, null, new Manifest.LogPosition("7", 1, "0/1"));
+    var database = new Manifest.Database(origin, 15, null, new Manifest.WalPosition("7", 1, "0/1"));
     SigningKey.ofThisUser().prepare(_ -> {});
     try (UnfinishedBackup unfinished = new UnfinishedBackup(directory)) {
       return new Backup(

@@ -2,8 +2,8 @@ package cutline.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.servers.PostgresCluster;
 import cutline.services.Audit;
 import cutline.services.BranchService;
@@ -31,7 +31,7 @@ class BackupIT {
 
       Fixture.deleteTopics("transfers-");
       for (var each : servers.servers.entrySet()) {
-        each.getValue().recover(LogPositionIT.position(backup, each.getKey()).postgresql());
+        each.getValue().recover(WalPositionIT.position(backup, each.getKey()).postgresql());
       }
       backup.restore(
           Configuration.parse(servers.json(PostgresCluster.SUPERUSER)), Trust.SIGNED, _ -> {});

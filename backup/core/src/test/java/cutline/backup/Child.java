@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
 import cutline.services.ServiceBank;

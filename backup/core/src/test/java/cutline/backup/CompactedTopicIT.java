@@ -5,14 +5,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.cut.Cut;
-import cutline.backup.cut.Survey;
+import cutline.backup.cut.Preflight;
 import cutline.backup.files.BackupFiles;
 import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.RecordFile;
 import cutline.backup.kafka.SavedRecord;
-import cutline.backup.model.Manifest;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,7 +111,8 @@ class CompactedTopicIT {
         Kafka kafka = new Kafka(app.source())) {
       producer.send(new ProducerRecord<>(app.name, "deleted", "value")).get();
       BackupFiles files = new BackupFiles(Files.createDirectories(app.directory));
-      try (Cut cut = new Cut(Survey.of(app.source(), kafka, BackupMethod.DUMP), kafka, Spool.in(files))) {
+      try (Cut cut =
+          new Cut(Preflight.of(app.source(), kafka, BackupMethod.DUMP), kafka, Spool.in(files))) {
         producer.send(new ProducerRecord<>(app.name, "deleted", null)).get();
         Fixture.until(() -> {
           producer.send(new ProducerRecord<>(app.name, "kept", "value")).get();

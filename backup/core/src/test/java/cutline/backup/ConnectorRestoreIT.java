@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Restores with a real Kafka Connect. Each backup has events that exist only in the log. */
+/** Restores with a real Kafka Connect. Each backup has events that exist only in the WAL. */
 @Tag("long")
 class ConnectorRestoreIT {
 
@@ -49,7 +49,8 @@ class ConnectorRestoreIT {
     try (OutboxServers old = new OutboxServers(directory, release)) {
       startShop(old);
       Fixture.until(() -> old.connect.call("GET", "payments/offsets", "").contains("lsn"));
-      assertThat(Check.of(old.configuration(BACKUP, DATABASES, "", ""), BackupMethod.DUMP).failures())
+      assertThat(
+              Check.of(old.configuration(BACKUP, DATABASES, "", ""), BackupMethod.DUMP).failures())
           .isEmpty();
       // This fills Debezium's cache of column types, which connectors share without a lock.
       sent.add(old.send("payments", "outbox", "alone"));
@@ -61,7 +62,11 @@ class ConnectorRestoreIT {
       sendEverywhere(old, "first");
       sendEverywhere(old, "it's the \"second\"\n\\ é");
       backup =
-          Backup.take(old.configuration(BACKUP, DATABASES, "", ""), directory, BackupMethod.DUMP, said::add);
+          Backup.take(
+              old.configuration(BACKUP, DATABASES, "", ""),
+              directory,
+              BackupMethod.DUMP,
+              said::add);
       saved = List.copyOf(sent);
       assertThat(backup.manifest().connectors())
           .extracting(SavedConnector::plugin)

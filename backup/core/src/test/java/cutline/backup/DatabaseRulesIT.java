@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
-import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.PinnedDatabase;
 import cutline.backup.postgres.Session;
 import cutline.servers.Ports;
@@ -132,7 +132,8 @@ class DatabaseRulesIT {
   @Test
   void namesATableThatTheRoleCannotRead() throws Exception {
     sql(postgres().url(app.name, SUPERUSER), "CREATE TABLE secret ()");
-    assertThat(Check.of(configuration(postgres().url(app.name, OWNER)), BackupMethod.DUMP).failures())
+    assertThat(
+            Check.of(configuration(postgres().url(app.name, OWNER)), BackupMethod.DUMP).failures())
         .singleElement()
         .asString()
         .contains("public.secret", "GRANT pg_read_all_data TO app");
@@ -144,7 +145,10 @@ class DatabaseRulesIT {
         PostgresCluster standby = primary.standby()) {
       assertThatThrownBy(() ->
               Backup.take(
-                  configuration(standby.url("postgres", BACKUP)), app.directory, BackupMethod.DUMP, _ -> {}))
+                  configuration(standby.url("postgres", BACKUP)),
+                  app.directory,
+                  BackupMethod.DUMP,
+                  _ -> {}))
           .hasMessage("database shop is a standby: connect to the primary");
       Configuration either =
           configuration(

@@ -3,8 +3,8 @@ package cutline.backup;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
@@ -83,11 +83,14 @@ class DebeziumIT {
 
     for (int i = 0; i < Integer.getInteger("cutline.restores", 2); i++) {
       Connector state = List.of(Connector.values()).get(i % 3);
-      Backup backup = takeUnderLoad(withConnect(source), i % 2 == 0 ? BackupMethod.DUMP : BackupMethod.LSN, state);
+      Backup backup =
+          takeUnderLoad(
+              withConnect(source), i % 2 == 0 ? BackupMethod.DUMP : BackupMethod.LSN, state);
       destroyAndRestore(backup, i % 5 == 1);
       long events = backup.manifest().connectors().getFirst().events();
       System.out.printf(
-          "%s, connector %s: %d events only in the log%n", backup.manifest().method(), state, events);
+          "%s, connector %s: %d events only in the WAL%n",
+          backup.manifest().method(), state, events);
       assertThat(events).isGreaterThanOrEqualTo(state == Connector.RUNNING ? 0 : 1);
       assertThat(servers.bank.audit().total()).isEqualTo(servers.bank.total());
       assertThat(settle()).isEqualTo(servers.bank.total());
@@ -143,7 +146,7 @@ class DebeziumIT {
       if (backup.manifest().method() == BackupMethod.DUMP) {
         server(branch).execute("DROP DATABASE bank WITH (FORCE)");
       } else {
-        server(branch).recover(LogPositionIT.position(backup, branch).postgresql());
+        server(branch).recover(WalPositionIT.position(backup, branch).postgresql());
       }
     }
     backup.restore(

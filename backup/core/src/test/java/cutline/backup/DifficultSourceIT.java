@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
@@ -36,7 +36,7 @@ class DifficultSourceIT {
   }
 
   @Test
-  void readsManyLargeObjectsWithoutTheRightToChangeThem() throws Exception {
+  void readsManyLargeObjectsWithoutThePrivilegeToChangeThem() throws Exception {
     String thousand = "SELECT count(lo_from_bytea(0, 'x')) FROM generate_series(1, 1000)";
     for (int i = 0; i < Integer.getInteger("cutline.thousands", 4); i++) {
       servers.inSource(OWNER, thousand);
@@ -145,14 +145,16 @@ class DifficultSourceIT {
           servers.source.url("shop", BACKUP)
               + "?sslmode=require&channel_binding=require&sslcert=%1$s.key.crt&sslkey=%1$s.key"
                   .formatted(keys.resolve(key));
-      for (BackupException failure : Check.of(Fixture.configuration(url), BackupMethod.DUMP).failures()) {
+      for (BackupException failure :
+          Check.of(Fixture.configuration(url), BackupMethod.DUMP).failures()) {
         assertThat(failure).hasMessageContaining("sslkey: openssl");
         shell(keys, failure.reasons().getFirst().replaceFirst(".*sslkey: ", ""));
         url += ".der";
       }
       servers.createTarget("OWNER app");
       servers.restore(
-          Backup.take(Fixture.configuration(url), servers.directory, BackupMethod.DUMP, _ -> {}), OWNER);
+          Backup.take(Fixture.configuration(url), servers.directory, BackupMethod.DUMP, _ -> {}),
+          OWNER);
       servers.assertSame();
     }
   }

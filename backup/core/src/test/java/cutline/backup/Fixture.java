@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.DumpOptions;
-import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.Session;
 import cutline.servers.KafkaCluster;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A test's own database, topic and group, on servers that all tests share. Backups run with the
- * least rights that the guide lists.
+ * least privileges that the guide lists.
  */
 final class Fixture {
 

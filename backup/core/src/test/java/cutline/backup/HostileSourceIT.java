@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class HostileSourceIT {
 
   @Test
-  void namesSettingsCommentsAndOverloadsGiveNoRoleARight() throws Exception {
+  void namesSettingsCommentsAndOverloadsGiveNoRoleAPrivilege() throws Exception {
     try (TwoServers servers = new TwoServers()) {
       Path script = Path.of(requireNonNull(getClass().getResource("hostile.sql")).toURI());
       servers.inSource(SUPERUSER, Files.readString(script));

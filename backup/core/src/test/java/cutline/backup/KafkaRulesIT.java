@@ -14,9 +14,9 @@ import cutline.backup.kafka.EndOffsets;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.RecordFile;
 import cutline.backup.kafka.SavedRecord;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.BackupMethod;
 import cutline.servers.PostgresCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -421,15 +421,15 @@ class KafkaRulesIT {
           restorer, GROUP,            %s,                 READ,             Read on group %s
           restorer, TRANSACTIONAL_ID, cutline-restore-%s, WRITE,            Write on transactional id cutline-restore-%s
           """)
-  void namesAMissingRight(
+  void namesAMissingAcl(
       String user, ResourceType type, String resource, String operation, String words)
       throws Exception {
     try (var _ =
         Fixture.acl(user, type, resource.formatted(name), operation, AclPermissionType.DENY)) {
       if (user.equals("reader")) {
-        app.assertRefused("needs the right", words.formatted(name));
+        app.assertRefused("needs the ACL", words.formatted(name));
       } else {
-        app.assertRestoreRefused(takeAndDestroy(), "needs the right", words.formatted(name));
+        app.assertRestoreRefused(takeAndDestroy(), "needs the ACL", words.formatted(name));
       }
     }
   }

@@ -5,8 +5,8 @@ import static cutline.servers.PostgresCluster.OWNER;
 import static cutline.servers.PostgresCluster.SUPERUSER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
 import java.util.List;
@@ -185,7 +185,11 @@ class ManagedTargetIT {
     servers.inSource(SUPERUSER, "CREATE ROLE payer; GRANT SELECT ON sale TO payer");
     servers.source.execute("CREATE DATABASE till OWNER payer TEMPLATE template0");
     servers.target.execute("DROP ROLE app");
-    Backup.take(both(servers.source, PostgresCluster.BACKUP), servers.directory, BackupMethod.DUMP, _ -> {})
+    Backup.take(
+            both(servers.source, PostgresCluster.BACKUP),
+            servers.directory,
+            BackupMethod.DUMP,
+            _ -> {})
         .restore(both(servers.target, MASTER), Trust.SIGNED, _ -> {});
     assertThat(
             servers.inTarget(
@@ -200,7 +204,7 @@ class ManagedTargetIT {
   }
 
   @Test
-  void aSingleLoginNeedsNoMoreRights() throws Exception {
+  void aSingleLoginNeedsNoMorePrivileges() throws Exception {
     servers.inSource(
         SUPERUSER, "CREATE ROLE clerk; GRANT SELECT ON sale TO clerk; CREATE TABLE audit ()");
     Backup backup = servers.take();

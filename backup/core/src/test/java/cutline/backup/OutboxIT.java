@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import cutline.servers.PostgresCluster;
@@ -212,7 +212,7 @@ class OutboxIT {
     Fixture.until(() -> shop(SLOTS).equals(List.of("debezium")));
 
     app.extra = ", 'timeoutSeconds': 1";
-    assertRefused("in the log but not yet visible");
+    assertRefused("in the WAL but not yet visible");
     shop("SELECT pg_cancel_backend(pid)" + waiting);
     app.extra = "";
     assertThat(take().manifest().connectors().getFirst().events()).isOne();

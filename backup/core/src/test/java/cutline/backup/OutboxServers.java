@@ -77,7 +77,7 @@ final class OutboxServers implements AutoCloseable {
     return settings;
   }
 
-  /** Inserts an event and deletes it, so that it exists only in the log. Returns its payload. */
+  /** Inserts an event and deletes it, so that it exists only in the WAL. Returns its payload. */
   String send(String database, String outbox, String text) throws Exception {
     String payload = "%s.%s: %s".formatted(database, outbox, text);
     sql(

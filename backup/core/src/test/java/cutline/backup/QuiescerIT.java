@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.concurrent.Source;
-import cutline.backup.cut.Quiescer;
 import cutline.backup.cut.DoubleCollect;
+import cutline.backup.cut.Quiescer;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupMethod;
-import cutline.backup.postgres.DatabaseSurvey;
+import cutline.backup.postgres.DatabasePreflight;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import java.time.Duration;
@@ -34,8 +34,10 @@ class QuiescerIT {
   private Quiescer quiescer() throws Exception {
     return new Quiescer(
         List.of(
-            DatabaseSurvey.of(
-                app.source().databases().values().iterator().next(), app.source(), BackupMethod.LSN)));
+            DatabasePreflight.of(
+                app.source().databases().values().iterator().next(),
+                app.source(),
+                BackupMethod.LSN)));
   }
 
   @Test

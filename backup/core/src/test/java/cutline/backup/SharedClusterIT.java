@@ -3,8 +3,8 @@ package cutline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS, SASL and rights on one prefix only, beside another team that never holds still. */
+/** TLS, SASL and ACLs on one prefix only, beside another team that never holds still. */
 @Tag("long")
 class SharedClusterIT {
 
@@ -42,7 +42,7 @@ class SharedClusterIT {
   @TempDir private Path directory;
 
   @Test
-  void theRightsInTheDocsAreEnough() throws Exception {
+  void theAclsInTheDocsAreEnough() throws Exception {
     Fixture.requireClientPrograms();
     Fixture app = new Fixture();
     try (KafkaCluster kafka = securedCluster();
@@ -116,7 +116,8 @@ class SharedClusterIT {
           ResourceType.CLUSTER,
           "kafka-cluster",
           AclOperation.DESCRIBE); // Shows the other group's name.
-      assertThat(Backup.take(target, app.directory, BackupMethod.DUMP, _ -> {}).manifest().inFlight())
+      assertThat(
+              Backup.take(target, app.directory, BackupMethod.DUMP, _ -> {}).manifest().inFlight())
           .isOne();
     }
   }

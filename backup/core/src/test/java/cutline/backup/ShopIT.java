@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.PartitionReader;
-import cutline.backup.model.Configuration;
 import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
 import cutline.servers.KafkaCluster;
 import cutline.servers.Ports;
 import cutline.servers.PostgresCluster;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Backs up {@code examples/shop} under load, destroys its servers, and restores it, alternating
- * between dumps and log positions. {@code -Dcutline.restores} sets how often.
+ * between dumps and WAL positions. {@code -Dcutline.restores} sets how often.
  */
 @Tag("long")
 class ShopIT {
@@ -133,7 +133,7 @@ class ShopIT {
       if (backup.manifest().method() == BackupMethod.DUMP) {
         replaceServer(service);
       } else {
-        server(service).recover(LogPositionIT.position(backup, service).postgresql());
+        server(service).recover(WalPositionIT.position(backup, service).postgresql());
       }
     }
     backup.restore(configuration(kafka, PostgresCluster.SUPERUSER), Trust.SIGNED, _ -> {});

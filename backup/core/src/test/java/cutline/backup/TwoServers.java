@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
-import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.PostgresTool;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
@@ -96,7 +96,10 @@ final class TwoServers implements AutoCloseable {
 
   Backup take() throws Exception {
     return Backup.take(
-        Configuration.parse(json(source.url("shop", BACKUP))), directory, BackupMethod.DUMP, _ -> {});
+        Configuration.parse(json(source.url("shop", BACKUP))),
+        directory,
+        BackupMethod.DUMP,
+        _ -> {});
   }
 
   List<String> restore(Backup backup, String role) throws Exception {

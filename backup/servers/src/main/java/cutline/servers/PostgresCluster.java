@@ -27,7 +27,7 @@ public final class PostgresCluster implements Closeable {
   /** A role that can only read. */
   public static final String BACKUP = "backup";
 
-  /** {@link #recover} requires these settings, which archive the server's log. */
+  /** {@link #recover} requires these settings, which archive the server's WAL. */
   public static final String ARCHIVED =
       """
       archive_mode = on

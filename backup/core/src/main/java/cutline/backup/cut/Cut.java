@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 /** All sources of an application. After {@link #find}, they describe one instant. */
 public final class Cut implements AutoCloseable {
 
-  private final Survey survey;
+  private final Preflight preflight;
   private final Spool spool;
   private final Queue<Session> sessions = new ConcurrentLinkedQueue<>();
   private final SortedMap<String, PinnedDatabase> databases = new ConcurrentSkipListMap<>();
@@ -44,17 +44,17 @@ public final class Cut implements AutoCloseable {
   private final Quiescer quiescer;
 
   /** Copies the compacted topics as they are now, which may take long, and then connects. */
-  public Cut(Survey survey, Kafka kafka, Spool spool)
+  public Cut(Preflight preflight, Kafka kafka, Spool spool)
       throws BackupException, IOException, InterruptedException {
-    this.survey = survey;
+    this.preflight = preflight;
     this.spool = spool;
-    ends = new EndOffsets(kafka, survey.kafka().partitions());
-    groups = new GroupOffsets(kafka, survey.kafka().subscriptions());
-    records = new RecordCopy(kafka, survey.kafka(), ends, spool);
-    quiescer = new Quiescer(survey.databases());
+    ends = new EndOffsets(kafka, preflight.kafka().partitions());
+    groups = new GroupOffsets(kafka, preflight.kafka().subscriptions());
+    records = new RecordCopy(kafka, preflight.kafka(), ends, spool);
+    quiescer = new Quiescer(preflight.databases());
     try {
       records.copyAhead();
-      Parallel.each(survey.databases(), each -> connect(each.database()));
+      Parallel.each(preflight.databases(), each -> connect(each.database()));
       quiescer.connect(); // Connecting later would keep the tables locked for longer.
     } catch (BackupException | IOException | InterruptedException | RuntimeException e) {
       close();
@@ -64,7 +64,7 @@ public final class Cut implements AutoCloseable {
 
   private void connect(Database database) throws BackupException {
     databases.put(database.name(), new PinnedDatabase(open(database), open(database)));
-    for (SavedConnector connector : survey.debezium().connectors()) {
+    for (SavedConnector connector : preflight.debezium().connectors()) {
       if (connector.database().equals(database.name())) {
         slots.put(
             connector.name(), new SlotCopy(open(database), connector, database(database.name())));
@@ -102,7 +102,7 @@ public final class Cut implements AutoCloseable {
       if (System.nanoTime() - start > timeout.toNanos()) {
         throw new BackupException(
             Kind.BUSY,
-            "no cut was found, because commits to the outbox of %s were in the log but not yet visible: check its synchronous standbys, or install the quiesce triggers"
+            "no cut was found, because commits to the outbox of %s were in the WAL but not yet visible: check its synchronous standbys, or install the quiesce triggers"
                 .formatted(String.join(", ", ahead)));
       }
     }
@@ -123,7 +123,7 @@ public final class Cut implements AutoCloseable {
   }
 
   /**
-   * Returns one log position for all databases on a server, which can only be recovered as a whole.
+   * Returns one WAL position for all databases on a server, which can only be recovered as a whole.
    */
   public String lsn(String name) {
     String server = database(name).server();
@@ -140,7 +140,7 @@ public final class Cut implements AutoCloseable {
 
   /** Returns what {@link #saveRecords} would save. The numbers of records are upper bounds. */
   public SortedMap<String, Manifest.Topic> topics() throws BackupException {
-    return records.counted(SavedRanges.of(survey.kafka(), ends, groups));
+    return records.counted(SavedRanges.of(preflight.kafka(), ends, groups));
   }
 
   public SortedMap<String, Manifest.Topic> saveRecords() throws BackupException, IOException {

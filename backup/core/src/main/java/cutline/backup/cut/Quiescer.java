@@ -2,7 +2,7 @@ package cutline.backup.cut;
 
 import cutline.backup.concurrent.Parallel;
 import cutline.backup.model.BackupException;
-import cutline.backup.postgres.DatabaseSurvey;
+import cutline.backup.postgres.DatabasePreflight;
 import cutline.backup.postgres.Session;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -39,20 +39,23 @@ public final class Quiescer {
    */
   private static final Set<String> TIMEOUTS = Set.of("55P03", "25P03", "08006");
 
-  private final Collection<DatabaseSurvey> databases;
+  private final Collection<DatabasePreflight> databases;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
 
-  public Quiescer(Collection<DatabaseSurvey> databases) {
+  public Quiescer(Collection<DatabasePreflight> databases) {
     this.databases = databases;
   }
 
-  /** Opens the sessions that are missing, and returns whether any database has the quiesce triggers. */
+  /**
+   * Opens the sessions that are missing, and returns whether any database has the quiesce triggers.
+   */
   public boolean connect() throws BackupException, IOException, InterruptedException {
     Parallel.each(
         databases,
-        survey -> {
-          if (survey.tablesWithTrigger() > 0 && !sessions.containsKey(survey.database().name())) {
-            sessions.put(survey.database().name(), Session.open(survey.database()));
+        preflight -> {
+          if (preflight.tablesWithTrigger() > 0
+              && !sessions.containsKey(preflight.database().name())) {
+            sessions.put(preflight.database().name(), Session.open(preflight.database()));
           }
         });
     return !sessions.isEmpty();
@@ -90,8 +93,8 @@ public final class Quiescer {
   String remedy() {
     String lacking =
         databases.stream()
-            .filter(survey -> survey.tablesWithTrigger() < survey.tables())
-            .map(survey -> survey.database().name())
+            .filter(preflight -> preflight.tablesWithTrigger() < preflight.tables())
+            .map(preflight -> preflight.database().name())
             .collect(Collectors.joining(", "));
     return (lacking.isEmpty()
             ? ""

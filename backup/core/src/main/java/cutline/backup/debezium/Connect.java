@@ -123,7 +123,7 @@ final class Connect {
                 .collect(Collectors.toCollection(TreeSet::new)));
   }
 
-  /** Returns the log position that a connector remembers, if any. */
+  /** Returns the WAL position that a connector remembers, if any. */
   OptionalLong position(Connector connector) throws BackupException, InterruptedException {
     return offsets(connector).mapToLong(offset -> offset.path("lsn").asLong(0)).max();
   }

@@ -59,7 +59,7 @@ public final class DebeziumRestore implements LaterRecords {
       Database database = requireNonNull(job.target().databases().get(saved.database()));
       String version = connect.version(Connector.of(saved));
       try {
-        ConnectorSurvey.requireInside(saved, job.target());
+        ConnectorPreflight.requireInside(saved, job.target());
         ConnectorPlan plan = ConnectorPlan.of(saved, database, options, version);
         connectors.add(
             new ConnectorRestore(job, connect, plan, database, requireNonNull(events.get(saved))));
@@ -177,7 +177,7 @@ public final class DebeziumRestore implements LaterRecords {
     target.all().forEach(slot -> missing.remove(slot.name()));
     target.requireDecoding(plan.saved().plugin());
     target.requireSpare(missing.size());
-    OutboxReplay.requireRight(server);
+    OutboxReplay.requireAcl(server);
   }
 
   /** Call this if records are going to be appended, which no replayed event may overtake. */

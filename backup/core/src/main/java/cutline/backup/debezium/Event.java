@@ -18,7 +18,7 @@ import tools.jackson.databind.MappingIterator;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A row that was inserted into an outbox, with each column's text: a line in a file of events. */
-record Event(Table table, Map<String, @Nullable String> row) implements LogDecoder.Change {
+record Event(Table table, Map<String, @Nullable String> row) implements WalDecoder.Change {
 
   interface Action {
     void run(Event event) throws BackupException;

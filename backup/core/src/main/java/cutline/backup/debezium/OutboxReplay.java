@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Writes an outbox's saved events to the log again, without changing the table's content. */
+/** Writes an outbox's saved events to the WAL again, without changing the table's content. */
 final class OutboxReplay {
 
   /** Turns off triggers, rules and foreign keys. */
@@ -64,8 +64,8 @@ final class OutboxReplay {
             .formatted(kept, outbox.quotedName(), names(key)));
   }
 
-  /** Providers grant this right in their own ways, so only trying it tells. */
-  static void requireRight(Session server) throws BackupException {
+  /** Providers grant this privilege in their own ways, so only trying it tells. */
+  static void requireAcl(Session server) throws BackupException {
     try {
       server.execute(BEGIN);
     } catch (BackupException e) {

@@ -76,7 +76,7 @@ record OutboxTable(Table table, List<Column> columns) {
     return columns.stream().anyMatch(each -> each.name().equals(column));
   }
 
-  /** Returns whether a row from the log could still be inserted. */
+  /** Returns whether a row from the WAL could still be inserted. */
   boolean fits(Map<String, @Nullable String> row) {
     return row.keySet().stream().allMatch(this::has)
         && names(column -> column.isRequired() || column.isKey()).stream()

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Reads {@code pgoutput}, version 1. PostgreSQL's manual describes it under "Logical Replication
  * Message Formats".
  */
-final class PgOutput implements LogDecoder {
+final class PgOutput implements WalDecoder {
 
   static final String PLUGIN = "pgoutput";
 

@@ -23,7 +23,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyOut;
 
 /**
- * The channel from an outbox to Debezium: the log between Debezium's slot and the cut. An event
+ * The channel from an outbox to Debezium: the WAL between Debezium's slot and the cut. An event
  * that was inserted and deleted in one transaction exists nowhere else.
  *
  * <p>The slot is copied before the cut, so all events before the copy's position are in Kafka by
@@ -32,7 +32,7 @@ import org.postgresql.copy.CopyOut;
  */
 public final class SlotCopy {
 
-  /** Limits both the decoding and how long a frozen backup can make the server keep its log. */
+  /** Limits both the decoding and how long a frozen backup can make the server keep its WAL. */
   public static final Duration TIMEOUT = Duration.ofMinutes(30);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -45,43 +45,43 @@ public final class SlotCopy {
       """;
 
   private final Session session;
-  private final SavedConnector surveyed;
+  private final SavedConnector checked;
   private final Connector connector;
   private final PinnedDatabase pinned;
-  private final LogDecoder decoder;
+  private final WalDecoder decoder;
   private final String name = "cutline_" + UUID.randomUUID().toString().replace('-', '_');
   private final Map<Table, OutboxTable> outboxes = new HashMap<>();
   private long events;
 
-  public SlotCopy(Session session, SavedConnector surveyed, PinnedDatabase pinned)
+  public SlotCopy(Session session, SavedConnector checked, PinnedDatabase pinned)
       throws BackupException {
     this.session = session;
-    this.surveyed = surveyed;
+    this.checked = checked;
     this.pinned = pinned;
-    connector = Connector.of(surveyed);
+    connector = Connector.of(checked);
     decoder =
-        surveyed.plugin().equals(PgOutput.PLUGIN)
+        checked.plugin().equals(PgOutput.PLUGIN)
             ? new PgOutput(connector.publication())
-            : new TextOutput();
+            : new TestDecodingParser();
     session.execute(TEXT_FORMATS);
     session.execute(
         "SET tcp_user_timeout = 60000; SET idle_session_timeout = " + TIMEOUT.toMillis());
     session.execute(
         "SELECT pg_copy_logical_replication_slot(%s, '%s', true, '%s')"
-            .formatted(Sql.literal(surveyed.slot()), name, decoder.plugin()));
+            .formatted(Sql.literal(checked.slot()), name, decoder.plugin()));
   }
 
   /**
-   * Saves the events. Returns {@code false} if the log has one that the pinned snapshot lacks.
+   * Saves the events. Returns {@code false} if the WAL has one that the pinned snapshot lacks.
    * Debezium may have published it, so the cut is invalid.
    */
   public boolean save(Spool spool) throws BackupException, IOException, InterruptedException {
     awaitFlush(pinned.secondLsn());
-    for (Table table : surveyed.outboxes()) {
+    for (Table table : checked.outboxes()) {
       outboxes.put(table, OutboxTable.read(pinned.session(), table));
     }
-    spool.delete(surveyed.file());
-    try (OutputStream out = spool.append(surveyed.file())) {
+    spool.delete(checked.file());
+    try (OutputStream out = spool.append(checked.file())) {
       session.connection().setNetworkTimeout(Runnable::run, (int) TIMEOUT.toMillis());
       String copy = "COPY (%s) TO STDOUT".formatted(decoder.query(name, pinned.secondLsn()));
       return decode(
@@ -98,8 +98,8 @@ public final class SlotCopy {
     boolean isValid = true;
     for (byte[] line = changes.readFromCopy(); line != null; line = changes.readFromCopy()) {
       switch (decoder.decode(HexFormat.of().parseHex(new String(line, UTF_8).strip()))) {
-        case LogDecoder.Begin begin -> transaction = begin.transaction();
-        case LogDecoder.LogicalMessage message -> requireIgnored(message);
+        case WalDecoder.Begin begin -> transaction = begin.transaction();
+        case WalDecoder.LogicalMessage message -> requireIgnored(message);
         case Event event when isPublished(event.table()) -> {
           requireFits(event);
           isValid &= pinned.sees(transaction);
@@ -112,7 +112,7 @@ public final class SlotCopy {
     return isValid;
   }
 
-  /** The log may also have events of a table that has been dropped or renamed since. */
+  /** The WAL may also have events of a table that has been dropped or renamed since. */
   private boolean isPublished(Table table) {
     return outboxes.containsKey(table)
         || (connector.captures(table) && !connector.isHousekeeping(table));
@@ -129,31 +129,31 @@ public final class SlotCopy {
     }
   }
 
-  private void requireIgnored(LogDecoder.LogicalMessage message) throws BackupException {
+  private void requireIgnored(WalDecoder.LogicalMessage message) throws BackupException {
     if (connector.capturesMessage(message.prefix())) {
       throw BackupException.refused(
           "%s publishes logical messages with the prefix \"%s\", which a restore would lose: add it to message.prefix.exclude.list%s"
-              .formatted(connector, message.prefix(), ConnectorSurvey.OR_LEAVE_OUT));
+              .formatted(connector, message.prefix(), ConnectorPreflight.OR_LEAVE_OUT));
     }
   }
 
   /** Returns the connector with the number of events that {@link #save} has found. */
   public SavedConnector saved() {
     return new SavedConnector(
-        surveyed.name(),
-        surveyed.database(),
-        surveyed.version(),
-        surveyed.slot(),
-        surveyed.plugin(),
-        surveyed.outboxes(),
-        surveyed.heartbeatTables(),
-        surveyed.settings(),
-        surveyed.withheld(),
+        checked.name(),
+        checked.database(),
+        checked.version(),
+        checked.slot(),
+        checked.plugin(),
+        checked.outboxes(),
+        checked.heartbeatTables(),
+        checked.settings(),
+        checked.withheld(),
         events);
   }
 
   /**
-   * Decoding sees only the flushed log. An empty commit makes the server flush it soon. A logical
+   * Decoding sees only the flushed WAL. An empty commit makes the server flush it soon. A logical
    * message would be faster, but Debezium would publish it.
    */
   private void awaitFlush(String lsn) throws BackupException, InterruptedException {
@@ -163,7 +163,7 @@ public final class SlotCopy {
         Thread.sleep(POLL_INTERVAL)) {
       if (System.nanoTime() - start > TIMEOUT.toNanos()) {
         throw new BackupException(
-            Kind.SERVER, session.database() + " doesn't flush its log: check its disk");
+            Kind.SERVER, session.database() + " doesn't flush its WAL: check its disk");
       }
     }
   }

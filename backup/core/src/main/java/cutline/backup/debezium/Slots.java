@@ -58,7 +58,7 @@ record Slots(Session session) {
     return all().stream().filter(slot -> slot.name().equals(name)).findFirst();
   }
 
-  /** Creates a slot at the end of the log, in place of this database's slot of the same name. */
+  /** Creates a slot at the end of the WAL, in place of this database's slot of the same name. */
   void recreate(String name, String plugin, boolean survivesFailover) throws BackupException {
     String option =
         survivesFailover && session.version() >= FAILOVER_VERSION ? ", failover => true" : "";

@@ -24,7 +24,9 @@ record PgDump(PostgresTool tool, String encoding) {
     scope
         .excludedSchemas()
         .forEach(schema -> arguments.add("--exclude-schema=" + schema.identity()));
-    scope.excludedRelations().forEach(table -> arguments.add("--exclude-table=" + table.identity()));
+    scope
+        .excludedRelations()
+        .forEach(table -> arguments.add("--exclude-table=" + table.identity()));
     run(arguments);
   }
 

@@ -37,15 +37,15 @@ record ConsumerGroup(String name, Set<String> topics, boolean hasMembers, boolea
    */
   static List<ConsumerGroup> discover(Kafka kafka, Predicate<String> isWanted, boolean skipsHidden)
       throws BackupException, InterruptedException {
-    // Without this right, Kafka silently leaves out the groups that the user may not describe.
-    String right = "Describe on the cluster, to find all consumer groups" + OR_SKIP;
+    // Without this ACL, Kafka silently leaves out the groups that the user may not describe.
+    String acl = "Describe on the cluster, to find all consumer groups" + OR_SKIP;
     if (!skipsHidden
         && !Kafka.allows(
-            kafka.get(kafka.cluster().authorizedOperations(), right), AclOperation.DESCRIBE)) {
-      throw Kafka.lacks(right);
+            kafka.get(kafka.cluster().authorizedOperations(), acl), AclOperation.DESCRIBE)) {
+      throw Kafka.lacks(acl);
     }
     List<ConsumerGroup> groups = new ArrayList<>();
-    for (GroupListing listing : kafka.get(kafka.admin().listGroups().all(), right)) {
+    for (GroupListing listing : kafka.get(kafka.admin().listGroups().all(), acl)) {
       try {
         if (isWanted.test(listing.groupId())) {
           groups.add(describe(kafka, listing));
@@ -64,23 +64,22 @@ record ConsumerGroup(String name, Set<String> topics, boolean hasMembers, boolea
   private static ConsumerGroup describe(Kafka kafka, GroupListing listing)
       throws BackupException, InterruptedException {
     String name = listing.groupId();
-    String right = "Describe on group " + name + OR_SKIP;
+    String acl = "Describe on group " + name + OR_SKIP;
     Admin admin = kafka.admin();
     boolean isShareGroup = listing.type().equals(Optional.of(GroupType.SHARE));
     boolean hasMembers = !listing.groupState().equals(Optional.of(GroupState.EMPTY));
     Set<TopicPartition> partitions = new HashSet<>();
     if (isShareGroup) {
       var offsets = admin.listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec()));
-      kafka.get(offsets.all(), right).values().forEach(each -> partitions.addAll(each.keySet()));
+      kafka.get(offsets.all(), acl).values().forEach(each -> partitions.addAll(each.keySet()));
     } else {
       partitions.addAll(
           kafka
-              .get(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata(), right)
+              .get(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata(), acl)
               .keySet());
     }
     if (hasMembers && listing.protocol().equals("consumer")) {
-      for (var group :
-          kafka.get(admin.describeConsumerGroups(List.of(name)).all(), right).values()) {
+      for (var group : kafka.get(admin.describeConsumerGroups(List.of(name)).all(), acl).values()) {
         group.members().forEach(member -> partitions.addAll(member.assignment().topicPartitions()));
       }
     }

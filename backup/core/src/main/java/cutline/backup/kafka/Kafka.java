@@ -104,21 +104,19 @@ public final class Kafka implements AutoCloseable {
     return get(cluster().clusterId(), "Describe on the cluster");
   }
 
-  /**
-   * Waits for a result. {@code right}, such as "Read on topic orders", is named if it is missing.
-   */
-  public <T extends @Nullable Object> T get(Future<T> result, String right)
+  /** Waits for a result. {@code acl}, such as "Read on topic orders", is named if it is missing. */
+  public <T extends @Nullable Object> T get(Future<T> result, String acl)
       throws BackupException, InterruptedException {
     try {
       return result.get();
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof AuthorizationException ? lacks(right) : failed(e);
+      throw e.getCause() instanceof AuthorizationException ? lacks(acl) : failed(e);
     }
   }
 
-  static BackupException lacks(String right) {
+  static BackupException lacks(String acl) {
     return new BackupException(
-        Kind.REFUSED, "Kafka's user needs the right " + right, new AuthorizationException(right));
+        Kind.REFUSED, "Kafka's user needs the ACL " + acl, new AuthorizationException(acl));
   }
 
   public BackupException failed(Exception e) {
@@ -153,9 +151,9 @@ public final class Kafka implements AutoCloseable {
         "Describe on the topics " + topics);
   }
 
-  /** Some brokers don't report rights. In that case, the operation itself fails later. */
-  static boolean allows(@Nullable Set<AclOperation> rights, AclOperation operation) {
-    return rights == null || rights.contains(operation);
+  /** Some brokers don't report ACLs. In that case, the operation itself fails later. */
+  static boolean allows(@Nullable Set<AclOperation> allowed, AclOperation operation) {
+    return allowed == null || allowed.contains(operation);
   }
 
   public Config config(String topic) throws BackupException, InterruptedException {

@@ -133,7 +133,7 @@ public final class KafkaRestore implements AutoCloseable {
       backlog.timestamps().combine(later.timestamps());
       TopicDescription topic = existing.get(each.getKey());
       if (topic != null) {
-        checkRights(topic);
+        checkPrivileges(topic);
         topics.planExisting(topic, each.getValue(), backlog);
       } else {
         topics.planNew(each.getKey(), each.getValue(), backlog, brokers);
@@ -141,17 +141,17 @@ public final class KafkaRestore implements AutoCloseable {
     }
     topics.apply(true);
     groups.requireUnused();
-    groups.checkRights();
+    groups.checkPrivileges();
     fence();
     findLeftovers();
   }
 
-  private static void checkRights(TopicDescription topic) throws BackupException {
-    requireRight(topic, AclOperation.READ, "Read");
-    requireRight(topic, AclOperation.WRITE, "Write");
+  private static void checkPrivileges(TopicDescription topic) throws BackupException {
+    requireAcl(topic, AclOperation.READ, "Read");
+    requireAcl(topic, AclOperation.WRITE, "Write");
   }
 
-  private static void requireRight(TopicDescription topic, AclOperation operation, String name)
+  private static void requireAcl(TopicDescription topic, AclOperation operation, String name)
       throws BackupException {
     if (!Kafka.allows(topic.authorizedOperations(), operation)) {
       throw Kafka.lacks(name + " on topic " + topic.name());
@@ -195,7 +195,7 @@ public final class KafkaRestore implements AutoCloseable {
           case PARTIAL -> {
             restoredStarts.put(partition, end);
             if (start < end && !isCompacted(partition)) {
-              requireRight(topic, AclOperation.DELETE, "Delete");
+              requireAcl(topic, AclOperation.DELETE, "Delete");
               leftovers.put(partition, RecordsToDelete.beforeOffset(end));
             }
           }
@@ -228,7 +228,7 @@ public final class KafkaRestore implements AutoCloseable {
     for (TopicDescription topic :
         Kafka.await("the new topics haven't appeared", () -> kafka.describe(saved.keySet()))
             .values()) {
-      checkRights(topic);
+      checkPrivileges(topic);
     }
   }
 

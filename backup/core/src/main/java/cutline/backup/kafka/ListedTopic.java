@@ -44,7 +44,7 @@ record ListedTopic(TopicDescription description, Config config, Configuration co
   List<String> refusals() {
     List<String> refusals = new ArrayList<>();
     if (!Kafka.allows(description.authorizedOperations(), AclOperation.READ)) {
-      refusals.add("Kafka's user needs the right Read on topic " + name());
+      refusals.add("Kafka's user needs the ACL Read on topic " + name());
     }
     if (allowsUncleanElections()) {
       refusals.add(

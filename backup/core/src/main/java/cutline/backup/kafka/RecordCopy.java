@@ -24,17 +24,17 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
   private final Spool spool;
   private final Map<TopicPartition, CompactedCopy> compacted = new LinkedHashMap<>();
   private @Nullable PartitionReader reader;
-  private @Nullable Follower follower;
+  private @Nullable CompactedTopicTailer tailer;
 
-  public RecordCopy(Kafka kafka, KafkaSurvey survey, EndOffsets ends, Spool spool) {
+  public RecordCopy(Kafka kafka, KafkaPreflight preflight, EndOffsets ends, Spool spool) {
     this.kafka = kafka;
     this.ends = ends;
     this.spool = spool;
-    for (ListedTopic topic : survey.topics()) {
+    for (ListedTopic topic : preflight.topics()) {
       if (TopicSettings.isCompacted(topic.settings())) {
         Duration retention = TopicSettings.tombstoneRetention(topic.settings());
         for (TopicPartition each : topic.partitions()) {
-          compacted.put(each, new CompactedCopy(each, survey.start(each), retention, spool));
+          compacted.put(each, new CompactedCopy(each, preflight.start(each), retention, spool));
         }
       }
     }
@@ -46,7 +46,7 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
    */
   public void copyAhead() throws BackupException, IOException, InterruptedException {
     if (!compacted.isEmpty()) {
-      follower = new Follower(kafka, reader(), compacted);
+      tailer = new CompactedTopicTailer(kafka, reader(), compacted);
       ends.read();
       read();
     }
@@ -54,7 +54,7 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
 
   @Override
   public Set<String> read() throws BackupException, IOException {
-    return follower == null ? Set.of() : follower.catchUp(ends);
+    return tailer == null ? Set.of() : tailer.catchUp(ends);
   }
 
   /** Returns the topics with the exact numbers of records for those that are already copied. */
@@ -108,8 +108,8 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
 
   @Override
   public void close() {
-    if (follower != null) {
-      follower.close();
+    if (tailer != null) {
+      tailer.close();
     }
     if (reader != null) {
       reader.close();

@@ -12,25 +12,25 @@ import org.apache.kafka.common.TopicPartition;
 /** Works out which records a cut has to save, and where each group continues. */
 public final class SavedRanges {
 
-  private final KafkaSurvey survey;
+  private final KafkaPreflight preflight;
   private final EndOffsets ends;
   private final GroupOffsets groups;
 
   /** The groups whose position is unknown, each with one such partition. */
   private final SortedMap<String, TopicPartition> unknown = new TreeMap<>();
 
-  private SavedRanges(KafkaSurvey survey, EndOffsets ends, GroupOffsets groups) {
-    this.survey = survey;
+  private SavedRanges(KafkaPreflight preflight, EndOffsets ends, GroupOffsets groups) {
+    this.preflight = preflight;
     this.ends = ends;
     this.groups = groups;
   }
 
   /** The topics' numbers of records are upper bounds, because offsets have gaps. */
   public static SortedMap<String, Manifest.Topic> of(
-      KafkaSurvey survey, EndOffsets ends, GroupOffsets groups) throws BackupException {
-    SavedRanges ranges = new SavedRanges(survey, ends, groups);
+      KafkaPreflight preflight, EndOffsets ends, GroupOffsets groups) throws BackupException {
+    SavedRanges ranges = new SavedRanges(preflight, ends, groups);
     SortedMap<String, Manifest.Topic> saved = new TreeMap<>();
-    survey.topics().forEach(topic -> saved.put(topic.name(), ranges.topic(topic)));
+    preflight.topics().forEach(topic -> saved.put(topic.name(), ranges.topic(topic)));
     ranges.requireKnownPositions();
     return saved;
   }
@@ -49,7 +49,7 @@ public final class SavedRanges {
   }
 
   private Manifest.Partition partition(TopicPartition partition, boolean isWhole) {
-    long start = survey.start(partition);
+    long start = preflight.start(partition);
     long end = ends.of(partition);
     long from = end;
     Map<String, Long> positions = new TreeMap<>();
@@ -69,7 +69,7 @@ public final class SavedRanges {
 
   /** Returns where a group without a valid offset would start after a crash. */
   private long reset(String group, TopicPartition partition, long start, long end) {
-    Configuration.Group declared = survey.configuration().groups().get(group);
+    Configuration.Group declared = preflight.configuration().groups().get(group);
     if (declared == null && start < end) {
       unknown.putIfAbsent(group, partition);
     }
@@ -80,7 +80,7 @@ public final class SavedRanges {
     var first = unknown.pollFirstEntry();
     if (first != null) {
       String others =
-          unknown.isEmpty() ? "" : ". The same goes for " + KafkaSurvey.someOf(unknown.keySet());
+          unknown.isEmpty() ? "" : ". The same goes for " + KafkaPreflight.someOf(unknown.keySet());
       throw BackupException.refused(
           """
           group %1$s has no valid offset for partition %2$s: say where it starts, as in \

@@ -39,8 +39,8 @@ record TargetGroups(RestoreJob job, Kafka kafka) {
     }
   }
 
-  /** Kafka checks the rights for a commit before it notices that the partition doesn't exist. */
-  void checkRights() throws BackupException, InterruptedException {
+  /** Kafka checks the ACLs for a commit before it notices that the partition doesn't exist. */
+  void checkPrivileges() throws BackupException, InterruptedException {
     for (var topic : job.manifest().topics().entrySet()) {
       var nowhere =
           Map.of(new TopicPartition(topic.getKey(), Integer.MAX_VALUE), new OffsetAndMetadata(0));

@@ -120,7 +120,7 @@ final class TargetTopics {
             .values();
     for (NewTopic topic : missing) {
       Optional<String> reason =
-          rejection(requireNonNull(results.get(topic.name())), createRight(topic));
+          rejection(requireNonNull(results.get(topic.name())), createAcl(topic));
       if (reason.isPresent()) {
         throw cannotCreate(topic, reason.get());
       }
@@ -157,10 +157,10 @@ final class TargetTopics {
             .configs(settings);
     var result =
         kafka.admin().createTopics(List.of(trial), new CreateTopicsOptions().validateOnly(true));
-    return rejection(result.all(), createRight(topic)).isEmpty();
+    return rejection(result.all(), createAcl(topic)).isEmpty();
   }
 
-  private static String createRight(NewTopic topic) {
+  private static String createAcl(NewTopic topic) {
     return "Create on topic %s (or, if it exists, Describe)".formatted(topic.name());
   }
 
@@ -184,10 +184,10 @@ final class TargetTopics {
   }
 
   /** Returns Kafka's reason if it rejects the settings in a request, and throws other failures. */
-  private Optional<String> rejection(Future<Void> result, String right)
+  private Optional<String> rejection(Future<Void> result, String acl)
       throws BackupException, InterruptedException {
     try {
-      kafka.get(result, right);
+      kafka.get(result, acl);
       return Optional.empty();
     } catch (BackupException e) {
       return switch (e.getCause()) {

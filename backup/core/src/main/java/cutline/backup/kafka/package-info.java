@@ -1,4 +1,4 @@
-/** Surveys, saves and restores topics and their groups' positions. */
+/** Checks, saves and restores topics and their groups' positions. */
 @NullMarked
 package cutline.backup.kafka;
 

@@ -24,7 +24,7 @@ public final class BackupException extends Exception {
     DAMAGED,
     /** A server can't be reached, or has reported an error. */
     SERVER,
-    /** The configuration, a right, a directory or a target has to be corrected first. */
+    /** The configuration, a privilege, a directory or a target has to be corrected first. */
     REFUSED
   }
 

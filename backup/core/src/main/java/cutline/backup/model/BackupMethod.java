@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum BackupMethod {
   /** Dumps each database with {@code pg_dump}. */
   DUMP,
-  /** Only notes a position in each database's archived log ({@code recovery_target_lsn}). */
+  /** Only notes a position in each database's archived WAL ({@code recovery_target_lsn}). */
   LSN;
 
   /** Returns the name that manifests and commands use. */

@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param topics by name; empty without Kafka
  * @param connectors Debezium's connectors, ordered by name
  * @param inFlight the number of saved records
- * @param excluded what the configuration excludes the backup
+ * @param excluded what the configuration leaves out
  * @param files the SHA-256 of each other file in the backup
  */
 public record Manifest(
@@ -94,8 +94,8 @@ public record Manifest(
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Database(
-      String origin, int version, @Nullable Dump dump, @Nullable LogPosition recovery) {
-    /** Requires either a dump or a log position. */
+      String origin, int version, @Nullable Dump dump, @Nullable WalPosition recovery) {
+    /** Requires either a dump or a WAL position. */
     public Database {
       require(origin != null && (dump == null) != (recovery == null));
     }
@@ -131,11 +131,11 @@ public record Manifest(
    *
    * @param system the server's system identifier
    * @param timeline the timeline of {@code lsn}
-   * @param lsn the start of the first log record after the cut
+   * @param lsn the start of the first WAL record after the cut
    */
-  public record LogPosition(String system, int timeline, String lsn) {
+  public record WalPosition(String system, int timeline, String lsn) {
     /** Checks the values, because people paste them into commands. */
-    public LogPosition {
+    public WalPosition {
       require(system.matches("-?\\d+") && lsn.matches("\\p{XDigit}{1,8}/\\p{XDigit}{1,8}"));
     }
 
@@ -267,7 +267,9 @@ public record Manifest(
 
   /** {@return how the databases were saved} */
   public BackupMethod method() {
-    return databases.values().iterator().next().dump() == null ? BackupMethod.LSN : BackupMethod.DUMP;
+    return databases.values().iterator().next().dump() == null
+        ? BackupMethod.LSN
+        : BackupMethod.DUMP;
   }
 
   /** {@return the consumer groups whose positions were saved} */
@@ -284,7 +286,9 @@ public record Manifest(
         "databases  %s (%s)"
             .formatted(
                 names(databases.keySet()),
-                method() == BackupMethod.DUMP ? "dumps" : "log positions; the data is in your own archive"));
+                method() == BackupMethod.DUMP
+                    ? "dumps"
+                    : "WAL positions; the data is in your own archive"));
     if (topics.isEmpty()) {
       lines.add("topics     none");
     } else {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The reasons why a log position would be useless. Each continues "database x ...". */
+/** The reasons why a WAL position would be useless. Each continues "database x ...". */
 record ArchiveRefusals(Session session) {
 
   static List<String> of(Session session, Exclusions excluded) throws BackupException {
@@ -17,10 +17,10 @@ record ArchiveRefusals(Session session) {
     }
     if (!rules.archives()) {
       reasons.add(
-          "doesn't archive its log, which --method lsn needs: set archive_mode and archive_command");
+          "doesn't archive its WAL, which --method lsn needs: set archive_mode and archive_command");
     }
     rules.failingArchiver().ifPresent(reasons::add);
-    rules.noRightToSwitch().ifPresent(reasons::add);
+    rules.noPrivilegeToSwitch().ifPresent(reasons::add);
     return reasons;
   }
 
@@ -41,7 +41,7 @@ record ArchiveRefusals(Session session) {
     return session.findText(query).map("fails to archive %s: check archive_command"::formatted);
   }
 
-  private Optional<String> noRightToSwitch() throws BackupException {
+  private Optional<String> noPrivilegeToSwitch() throws BackupException {
     String query =
         """
         SELECT quote_ident(current_user) WHERE NOT has_function_privilege('pg_switch_wal()', 'EXECUTE')
@@ -49,7 +49,7 @@ record ArchiveRefusals(Session session) {
     return session
         .findText(query)
         .map(role ->
-            "doesn't let its role finish a log segment: run GRANT EXECUTE ON FUNCTION pg_switch_wal TO "
+            "doesn't let its role finish a WAL segment: run GRANT EXECUTE ON FUNCTION pg_switch_wal TO "
                 + role);
   }
 }

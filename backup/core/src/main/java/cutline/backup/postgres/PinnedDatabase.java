@@ -12,7 +12,7 @@ import java.util.Set;
  */
 public final class PinnedDatabase implements Source {
 
-  /** The snapshot is taken first, so the log position includes every commit that it sees. */
+  /** The snapshot is taken first, so the WAL position includes every commit that it sees. */
   private static final String PIN =
       "ROLLBACK AND CHAIN; SELECT pg_current_snapshot() AS snapshot, pg_current_wal_insert_lsn() AS lsn";
 

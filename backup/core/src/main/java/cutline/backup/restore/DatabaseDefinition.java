@@ -54,7 +54,7 @@ record DatabaseDefinition(
               findings.differ(
                   Difference.PROPERTIES,
                   "rejects %s (%s)".formatted(sql.replace(Sql.identifier(name), "..."), why),
-                  "give its role that right"));
+                  "give its role that privilege"));
     }
   }
 

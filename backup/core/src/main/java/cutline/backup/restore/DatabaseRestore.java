@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Restores one database, or checks that its server was recovered to the backup's log position. */
+/** Restores one database, or checks that its server was recovered to the backup's WAL position. */
 final class DatabaseRestore implements AutoCloseable {
 
   /** An earlier run may be frozen, or its last statement may still be running. */

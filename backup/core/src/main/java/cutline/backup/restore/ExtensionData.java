@@ -48,11 +48,11 @@ record ExtensionData(Session target, Selection selection, Findings findings) {
       return Optional.of(
           "already has rows of its own in %s: delete them".formatted(relation.identity()));
     }
-    String right = relation.is("table") ? "INSERT" : "UPDATE";
-    if (!target.is("has_table_privilege(%s::oid, '%s')".formatted(relation.oid(), right))) {
+    String privilege = relation.is("table") ? "INSERT" : "UPDATE";
+    if (!target.is("has_table_privilege(%s::oid, '%s')".formatted(relation.oid(), privilege))) {
       return Optional.of(
           "doesn't let its role restore the data in %1$s: run GRANT %2$s ON %1$s TO %3$s"
-              .formatted(relation.identity(), right, target.quotedRole()));
+              .formatted(relation.identity(), privilege, target.quotedRole()));
     }
     return Optional.empty();
   }

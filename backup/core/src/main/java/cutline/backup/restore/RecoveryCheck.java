@@ -7,7 +7,7 @@ import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 
 /**
- * Checks that the user has recovered a server to a backup's log position, and not used it since.
+ * Checks that the user has recovered a server to a backup's WAL position, and not used it since.
  */
 final class RecoveryCheck {
 
@@ -35,7 +35,7 @@ final class RecoveryCheck {
 
   static void run(
       Session session,
-      Manifest.LogPosition position,
+      Manifest.WalPosition position,
       ConnectorTables connectorTables,
       Findings findings)
       throws BackupException {

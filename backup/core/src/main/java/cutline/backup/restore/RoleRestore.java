@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Creates the saved roles that a server lacks. An existing role keeps its attributes and settings:
- * it may be a provider's, serve other databases, or have lost a right for a good reason.
+ * it may be a provider's, serve other databases, or have lost a privilege for a good reason.
  */
 final class RoleRestore {
 
@@ -35,7 +35,7 @@ final class RoleRestore {
   private final Contents contents;
   private final Findings findings;
 
-  /** The existing roles that have more rights than their saved namesakes. */
+  /** The existing roles that have more privileges than their saved namesakes. */
   private final Set<String> stronger = new HashSet<>();
 
   RoleRestore(Session server, Manifest.Dump dump, Contents contents, Findings findings)
@@ -86,7 +86,7 @@ final class RoleRestore {
     if (grantsOneOf(stronger, sql)) {
       findings.differ(
           DumpOptions.Difference.ROLES,
-          "doesn't get %s, because that role has more rights here than in the backup"
+          "doesn't get %s, because that role has more privileges here than in the backup"
               .formatted(sql),
           "create the role %s yourself".formatted(role));
     } else if (statement.has("ADMIN")
@@ -126,7 +126,7 @@ final class RoleRestore {
         findings.differ(
             DumpOptions.Difference.ROLES,
             "needs the role %s, but can't run %s (%s)".formatted(role, sql, why),
-            "create the role yourself, with the rights that you can give it"));
+            "create the role yourself, with the privileges that you can give it"));
     return rejection.isEmpty();
   }
 

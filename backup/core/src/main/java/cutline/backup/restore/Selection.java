@@ -97,7 +97,7 @@ final class Selection {
       }
     }
     for (Entry entry : contents.filter(this::isExtensionData).entries()) {
-      if (!dump.hasRows(entry.id())) { // Even an empty COPY needs the right to insert.
+      if (!dump.hasRows(entry.id())) { // Even an empty COPY needs the ACL to insert.
         remove(entry::equals);
       }
     }

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.DumpOptions.Difference;
-import cutline.backup.model.Manifest;
 import cutline.backup.model.Exclusions;
+import cutline.backup.model.Manifest;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
 import cutline.backup.postgres.Row;
@@ -70,7 +70,8 @@ record TargetRules(Session target, Findings findings) {
    *
    * @return what would have to be excluded, too; the other checks assume that it is
    */
-  Exclusions checkEmpty(Inventory present, Inventory saved, Exclusions excluded) throws BackupException {
+  Exclusions checkEmpty(Inventory present, Inventory saved, Exclusions excluded)
+      throws BackupException {
     List<DatabaseObject> tables = present.tables(excluded);
     Exclusions suggestion = covering(tables);
     if (tables.isEmpty()) {

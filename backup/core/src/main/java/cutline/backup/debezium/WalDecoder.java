@@ -1,7 +1,7 @@
 package cutline.backup.debezium;
 
 /** Reads the messages of one of PostgreSQL's output plug-ins. */
-interface LogDecoder {
+interface WalDecoder {
 
   sealed interface Change permits Begin, Event, LogicalMessage, Ignored {}
 

@@ -17,13 +17,14 @@ import org.apache.kafka.common.TopicPartition;
  * Keeps the copies of all compacted partitions up to date. It fetches their new records together,
  * because every source has to hold still meanwhile.
  */
-final class Follower implements AutoCloseable {
+final class CompactedTopicTailer implements AutoCloseable {
 
   private final Map<TopicPartition, CompactedCopy> copies;
   private final PartitionReader reader;
   private final KafkaConsumer<byte[], byte[]> consumer;
 
-  Follower(Kafka kafka, PartitionReader reader, Map<TopicPartition, CompactedCopy> copies) {
+  CompactedTopicTailer(
+      Kafka kafka, PartitionReader reader, Map<TopicPartition, CompactedCopy> copies) {
     this.copies = copies;
     this.reader = reader;
     consumer = PartitionReader.consumer(kafka);

@@ -22,7 +22,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 
 /** An application's topics, the groups that read them, and why they can't be backed up. */
-public final class KafkaSurvey {
+public final class KafkaPreflight {
 
   private static final int MAX_NAMED = 20;
 
@@ -37,12 +37,12 @@ public final class KafkaSurvey {
   private final List<String> refusals = new ArrayList<>();
   private Map<TopicPartition, Long> starts = Map.of();
 
-  public KafkaSurvey(Configuration configuration, Kafka kafka) {
+  public KafkaPreflight(Configuration configuration, Kafka kafka) {
     this.configuration = configuration;
     this.kafka = kafka;
   }
 
-  /** Surveys the cluster, if there is one, and returns the refusals. */
+  /** Checks the cluster, if there is one, and returns the refusals. */
   public List<String> run() throws BackupException, InterruptedException {
     if (configuration.kafka().isEmpty()) {
       return List.of();
@@ -51,13 +51,13 @@ public final class KafkaSurvey {
       return List.of(
           "the configuration has \"kafka\", but no \"topics\": list the application's topics");
     }
-    surveyTopics();
-    surveyGroups();
+    checkTopics();
+    checkGroups();
     starts = kafka.startOffsets(partitions());
     return refusals;
   }
 
-  private void surveyTopics() throws BackupException, InterruptedException {
+  private void checkTopics() throws BackupException, InterruptedException {
     unlisted.addAll(kafka.topicNames());
     unlisted.removeIf(configuration.excludedTopics()::contains);
     List<String> listed =
@@ -80,7 +80,7 @@ public final class KafkaSurvey {
     matching(configuration.queueTopics(), topics.keySet(), "in \"topics\"");
   }
 
-  private void surveyGroups() throws BackupException, InterruptedException {
+  private void checkGroups() throws BackupException, InterruptedException {
     List<ConsumerGroup> known =
         ConsumerGroup.discover(
             kafka,
@@ -153,7 +153,7 @@ public final class KafkaSurvey {
     return topics.values();
   }
 
-  /** Returns the offset of the partition's oldest record at the time of the survey. */
+  /** Returns the offset of the partition's oldest record at the time of the preflight. */
   long start(TopicPartition partition) {
     return requireNonNull(starts.get(partition));
   }
@@ -177,7 +177,7 @@ public final class KafkaSurvey {
 
   /** Throws if a topic, a partition or a group has appeared that the cut didn't read. */
   public void requireUnchanged() throws BackupException, InterruptedException {
-    KafkaSurvey later = new KafkaSurvey(configuration, kafka);
+    KafkaPreflight later = new KafkaPreflight(configuration, kafka);
     List<String> changes = new ArrayList<>(later.run());
     Stream.concat(topics.keySet().stream(), later.topics.keySet().stream())
         .filter(name -> !shape(name).equals(later.shape(name)))

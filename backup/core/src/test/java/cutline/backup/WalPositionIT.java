@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
-import cutline.backup.model.BackupMethod;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
@@ -28,11 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-class LogPositionIT {
+class WalPositionIT {
 
   @TempDir private Path directory;
 
-  static Manifest.LogPosition position(Backup backup, String database) throws BackupException {
+  static Manifest.WalPosition position(Backup backup, String database) throws BackupException {
     return requireNonNull(requireNonNull(backup.manifest().databases().get(database)).recovery());
   }
 

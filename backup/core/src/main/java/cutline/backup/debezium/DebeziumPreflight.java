@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * Pairs the databases' logical replication slots with Kafka Connect's connectors. Each slot is a
  * channel, so it must be either saved or excluded.
  */
-public final class DebeziumSurvey {
+public final class DebeziumPreflight {
 
   private final Configuration configuration;
   private final Kafka kafka;
@@ -45,7 +45,7 @@ public final class DebeziumSurvey {
 
   private record SlotName(Database database, String name) {}
 
-  public DebeziumSurvey(Configuration configuration, Kafka kafka) {
+  public DebeziumPreflight(Configuration configuration, Kafka kafka) {
     this.configuration = configuration;
     this.kafka = kafka;
   }
@@ -56,7 +56,7 @@ public final class DebeziumSurvey {
       Parallel.each(configuration.databases().values(), this::readSlots);
       Optional<ConnectOptions> options = configuration.connect();
       if (options.isPresent()) {
-        surveyConnectors(options.get());
+        checkConnectors(options.get());
       }
       slots.forEach((database, names) -> names.forEach(name -> requireExplained(database, name)));
     } catch (BackupException e) {
@@ -95,7 +95,7 @@ public final class DebeziumSurvey {
     }
   }
 
-  private void surveyConnectors(ConnectOptions options)
+  private void checkConnectors(ConnectOptions options)
       throws BackupException, InterruptedException {
     Connect connect = new Connect(options);
     connect.requireCluster(kafka);
@@ -103,7 +103,7 @@ public final class DebeziumSurvey {
       List<Database> candidates = candidates(connector, options);
       if (!candidates.isEmpty()) {
         try {
-          survey(connector, candidates, connect);
+          preflight(connector, candidates, connect);
         } catch (BackupException e) {
           failures.add(e);
         }
@@ -137,7 +137,7 @@ public final class DebeziumSurvey {
     return better.isEmpty() ? databases : better;
   }
 
-  private void survey(Connector connector, List<Database> candidates, Connect connect)
+  private void preflight(Connector connector, List<Database> candidates, Connect connect)
       throws BackupException, InterruptedException {
     SlotName slot = new SlotName(candidates.getFirst(), connector.slot());
     if (connector.isNamed(configuration.excludedConnectors()::contains)) {
@@ -158,15 +158,15 @@ public final class DebeziumSurvey {
     }
     try (Session session = Session.open(slot.database())) {
       SavedConnector saved =
-          new ConnectorSurvey(connector, session).run(connect.version(connector));
-      ConnectorSurvey.requireInside(saved, configuration);
+          new ConnectorPreflight(connector, session).run(connect.version(connector));
+      ConnectorPreflight.requireInside(saved, configuration);
       connectors.add(saved);
       if (connect.isInSnapshot(
           connector)) { // The rows that it has yet to publish aren't in its slot.
         throw BackupException.refused(
             connector
                 + " hasn't finished its initial snapshot: let it finish"
-                + ConnectorSurvey.OR_LEAVE_OUT);
+                + ConnectorPreflight.OR_LEAVE_OUT);
       }
       Set<String> topics = new TreeSet<>(connect.topics(connector).orElse(Set.of()));
       topics.removeAll(connector.housekeepingTopics(saved.heartbeatTables()));
@@ -180,11 +180,13 @@ public final class DebeziumSurvey {
     String names = candidates.stream().map(Database::name).collect(Collectors.joining(" or "));
     return BackupException.refused(
         "%s could be reading database %s: say which in \"connect\": {\"databases\": {\"%s\": \"...\"}}%s"
-            .formatted(connector, names, connector.originalName(), ConnectorSurvey.OR_LEAVE_OUT));
+            .formatted(
+                connector, names, connector.originalName(), ConnectorPreflight.OR_LEAVE_OUT));
   }
 
   private void requireListed(String topic, Connector connector) {
-    if (!configuration.topics().contains(topic) && !configuration.excludedTopics().contains(topic)) {
+    if (!configuration.topics().contains(topic)
+        && !configuration.excludedTopics().contains(topic)) {
       failures.add(
           BackupException.refused(
               "%s publishes to topic %s: add it to \"topics\", or to \"exclude\": {\"topics\": [...]} to leave it out"

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The copy of a {@code decoderbufs} slot uses this plug-in. Its own output lacks the columns'
  * exact text, and {@code pgoutput} would need a publication that is older than the slot's position.
  */
-final class TextOutput implements LogDecoder {
+final class TestDecodingParser implements WalDecoder {
 
   /** Leaves out logical messages, which may not be text, and which {@code decoderbufs} ignores. */
   private static final String QUERY =

@@ -1,15 +1,15 @@
 package cutline.backup.postgres;
 
 import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.Exclusions;
-import cutline.backup.model.BackupMethod;
 import cutline.backup.text.Words;
 import java.util.List;
 
 /** What a database contains, and why it can't be backed up. */
-public record DatabaseSurvey(
+public record DatabasePreflight(
     Database database,
     String server,
     String origin,
@@ -31,7 +31,8 @@ public record DatabaseSurvey(
   private static final String IDENTITY =
       "SELECT system_identifier || ' ' || oid FROM pg_control_system(), pg_database WHERE datname = current_database()";
 
-  public static DatabaseSurvey of(Database database, Configuration configuration, BackupMethod method)
+  public static DatabasePreflight of(
+      Database database, Configuration configuration, BackupMethod method)
       throws BackupException, InterruptedException {
     Connections.refusePooler(database);
     try (Session session = Session.open(database)) {
@@ -52,7 +53,7 @@ public record DatabaseSurvey(
 
       refusals.replaceAll(why -> database + " " + why);
       Row tables = session.row(TABLES);
-      return new DatabaseSurvey(
+      return new DatabasePreflight(
           database,
           session.text(Session.SERVER),
           database.address() + " " + session.text(IDENTITY),
@@ -69,6 +70,8 @@ public record DatabaseSurvey(
             database,
             version,
             Words.count(tables, "table"),
-            tablesWithTrigger == 0 ? "no quiesce triggers" : "quiesce triggers on " + tablesWithTrigger);
+            tablesWithTrigger == 0
+                ? "no quiesce triggers"
+                : "quiesce triggers on " + tablesWithTrigger);
   }
 }

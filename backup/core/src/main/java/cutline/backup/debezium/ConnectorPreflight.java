@@ -17,7 +17,7 @@ import java.util.regex.PatternSyntaxException;
  * Finds a connector's outboxes, or the reason why a restore would lose some of what it publishes. A
  * restore replays only inserts. That is enough for the outbox router, which ignores all else.
  */
-record ConnectorSurvey(Connector connector, Session session) {
+record ConnectorPreflight(Connector connector, Session session) {
 
   static final String OR_LEAVE_OUT =
       ", or leave the connector out with \"exclude\": {\"connectors\": [...]}";
@@ -52,7 +52,7 @@ record ConnectorSurvey(Connector connector, Session session) {
     Map<String, String> settings = new TreeMap<>(connector.settings());
     List<String> withheld =
         settings.entrySet().stream()
-            .filter(ConnectorSurvey::isWithheld)
+            .filter(ConnectorPreflight::isWithheld)
             .map(Map.Entry::getKey)
             .toList();
     withheld.forEach(settings::remove);
