@@ -1,6 +1,7 @@
 /** Backups of PostgreSQL databases and the Kafka records between them. */
 module cutline.backup {
   requires com.fasterxml.jackson.annotation;
+  requires java.net.http;
   requires java.sql;
   requires kafka.clients;
   requires org.postgresql.jdbc;

@@ -19,28 +19,39 @@ class ConfigurationTest {
       quoteCharacter = '`',
       textBlock =
           """
-          ``                                                       | at least one database
+          ``                                                       | must be a JSON object
+          null                                                     | must be a JSON object
           []                                                       | must be a JSON object
+          {}                                                       | at least one database
           {'kafka': {'password': secret}}                          | invalid JSON or a repeated key at line 1
           {DB, DB}                                                 | a repeated key
-          {DB, 'topic': []}                                        | unknown key "topic"
+          {DB, 'topic': []}                                        | "topic" is an unknown key (known: connect, databases, exclude,
+          {'databases': {'a': {URL, 'outside': {}}}}               | "databases.a.outside" is an unknown key
+          {DB, 'kafka': {'password': ['secret']}}                  | "kafka.password" must be a string
+          {DB, 'kafka': {'password': null}}                        | "kafka.password" must be a string
           {DB, 'topics': ['a']}                                    | bootstrap.servers
-          {DB, 'topics': 'a'}                                      | must be a list
-          {DB, 'topics': ['*']}                                    | not a regular expression
-          {DB, 'groups': {'g': {}}}                                | group g needs "auto.offset.reset"
+          {DB, 'topics': 'a'}                                      | "topics" must be a list
+          {DB, 'topics': ['a', '*']}                               | "topics[1]" is not a regular expression
+          {DB, 'groups': {'g': {}}}                                | "groups.g" needs "auto.offset.reset"
           {DB, 'connect': {'url': 'http://u:secret@h h'}}          | like http://HOST:8083
           {DB, 'connect': {'url': 'http://u:secret@h'}}            | bootstrap.servers
-          {DB, 'connect': {'settings': {'password': 'secret'}}}    | must be a JSON object
+          {DB, 'connect': 'http://u:secret@h'}                     | "connect" must be a JSON object
+          {DB, 'connect': {'settings': {'password': 'secret'}}}    | "connect.settings.password" must be a JSON object
+          {DB, 'connect': {'url': 'http://h', 'settings': {'*': {}}}} | not a regular expression
+          {DB, 'connect': {'operator': 'no'}}                      | true or false
           {DB, 'timeoutSeconds': '1m'}                             | positive whole number
-          {'databases': {'../a': {}}}                              | only letters
-          {'databases': {'a': {'url': {}}}}                        | needs a "url" like
-          {'databases': {'a': {'url': 'jdbc:x://u:secret@h/d'}}}   | needs a "url" like
-          {'databases': {'a': {'url': 'postgresql://h/d%'}}}       | needs a "url" like
+          {DB, 'timeoutSeconds': 0}                                | positive whole number
+          {'databases': {'../a': {URL}}}                           | only letters
+          {'databases': {'a': {URL}, 'A': {URL}}}                  | two databases
+          {'databases': {'a': {}}}                                 | needs a "url" like
+          {'databases': {'a': 'postgresql://u:secret@h/d'}}        | "databases.a" must be a JSON object
+          {'databases': {'a': {'url': {}}}}                        | "databases.a.url" must be a string
+          {'databases': {'a': {'url': 'jdbc:x://u:secret@h/d'}}}   | "databases.a.url" must be like postgresql://
+          {'databases': {'a': {'url': 'postgresql://h/d%'}}}       | must be like postgresql://
           {'databases': {'a': {'url': 'postgresql://h/d?x=y'}}}    | may only set
           {DB, 'exclude': {'tables': ['public.a']}}                | beside its "url"
           {'databases': {'a': {URL, 'jobs': 0}}}                   | from 1 to 64
-          {'databases': {'a': {URL, 'accept': ['all']}}}           | may only list encoding
-          {'databases': {'a': {URL, 'loadedByHand': 'no'}}}        | true or false
+          {'databases': {'a': {URL, 'accept': ['all']}}}           | "databases.a.accept[0]" must be one of
           {'databases': {'a': {URL, 'exclude': {'tables': ['*']}}}}| not a regular expression
           """)
   void explainsAMistakeInOneLineWithoutSecrets(String json, String words) {
@@ -54,6 +65,24 @@ class ConfigurationTest {
         .contains(words)
         .doesNotContain("secret")
         .hasLineCount(1);
+  }
+
+  @Test
+  void readsValuesAndFillsInDefaults() throws Exception {
+    Configuration configuration =
+        Configuration.parse(
+            """
+            {"databases": {"a": {"url": "postgresql://u:secret@h/d"}}, "exclude": {"groups": ["x.*"]},
+             "kafka": {"bootstrap.servers": "k", "retries": 3, "ssl.key.password": "secret"},
+             "connect": {"url": "http://u:secret@h/", "settings": {"b": {}, "a": {}}}}
+            """);
+    assertThat(configuration.databases().values()).singleElement().hasToString("database a");
+    assertThat(configuration.kafka()).containsEntry("retries", "3");
+    assertThat(configuration.excluded()).containsExactly("group x.*");
+    assertThat(configuration.timeout()).hasSeconds(60);
+    assertThat(configuration.connect().orElseThrow()).hasToString("Kafka Connect at http://h");
+    assertThat(configuration.connect().orElseThrow().settings().keySet()).containsExactly("b", "a");
+    assertThat(configuration.toString()).doesNotContain("secret");
   }
 
   @Test

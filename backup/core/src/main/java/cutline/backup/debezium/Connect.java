@@ -1,16 +1,20 @@
 package cutline.backup.debezium;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.ConnectOptions;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -22,6 +26,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
@@ -58,6 +65,13 @@ final class Connect {
   }
 
   private final ConnectOptions options;
+
+  /** Follows no redirects, because a request may contain passwords. */
+  private final HttpClient http =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(Kafka.TIMEOUT)
+          .build();
 
   Connect(ConnectOptions options) {
     this.options = options;
@@ -169,7 +183,7 @@ final class Connect {
         call(
             "PUT",
             path(connector) + "/config",
-            JsonMapper.shared().writeValueAsBytes(connector.settings()));
+            JsonMapper.shared().writeValueAsString(connector.settings()));
     if (answer.isSuccess()) {
       return Optional.empty();
     }
@@ -181,7 +195,7 @@ final class Connect {
 
   /** Tells the user how to delete a connector. */
   String howToDelete(Connector connector) {
-    return options.hasOperator()
+    return options.operator()
         ? "through your operator"
         : "with \"curl -X DELETE %s%s\"".formatted(options.address(), path(connector));
   }
@@ -191,12 +205,12 @@ final class Connect {
   }
 
   private JsonNode get(String path) throws BackupException, InterruptedException {
-    return body(path, call("GET", path, new byte[0]));
+    return body(path, call("GET", path, ""));
   }
 
   /** Returns nothing if the resource is missing or turned off. */
   private Optional<JsonNode> find(String path) throws BackupException, InterruptedException {
-    Answer answer = call("GET", path, new byte[0]);
+    Answer answer = call("GET", path, "");
     return switch (answer.status()) {
       case HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_FORBIDDEN -> Optional.empty();
       default -> Optional.of(body(path, answer));
@@ -217,7 +231,7 @@ final class Connect {
     return answer.body();
   }
 
-  private Answer call(String method, String path, byte[] body)
+  private Answer call(String method, String path, String body)
       throws BackupException, InterruptedException {
     long start = System.nanoTime();
     try {
@@ -227,42 +241,32 @@ final class Connect {
         answer = send(method, path, body);
       }
       return answer;
-    } catch (IOException e) {
+    } catch (ExecutionException | TimeoutException e) {
       throw new BackupException(
           Kind.SERVER,
           "%s doesn't answer: check its workers and the \"url\" in \"connect\" (%s)"
-              .formatted(options, e.getMessage()),
+              .formatted(options, requireNonNullElse(e.getCause(), e)),
           e);
     }
   }
 
-  private Answer send(String method, String path, byte[] body) throws IOException {
-    var http = (HttpURLConnection) URI.create(options.address() + path).toURL().openConnection();
-    try {
-      http.setRequestMethod(method);
-      http.setInstanceFollowRedirects(false); // A request may contain passwords.
-      http.setConnectTimeout((int) Kafka.TIMEOUT.toMillis());
-      http.setReadTimeout((int) REQUEST_TIMEOUT.toMillis());
-      http.setRequestProperty("Accept", "application/json");
-      String login = options.url().getUserInfo();
-      if (login != null) {
-        http.setRequestProperty(
-            "Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
-      }
-      if (body.length > 0) {
-        http.setRequestProperty("Content-Type", "application/json");
-        http.setDoOutput(true);
-        http.getOutputStream().write(body);
-      }
-      int status = http.getResponseCode();
-      InputStream in =
-          status < HttpURLConnection.HTTP_BAD_REQUEST
-              ? http.getInputStream()
-              : http.getErrorStream();
-      return new Answer(status, parse(in == null ? new byte[0] : in.readNBytes(MAX_ANSWER_SIZE)));
-    } finally {
-      http.disconnect();
+  private Answer send(String method, String path, String body)
+      throws ExecutionException, TimeoutException, InterruptedException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(options.address() + path))
+            .headers("Accept", "application/json", "Content-Type", "application/json")
+            .method(method, BodyPublishers.ofString(body));
+    String login = URI.create(options.url()).getUserInfo();
+    if (login != null) {
+      request.header(
+          "Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
     }
+    // A request's own timeout would cover only the answer's headers.
+    HttpResponse<byte[]> response =
+        http.sendAsync(
+                request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_ANSWER_SIZE))
+            .get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    return new Answer(response.statusCode(), parse(response.body()));
   }
 
   private static JsonNode parse(byte[] body) {

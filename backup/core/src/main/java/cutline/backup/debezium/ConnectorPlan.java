@@ -44,7 +44,7 @@ record ConnectorPlan(SavedConnector saved, Connector connector) {
     if (!SavedConnector.SLOT.matcher(plan.connector.slot()).matches()) {
       throw BackupException.refused(old + " needs a slot.name of lowercase letters, digits and _");
     }
-    if (!options.hasOperator()) {
+    if (!options.operator()) {
       plan.requireWithheldSettings();
     }
     return plan;
@@ -53,9 +53,9 @@ record ConnectorPlan(SavedConnector saved, Connector connector) {
   private static Map<String, String> overrides(Connector old, ConnectOptions options)
       throws BackupException {
     Map<String, String> overrides = new TreeMap<>();
-    for (ConnectOptions.Settings each : options.settings()) {
-      if (old.isNamed(each.connectors().asMatchPredicate())) {
-        overrides.putAll(each.values());
+    for (var each : options.settings().entrySet()) {
+      if (old.isNamed(name -> name.matches(each.getKey()))) {
+        overrides.putAll(each.getValue());
       }
     }
     for (String key : overrides.keySet()) {

@@ -140,7 +140,7 @@ public final class DebeziumPreflight {
   private void preflight(Connector connector, List<Database> candidates, Connect connect)
       throws BackupException, InterruptedException {
     SlotName slot = new SlotName(candidates.getFirst(), connector.slot());
-    if (connector.isNamed(configuration.excludedConnectors()::contains)) {
+    if (connector.isNamed(configuration.exclude().connectors()::contains)) {
       if (candidates.size() == 1) {
         explained.add(slot);
       }
@@ -186,7 +186,7 @@ public final class DebeziumPreflight {
 
   private void requireListed(String topic, Connector connector) {
     if (!configuration.topics().contains(topic)
-        && !configuration.excludedTopics().contains(topic)) {
+        && !configuration.exclude().topics().contains(topic)) {
       failures.add(
           BackupException.refused(
               "%s publishes to topic %s: add it to \"topics\", or to \"exclude\": {\"topics\": [...]} to leave it out"
@@ -197,7 +197,7 @@ public final class DebeziumPreflight {
   /** Slots often share a name, so {@code "exclude"} excuses only those that no connector reads. */
   private void requireExplained(Database database, String slot) {
     if (!explained.contains(new SlotName(database, slot))
-        && !configuration.excludedSlots().contains(slot)) {
+        && !configuration.exclude().slots().contains(slot)) {
       failures.add(
           database.refused(
               """

@@ -80,13 +80,12 @@ public final class DebeziumRestore implements LaterRecords {
 
   private void requireKnownNames(ConnectOptions options) throws BackupException {
     List<Connector> saved = job.manifest().connectors().stream().map(Connector::of).toList();
-    for (ConnectOptions.Settings settings : options.settings()) {
-      if (saved.stream()
-          .noneMatch(each -> each.isNamed(settings.connectors().asMatchPredicate()))) {
+    for (String pattern : options.settings().keySet()) {
+      if (saved.stream().noneMatch(each -> each.isNamed(name -> name.matches(pattern)))) {
         throw BackupException.refused(
             "\"%s\" in \"settings\" matches no connector of the backup, which has %s"
                 .formatted(
-                    settings.connectors(),
+                    pattern,
                     saved.stream().map(Connector::name).collect(Collectors.joining(", "))));
       }
     }
@@ -219,7 +218,7 @@ public final class DebeziumRestore implements LaterRecords {
     }
     List<ConnectorRestore> missing =
         connectors.stream().filter(each -> each.deployed().isEmpty()).toList();
-    if (options().hasOperator() && !missing.isEmpty()) {
+    if (options().operator() && !missing.isEmpty()) {
       missing.forEach(each -> each.plan().instructions().forEach(job.progress()));
       throw BackupException.refused(
           "the restore isn't finished: have your operator create the %s above, and run this command again"
@@ -236,7 +235,7 @@ public final class DebeziumRestore implements LaterRecords {
         connector.awaitEvents(search, options()).ifPresent(notes::add);
       }
     }
-    if (!options().hasOperator()) {
+    if (!options().operator()) {
       job.progress()
           .accept(
               "Put the connectors' new names and snapshot.mode into the files that you deploy them from.");

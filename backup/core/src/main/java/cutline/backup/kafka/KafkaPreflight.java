@@ -59,7 +59,7 @@ public final class KafkaPreflight {
 
   private void checkTopics() throws BackupException, InterruptedException {
     unlisted.addAll(kafka.topicNames());
-    unlisted.removeIf(configuration.excludedTopics()::contains);
+    unlisted.removeIf(configuration.exclude().topics()::contains);
     List<String> listed =
         matching(configuration.topics(), unlisted, "that Kafka's user may describe");
     for (TopicDescription description : kafka.describe(listed).values()) {
@@ -84,8 +84,8 @@ public final class KafkaPreflight {
     List<ConsumerGroup> known =
         ConsumerGroup.discover(
             kafka,
-            group -> !configuration.excludedGroups().contains(group),
-            configuration.areHiddenGroupsExcluded());
+            group -> !configuration.exclude().groups().contains(group),
+            configuration.exclude().hiddenGroups());
     for (ConsumerGroup group : known) {
       if (!Collections.disjoint(group.topics(), topics.keySet())) {
         checkGroup(group);
@@ -128,7 +128,7 @@ public final class KafkaPreflight {
       }
     }
     for (String topic : group.topics()) {
-      if (!topics.containsKey(topic) && !configuration.excludedTopics().contains(topic)) {
+      if (!topics.containsKey(topic) && !configuration.exclude().topics().contains(topic)) {
         refuseUnlisted("group %s also reads topic %s".formatted(group.name(), topic));
       }
     }

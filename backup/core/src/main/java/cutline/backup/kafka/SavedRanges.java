@@ -73,7 +73,7 @@ public final class SavedRanges {
     if (declared == null && start < end) {
       unknown.putIfAbsent(group, partition);
     }
-    return declared == null || declared.startsAtEarliest() ? start : end;
+    return declared == null || declared.reset().equals("earliest") ? start : end;
   }
 
   private void requireKnownPositions() throws BackupException {

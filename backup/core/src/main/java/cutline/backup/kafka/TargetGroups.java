@@ -21,8 +21,8 @@ record TargetGroups(RestoreJob job, Kafka kafka) {
     for (ConsumerGroup group :
         ConsumerGroup.discover(
             kafka,
-            name -> own.contains(name) || !job.target().excludedGroups().contains(name),
-            job.target().areHiddenGroupsExcluded())) {
+            name -> own.contains(name) || !job.target().exclude().groups().contains(name),
+            job.target().exclude().hiddenGroups())) {
       if (own.contains(group.name()) && group.hasMembers()) {
         throw BackupException.refused(
             "group %s has members: stop the application, and give Kafka up to a minute to notice"

@@ -1,8 +1,10 @@
 package cutline.backup.model;
 
+import static cutline.backup.model.ConfigurationParser.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import java.net.URL;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -28,6 +30,8 @@ public record Database(
   /** A name is part of a file's name. */
   static final Pattern NAME = Pattern.compile("\\w[\\w-]{0,99}");
 
+  static final String EXAMPLE = "postgresql://USER@HOST:5432/DATABASE";
+
   private static final String HOST = "(?:[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::\\d{1,5})?";
   private static final Pattern URL =
       Pattern.compile(
@@ -47,20 +51,24 @@ public record Database(
           "sslkey", "PGSSLKEY",
           "ApplicationName", "PGAPPNAME");
 
+  /** Copies the collections. */
+  @JsonCreator(mode = JsonCreator.Mode.DISABLED)
+  public Database {
+    hosts = List.copyOf(hosts);
+    settings = Map.copyOf(settings);
+  }
+
   /**
    * {@return the database that a URL names} Variables such as {@code PGPASSWORD} fill in what it
    * lacks.
    *
    * @param name its name in the configuration
    * @param url as in {@code postgresql://USER@HOST:5432/DATABASE}
-   * @throws BackupException if the URL is invalid
+   * @throws IllegalArgumentException if the URL is invalid
    */
-  public static Database parse(String name, String url) throws BackupException {
+  public static Database parse(String name, String url) {
     Matcher parts = URL.matcher(url);
-    if (!parts.matches() || url.matches(".*%(?!\\p{XDigit}{2}).*")) {
-      throw BackupException.refused(
-          "database %s needs a \"url\" like postgresql://USER@HOST:5432/DATABASE".formatted(name));
-    }
+    require(parts.matches() && !url.matches(".*%(?!\\p{XDigit}{2}).*"), "must be like " + EXAMPLE);
     Map<String, String> settings = new HashMap<>();
     VARIABLES.forEach(
         (key, variable) -> settings.computeIfAbsent(key, _ -> System.getenv(variable)));
@@ -73,11 +81,9 @@ public record Database(
       for (String parameter : parts.group("query").split("&", -1)) {
         String[] pair =
             parameter.replaceFirst("^channel_binding=", "channelBinding=").split("=", 2);
-        if (pair.length < 2 || !VARIABLES.containsKey(pair[0])) {
-          throw BackupException.refused(
-              "the url of database %s may only set sslmode, sslrootcert, sslcert, sslkey, channel_binding and options"
-                  .formatted(name));
-        }
+        require(
+            pair.length == 2 && VARIABLES.containsKey(pair[0]),
+            "may only set sslmode, sslrootcert, sslcert, sslkey, channel_binding and options");
         settings.put(pair[0], decoded(pair[1]));
       }
     }
@@ -86,6 +92,16 @@ public record Database(
             .map(host -> host.matches(".*:\\d+") ? host : host + ":5432")
             .toList();
     return new Database(name, hosts, decoded(parts.group("dbname")), settings).as("cutline");
+  }
+
+  /** The name is the key of the URL's entry, so {@link Configuration} adds it later. */
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static Database unnamed(String url) {
+    return parse("", url);
+  }
+
+  Database named(String other) {
+    return new Database(other, hosts, dbname, settings);
   }
 
   private static String decoded(String text) {

@@ -1,17 +1,19 @@
 package cutline.backup.model;
 
-import java.util.Collections;
-import java.util.EnumSet;
+import static cutline.backup.model.ConfigurationParser.require;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * How to take and load one database's dump. {@code docs/backup/databases.md} describes the JSON.
  *
+ * @param url how to connect
  * @param exclude what to leave out of a backup or a restore
  * @param jobs how many tables to dump or load at once; {@code null} to choose by size
  * @param skip the entries of the dump that a restore leaves out, as {@code pg_restore --list} names
@@ -21,18 +23,25 @@ import tools.jackson.databind.JsonNode;
  * @param isLoadedByHand whether the user loads the dump
  */
 public record DumpOptions(
+    @JsonSetter(nulls = Nulls.SET) Database url,
     Exclusions exclude,
-    @Nullable Integer jobs,
+    @JsonSetter(nulls = Nulls.SET) @Nullable Integer jobs,
     List<String> skip,
-    Set<Difference> accepted,
-    @Nullable String searchPath,
-    boolean isLoadedByHand) {
+    @JsonProperty("accept") Set<Difference> accepted,
+    @JsonSetter(nulls = Nulls.SET) @Nullable String searchPath,
+    @JsonProperty("loadedByHand") boolean isLoadedByHand) {
 
   private static final int MAX_JOBS = 64;
   private static final int MAX_DEFAULT_JOBS = 4;
 
   /** Below this size, more connections aren't worth it. */
   private static final long MIN_PARALLEL_BYTES = 16 << 20;
+
+  /** Requires a URL, and a sensible number of jobs. */
+  public DumpOptions {
+    require(url != null, "needs a \"url\" like " + Database.EXAMPLE);
+    require(jobs == null || (jobs > 0 && jobs <= MAX_JOBS), "needs \"jobs\" from 1 to " + MAX_JOBS);
+  }
 
   /** A difference that a restore refuses unless the user accepts it. */
   public enum Difference {
@@ -66,61 +75,5 @@ public record DumpOptions(
     return bytes < MIN_PARALLEL_BYTES
         ? 1
         : Math.min(MAX_DEFAULT_JOBS, Runtime.getRuntime().availableProcessors());
-  }
-
-  static DumpOptions parse(JsonNode database) throws BackupException {
-    JsonNode jobs = database.path("jobs");
-    Configuration.require(
-        jobs.isMissingNode() || (jobs.isInt() && jobs.asInt() > 0 && jobs.asInt() <= MAX_JOBS),
-        "\"jobs\" must be a whole number from 1 to " + MAX_JOBS);
-    JsonNode path = database.path("searchPath");
-    Configuration.require(
-        path.isMissingNode() || path.isString(),
-        "\"searchPath\" must be a string, such as \"public\"");
-    JsonNode excluded =
-        Configuration.object(
-            database.path("exclude"),
-            "a database's \"exclude\"",
-            "schemas",
-            "tables",
-            "credentials");
-    return new DumpOptions(
-        new Exclusions(
-            patterns(excluded, "schemas"),
-            patterns(excluded, "tables"),
-            flag(excluded, "credentials")),
-        jobs.isMissingNode() ? null : jobs.asInt(),
-        strings(database, "skip"),
-        differences(strings(database, "accept")),
-        path.isMissingNode() ? null : path.asString(),
-        flag(database, "loadedByHand"));
-  }
-
-  private static Set<Difference> differences(List<String> names) throws BackupException {
-    Set<Difference> differences = EnumSet.allOf(Difference.class);
-    List<String> known = differences.stream().map(Difference::toString).toList();
-    Configuration.require(
-        known.containsAll(names), "\"accept\" may only list " + String.join(", ", known));
-    differences.removeIf(each -> !names.contains(each.toString()));
-    return Collections.unmodifiableSet(differences);
-  }
-
-  private static List<String> patterns(JsonNode parent, String key) throws BackupException {
-    return Configuration.names(parent, key).patterns().stream().map(Pattern::pattern).toList();
-  }
-
-  private static List<String> strings(JsonNode parent, String key) throws BackupException {
-    JsonNode list = parent.path(key);
-    Configuration.require(
-        list.isMissingNode() || (list.isArray() && list.valueStream().allMatch(JsonNode::isString)),
-        "\"%s\" must be a list of strings".formatted(key));
-    return list.valueStream().map(JsonNode::asString).toList();
-  }
-
-  private static boolean flag(JsonNode parent, String key) throws BackupException {
-    JsonNode flag = parent.path(key);
-    Configuration.require(
-        flag.isMissingNode() || flag.isBoolean(), "\"%s\" must be true or false".formatted(key));
-    return flag.asBoolean(false);
   }
 }

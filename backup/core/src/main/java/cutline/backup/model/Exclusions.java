@@ -21,6 +21,10 @@ public record Exclusions(List<String> schemas, List<String> tables, boolean cred
     tables = tables.stream().map(Pattern::compile).map(Pattern::pattern).toList();
   }
 
+  Exclusions() {
+    this(List.of(), List.of(), false);
+  }
+
   /**
    * {@return whether a whole schema is excluded}
    *
