@@ -93,7 +93,7 @@ final class BackupCommand implements Runnable {
               names = "--keep",
               paramLabel = "N",
               description =
-                  "Afterwards, delete all but the newest N backups of these databases in DIR.")
+                  "Afterwards, delete all but the newest N backups in DIR that cover the same.")
           @Nullable Integer keep,
       @Option(
               names = "--metrics",
@@ -119,6 +119,12 @@ final class BackupCommand implements Runnable {
     writeMetrics(metrics, to, true, out);
     if (keep != null) {
       backup.keep(keep).forEach(old -> out.progress("Deleted " + old.directory()));
+      int left = Backup.list(to).size();
+      if (left > keep) {
+        out.progress(
+            "%s still has %d backups: --keep deletes only signed ones that cover the same as the new one."
+                .formatted(to, left));
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The commands that need no servers: their output, their errors and their exit codes. */
 class BackupFilesIT {
 
   @TempDir private Path directory;
@@ -23,7 +24,7 @@ class BackupFilesIT {
     return write(
         id,
         """
-        {'schema':'cutline.backup/1','id':'2026010%sT000000.000Z','status':'COMPLETE','durationMicros':1,
+        {'schema':'cutline.backup/2','id':'2026010%sT000000.000Z','status':'COMPLETE','durationMicros':1,
         'databases':{'orders':{'origin':'db','version':15,'recovery':{'system':'7','timeline':1,'lsn':'0/1'}}},
         'topics':{},'excluded':[],'files':{},'inFlight':0,'hmac':'%s'}
         """

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+/** Runs the demo, which backs up and restores a bank on servers of its own. */
 @Tag("long")
 class ServicesDemoIT {
 
@@ -55,7 +56,7 @@ class ServicesDemoIT {
           demo.inputReader(UTF_8).lines().map(JsonMapper.shared()::readTree).toList();
       assertThat(lines)
           .extracting(line -> line.get("schema").asString())
-          .containsExactly("cutline.backup/1", "cutline.backup/1", "cutline.backup-demo/1");
+          .containsExactly("cutline.backup/2", "cutline.backup/2", "cutline.backup-demo/1");
       JsonNode restored = lines.getLast();
       assertThat(restored.get("backup")).isEqualTo(lines.get(1).get("id"));
       assertThat(restored.get("total").asLong()).isEqualTo(2_000_000);

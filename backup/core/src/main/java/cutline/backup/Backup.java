@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
@@ -110,9 +112,9 @@ public record Backup(Path directory) {
   }
 
   /**
-   * Deletes old backups beside this one that have the same databases and the same {@link
-   * BackupMethod}. Ignores backups that were renamed, lack files, or aren't signed with the user's
-   * key.
+   * Deletes old backups beside this one that cover the same: the same databases with the same
+   * {@link BackupMethod} and exclusions, and the same topics, groups and connectors. Ignores
+   * backups that were renamed, lack files, or aren't signed with the user's key.
    *
    * @param count how many to keep, counting back from this one; at least 1
    * @return the deleted backups
@@ -145,23 +147,31 @@ public record Backup(Path directory) {
       return !Files.isSymbolicLink(directory)
           && directory.endsWith(own.id())
           && own.time().isBefore(newer.time())
-          && origins(own).equals(origins(newer))
-          && own.files().keySet().equals(newer.files().keySet())
+          && scope(own).equals(scope(newer))
           && own.files().keySet().stream().map(files()::file).allMatch(Files::exists);
     } catch (BackupException e) {
       return false;
     }
   }
 
-  private static List<String> origins(Manifest manifest) {
-    return manifest.databases().values().stream().map(Manifest.Database::origin).toList();
+  /** Returns what a backup covers. The files' names tell the method and the connectors. */
+  private static List<Object> scope(Manifest manifest) {
+    List<Object> scope = new ArrayList<>(manifest.files().keySet());
+    for (Manifest.Database database : manifest.databases().values()) {
+      scope.add(database.origin());
+      Optional.ofNullable(database.dump()).ifPresent(dump -> scope.add(dump.excluded()));
+    }
+    manifest
+        .topics()
+        .forEach((name, topic) -> scope.add(List.of(name, topic.whole(), topic.groups())));
+    return scope;
   }
 
   /**
    * Reads the manifest without checking its signature.
    *
    * @return what the backup claims to cover
-   * @throws BackupException if the manifest is missing or damaged
+   * @throws BackupException if the manifest is missing, damaged or in another format
    */
   public Manifest manifest() throws BackupException {
     return parse(text());
@@ -178,15 +188,10 @@ public record Backup(Path directory) {
   public Manifest verify(Trust trust) throws BackupException {
     Manifest manifest = parse(trust == Trust.UNSIGNED ? text() : signed(text()));
     for (var each : manifest.files().entrySet()) {
-      String name = each.getKey();
       try {
-        if (Files.notExists(files().file(name))) {
-          throw files().damaged(name, "is missing");
-        } else if (!files().digest(name).equals(each.getValue())) {
-          throw files().damaged(name, "was changed or damaged");
-        }
+        files().verify(each.getKey(), each.getValue());
       } catch (IOException e) {
-        throw BackupException.ofFile(files().file(name) + " can't be read", e);
+        throw BackupException.ofFile(files().file(each.getKey()) + " can't be read", e);
       }
     }
     return manifest;
@@ -252,6 +257,12 @@ public record Backup(Path directory) {
 
   private Manifest parse(String text) throws BackupException {
     try {
+      String schema = JsonMapper.shared().readTree(text).path("schema").asString("");
+      if (schema.matches("cutline\\.backup/\\d{1,9}") && !schema.equals(Manifest.SCHEMA)) {
+        throw BackupException.refused(
+            "%s has the format %s, but this version of Cutline reads only %s. That is no sign of damage: use the version that took the backup, or see docs/backup/standard-tools.md"
+                .formatted(directory, schema, Manifest.SCHEMA));
+      }
       Manifest manifest = JsonMapper.shared().readValue(text, Manifest.class);
       if (manifest != null) {
         return manifest;
@@ -259,7 +270,7 @@ public record Backup(Path directory) {
     } catch (JacksonException e) {
       // The parser's details wouldn't help: nobody writes a manifest by hand.
     }
-    throw files().damaged(Manifest.FILE, "is damaged, or is not in the format " + Manifest.SCHEMA);
+    throw files().damaged(Manifest.FILE, "is damaged");
   }
 
   private BackupFiles files() {

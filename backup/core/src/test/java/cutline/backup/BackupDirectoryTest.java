@@ -3,6 +3,7 @@ package cutline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.backup.files.BackupFiles;
 import cutline.backup.files.SigningKey;
 import cutline.backup.files.UnfinishedBackup;
 import cutline.backup.model.Manifest;
@@ -11,33 +12,73 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
+/** How backups on disk are verified, listed and deleted. */
 class BackupDirectoryTest {
 
   @TempDir private Path directory;
 
   private Backup write(int second, String origin) throws Exception {
     var database = new Manifest.Database(origin, 15, null, new Manifest.WalPosition("7", 1, "0/1"));
+    return write(second, database, Map.of());
+  }
+
+  private Backup write(int second, List<String> excludedTables, Map<String, Manifest.Topic> topics)
+      throws Exception {
+    String json =
+        "{'roles': {}, 'firstSuperuser': 'a', 'encoding': 'UTF8', 'locale': '', 'excluded': {'schemas': [], 'tables': %s, 'credentials': false}}"
+            .formatted(excludedTables);
+    return write(
+        second,
+        new Manifest.Database(
+            "db",
+            15,
+            JsonMapper.shared().readValue(json.replace('\'', '"'), Manifest.Dump.class),
+            null),
+        topics);
+  }
+
+  private Backup write(int second, Manifest.Database database, Map<String, Manifest.Topic> topics)
+      throws Exception {
     SigningKey.ofThisUser().prepare(_ -> {});
     try (UnfinishedBackup unfinished = new UnfinishedBackup(directory)) {
+      BackupFiles backup = unfinished.backup();
+      Map<String, String> files = new HashMap<>();
+      if (database.dump() != null) {
+        Files.writeString(
+            Files.createDirectory(backup.file("orders.dump")).resolve("toc.dat"), "rows");
+        files.put("orders.dump", backup.digest("orders.dump"));
+      }
+      if (!topics.isEmpty()) {
+        Files.createFile(backup.file(Manifest.RECORDS_FILE));
+        files.put(Manifest.RECORDS_FILE, backup.digest(Manifest.RECORDS_FILE));
+      }
       return new Backup(
           unfinished.finish(
               Manifest.of(
                   Instant.ofEpochSecond(second),
                   Duration.ZERO,
                   Map.of("orders", database),
-                  Map.of(),
+                  topics,
                   List.of(),
                   List.of(),
-                  Map.of()),
+                  files),
               SigningKey.ofThisUser()));
     }
+  }
+
+  private static Map<String, Manifest.Topic> topic(String name, boolean isWhole, String group) {
+    var partition = new Manifest.Partition(0, 0, 0, Map.of(group, 0L));
+    return Map.of(name, new Manifest.Topic("id", 1, isWhole, 0, Map.of(), List.of(partition)));
   }
 
   private static Backup change(Backup backup, String from, String to) throws IOException {
@@ -52,7 +93,7 @@ class BackupDirectoryTest {
       delimiter = '|',
       textBlock =
           """
-          backup/1  | backup/2
+          backup/2  | other/2
           orders    | ../orders
           0/1       | 0/1; rm
           "recovery"| "other"
@@ -89,6 +130,47 @@ class BackupDirectoryTest {
     assertThat(newest.keep(2)).containsExactly(old);
     assertThat(Backup.list(directory))
         .containsExactly(newest, previous, staging, unsigned, renamed);
+  }
+
+  @Test
+  void keepsBackupsThatCoverSomethingElse() throws Exception {
+    List<String> history = List.of("'public.history'");
+    write(1, List.of(), topic("orders", false, "billing"));
+    write(2, history, topic("audit", false, "billing"));
+    write(3, history, topic("orders", true, "billing"));
+    write(4, history, topic("orders", false, "mail"));
+    Backup same = write(5, history, topic("orders", false, "billing"));
+    assertThat(write(6, history, topic("orders", false, "billing")).keep(1)).containsExactly(same);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cutline.backup/1", "cutline.backup/3"})
+  void namesBothVersionsOfAnotherFormat(String schema) throws Exception {
+    Backup backup = change(write(1, "db"), Manifest.SCHEMA, schema);
+    assertThatThrownBy(() -> backup.verify(Trust.SIGNED))
+        .hasMessageContainingAll(schema, Manifest.SCHEMA, "standard-tools.md")
+        .hasMessageNotContaining("damaged");
+  }
+
+  @Test
+  void ignoresHiddenFilesInADumpAndNamesAnyOtherDifference() throws Exception {
+    Backup backup = write(1, List.of(), Map.of());
+    Path dump = backup.directory().resolve("orders.dump");
+    Files.createFile(dump.resolve(".DS_Store"));
+    Files.createDirectory(dump.resolve(".AppleDouble"));
+    backup.verify(Trust.SIGNED);
+
+    Files.createFile(dump.resolve("3001.dat"));
+    assertThatThrownBy(() -> backup.verify(Trust.SIGNED)).hasMessageEndingWith("remove 3001.dat");
+    Files.writeString(dump.resolve("toc.dat"), "other rows");
+    assertThatThrownBy(() -> backup.verify(Trust.SIGNED))
+        .hasMessageContaining("toc.dat was changed");
+    Files.delete(dump.resolve("toc.dat"));
+    assertThatThrownBy(() -> backup.verify(Trust.SIGNED))
+        .hasMessageContaining("lacks the file toc.dat");
+    Files.writeString(dump.resolve("SHA256SUMS"), "");
+    assertThatThrownBy(() -> backup.verify(Trust.SIGNED))
+        .hasMessageContaining("SHA256SUMS was changed");
   }
 
   @Test

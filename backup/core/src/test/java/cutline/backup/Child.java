@@ -10,10 +10,13 @@ import cutline.servers.PostgresCluster;
 import cutline.services.BranchService;
 import cutline.services.ServiceBank;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -43,6 +46,28 @@ record Child(Process process) implements AutoCloseable {
     ProcessBuilder program = PostgresCluster.program(command);
     program.environment().putAll(environment);
     return new Child(program.start());
+  }
+
+  /** Runs a script that must succeed, and returns its output. */
+  static String shell(String script, Path directory) throws Exception {
+    List<String> bash = List.of("bash", "-e", "-o", "pipefail", "-c", script);
+    return new Child(PostgresCluster.program(bash).directory(directory.toFile()).start())
+        .assertSucceeds();
+  }
+
+  /**
+   * Returns the code blocks of a page in {@code docs/backup}, from a heading to the next one of its
+   * level.
+   */
+  static String commands(String page, String heading) throws IOException {
+    String text = Files.readString(Path.of("../../docs/backup", page));
+    String section =
+        text.substring(text.indexOf(heading)).split("\n" + heading.split(" ", 2)[0] + " ", 2)[0];
+    return Pattern.compile("(?s)```\n(.*?)```")
+        .matcher(section)
+        .results()
+        .map(block -> block.group(1))
+        .collect(Collectors.joining());
   }
 
   static void main(String[] arguments) throws Exception {
@@ -85,9 +110,10 @@ record Child(Process process) implements AutoCloseable {
     return last;
   }
 
-  void assertSucceeds() throws Exception {
+  String assertSucceeds() throws Exception {
     String output = process.inputReader(UTF_8).readAllAsString();
     assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 
   void signal(String name) throws Exception {

@@ -25,13 +25,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code -Dcutline.restores} sets the number of backups of the busy topic. */
 @Tag("long")
@@ -142,6 +147,33 @@ class CompactedTopicIT {
         .get();
     app.restore(backup);
     assertThat(Fixture.unread("reader", app.name)).endsWith("value 1", "value 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"missing", "compact", "delete"})
+  void aRecordWithoutAKeyIsRestoredWithCompactionOff(String target) throws Exception {
+    Fixture.deleteTopics(app.name);
+    app.createTopic(app.name, 1, Map.of());
+    Fixture.send(app.name, "no key");
+    var compact =
+        new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET);
+    ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, app.name);
+    Fixture.admin().incrementalAlterConfigs(Map.of(topic, List.of(compact))).all().get();
+    try (Kafka kafka = new Kafka(app.source())) {
+      Fixture.until(() -> kafka.config(app.name).get("cleanup.policy").value().equals("compact"));
+      Backup backup = app.take();
+      Fixture.deleteTopics(app.name);
+      if (!target.equals("missing")) {
+        app.createTopic(app.name, 1, Map.of("cleanup.policy", target));
+      }
+      for (int run = 0; run < 2; run++) {
+        app.said.clear();
+        app.restore(backup);
+        assertThat(Fixture.unread("reader", app.name)).containsExactly("no key");
+        assertThat(app.said).anyMatch(sentence -> sentence.contains("set cleanup.policy=compact"));
+        assertThat(kafka.config(app.name).get("retention.ms").value()).isEqualTo("-1");
+      }
+    }
   }
 
   private static List<String> keys(Path file) throws IOException {

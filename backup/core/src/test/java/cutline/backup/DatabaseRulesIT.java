@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The rules that keep a database's part of a cut correct, and the databases that are refused. */
 @Tag("long")
 class DatabaseRulesIT {
 
@@ -255,7 +256,7 @@ class DatabaseRulesIT {
     Backup backup = app.take();
     Files.writeString(
         backup.directory().resolve("shop.dump/toc.dat"), "x", StandardOpenOption.APPEND);
-    app.assertRestoreRefused(backup, "shop.dump was changed or damaged");
+    app.assertRestoreRefused(backup, "shop.dump/toc.dat was changed or damaged");
     Files.move(backup.directory().resolve("shop.dump"), app.directory.resolve("moved"));
     app.assertRestoreRefused(backup, "shop.dump is missing");
   }

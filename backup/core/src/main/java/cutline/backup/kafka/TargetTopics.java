@@ -77,7 +77,8 @@ final class TargetTopics {
                   Words.count(topic.partitions().size(), "partition"),
                   saved.partitions().size()));
     }
-    Map<String, String> settings = TopicSettings.of(kafka.config(name));
+    Map<String, String> actual = TopicSettings.of(kafka.config(name));
+    Map<String, String> settings = TopicSettings.withSavedCleanup(actual, saved, backlog);
     if (saved.whole() && topic.partitions().size() != saved.partitions().size()) {
       throw BackupException.refused(
           "topic %s was saved whole, so its keys must stay in their partitions: create it with %d"
@@ -90,12 +91,13 @@ final class TargetTopics {
               .formatted(name, assignments(lossy, saved.settings())));
     }
     Map<String, String> lifted = TopicSettings.lifted(settings, backlog);
+    lifted.entrySet().removeAll(actual.entrySet());
     if (!lifted.isEmpty()) {
       changes.put(name, lifted);
     }
     noteLifted(name, lifted.keySet(), settings);
     Map<String, String> liftedEarlier = TopicSettings.lifted(saved.settings(), backlog);
-    liftedEarlier.entrySet().retainAll(settings.entrySet());
+    liftedEarlier.entrySet().retainAll(actual.entrySet());
     noteLifted(name, liftedEarlier.keySet(), saved.settings());
   }
 
@@ -107,8 +109,11 @@ final class TargetTopics {
     }
   }
 
+  /** As {@code kafka-configs.sh} expects them, with brackets around a list. */
   private static String assignments(Collection<String> keys, Map<String, String> settings) {
-    return keys.stream().map(key -> key + "=" + settings.get(key)).collect(Collectors.joining(","));
+    return keys.stream()
+        .map(key -> key + "=" + String.valueOf(settings.get(key)).replaceFirst(".*,.*", "[$0]"))
+        .collect(Collectors.joining(","));
   }
 
   /** Makes the planned changes. In a trial, Kafka only says whether it would accept them. */
@@ -119,8 +124,8 @@ final class TargetTopics {
             .createTopics(missing, new CreateTopicsOptions().validateOnly(isTrial))
             .values();
     for (NewTopic topic : missing) {
-      Optional<String> reason =
-          rejection(requireNonNull(results.get(topic.name())), createAcl(topic));
+      String acl = "Create on topic %s (or, if it exists, Describe)".formatted(topic.name());
+      Optional<String> reason = rejection(requireNonNull(results.get(topic.name())), acl);
       if (reason.isPresent()) {
         throw cannotCreate(topic, reason.get());
       }
@@ -130,38 +135,14 @@ final class TargetTopics {
     }
   }
 
-  private BackupException cannotCreate(NewTopic topic, String reason)
-      throws BackupException, InterruptedException {
-    // Kafka's reason may not name the setting, so try each one alone.
-    Set<String> rejected = new TreeSet<>();
-    if (accepts(topic, Map.of())) {
-      for (var setting : topic.configs().entrySet()) {
-        if (!accepts(topic, Map.ofEntries(setting))) {
-          rejected.add(setting.getKey());
-        }
-      }
-    }
+  private static BackupException cannotCreate(NewTopic topic, String reason) {
     return BackupException.refused(
-        "Kafka won't create topic %s with %s (%s): create it yourself, with %s and settings that this cluster accepts, and restore again"
+        "Kafka won't create topic %s with its saved settings, %s (%s): create it yourself, with %s and settings that this cluster accepts, and restore again"
             .formatted(
                 topic.name(),
-                rejected.isEmpty() ? "its saved settings" : assignments(rejected, topic.configs()),
+                assignments(new TreeSet<>(topic.configs().keySet()), topic.configs()),
                 reason,
                 Words.count(topic.numPartitions(), "partition")));
-  }
-
-  private boolean accepts(NewTopic topic, Map<String, String> settings)
-      throws BackupException, InterruptedException {
-    NewTopic trial =
-        new NewTopic(topic.name(), topic.numPartitions(), topic.replicationFactor())
-            .configs(settings);
-    var result =
-        kafka.admin().createTopics(List.of(trial), new CreateTopicsOptions().validateOnly(true));
-    return rejection(result.all(), createAcl(topic)).isEmpty();
-  }
-
-  private static String createAcl(NewTopic topic) {
-    return "Create on topic %s (or, if it exists, Describe)".formatted(topic.name());
   }
 
   private void alter(String topic, Map<String, String> settings, boolean isTrial)

@@ -8,6 +8,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,13 +49,16 @@ final class TopicSettings {
   private static final Duration FOREVER = Duration.ofDays(10 * 365);
 
   /** A summary of a topic's saved records. */
-  record Backlog(LongSummaryStatistics sizes, LongSummaryStatistics timestamps) {
+  record Backlog(LongSummaryStatistics sizes, LongSummaryStatistics timestamps, LongAdder keyless) {
     Backlog() {
-      this(new LongSummaryStatistics(), new LongSummaryStatistics());
+      this(new LongSummaryStatistics(), new LongSummaryStatistics(), new LongAdder());
     }
 
     void add(SavedRecord record) {
       sizes.accept(record.maxSize());
+      if (record.key() == null) {
+        keyless.increment();
+      }
       if (record.timestamp() >= 0) {
         timestamps.accept(record.timestamp());
       }
@@ -143,6 +147,32 @@ final class TopicSettings {
     if (!expires(settings)) {
       lifted.keySet().removeAll(Set.of(RETENTION, RETENTION_SIZE));
     }
+    if (rejectsKeyless(settings, backlog)) {
+      lifted.put(CLEANUP, "delete");
+      if (!expires(settings)) {
+        lifted.putAll(Map.of(RETENTION, "-1", RETENTION_SIZE, "-1"));
+      }
+    }
     return lifted;
+  }
+
+  /**
+   * A compacted topic accepts no record without a key, but may have some from before it was
+   * compacted.
+   */
+  private static boolean rejectsKeyless(Map<String, String> settings, Backlog backlog) {
+    return isCompacted(settings) && backlog.keyless().sum() > 0;
+  }
+
+  /**
+   * Returns an existing topic's settings, with its compaction on again if the backlog needs it off.
+   */
+  static Map<String, String> withSavedCleanup(
+      Map<String, String> existing, Manifest.Topic saved, Backlog backlog) {
+    Map<String, String> settings = new TreeMap<>(existing);
+    if (rejectsKeyless(saved.settings(), backlog)) {
+      settings.put(CLEANUP, saved.settings().getOrDefault(CLEANUP, "compact"));
+    }
+    return settings;
   }
 }

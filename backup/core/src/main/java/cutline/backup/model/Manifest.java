@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * What a backup covers. This is the content of {@code manifest.json}.
  *
- * @param schema always {@code cutline.backup/1}
+ * @param schema always {@code cutline.backup/2}
  * @param id the time of the cut in UTC, as in {@code 20270131T020000.123Z}
  * @param status always {@code COMPLETE}, because a failed backup leaves no manifest
  * @param durationMicros how long the backup took
@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param topics by name; empty without Kafka
  * @param connectors Debezium's connectors, ordered by name
  * @param inFlight the number of saved records
- * @param excluded what the configuration leaves out
+ * @param excluded what the backup leaves out
  * @param files the SHA-256 of each other file in the backup
  */
 public record Manifest(
@@ -50,7 +50,7 @@ public record Manifest(
     Map<String, String> files) {
 
   /** The name and version of the format. */
-  public static final String SCHEMA = "cutline.backup/1";
+  public static final String SCHEMA = "cutline.backup/2";
 
   /** The name of the manifest's own file. */
   public static final String FILE = "manifest.json";
