@@ -63,6 +63,7 @@ final class BackupRun {
   Manifest saveTo(BackupFiles backup) throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
     Preflight preflight = Preflight.of(configuration, kafka, method).orThrow();
+    leftOut.addAll(preflight.debezium().uncovered());
     try (Cut cut = new Cut(preflight, kafka, Spool.in(backup))) {
       if (method == BackupMethod.DUMP) {
         Parallel.each(

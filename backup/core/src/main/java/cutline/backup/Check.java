@@ -30,6 +30,7 @@ public record Check(List<String> findings, List<BackupException> failures) {
       List.of(
           "sends through an outbox, after its commit, with acks=all",
           "commits offsets to Kafka, and only after its work",
+          "keeps the names of its consumer groups when it restarts",
           "recognizes duplicates by an id in the message, not by offset",
           "repeats or undoes direct calls that a crash has interrupted",
           "keeps its state only in these databases and topics");
@@ -49,6 +50,7 @@ public record Check(List<String> findings, List<BackupException> failures) {
     try (Kafka kafka = new Kafka(configuration)) {
       Preflight preflight = Preflight.of(configuration, kafka, method);
       preflight.databases().forEach(database -> findings.add(database.finding()));
+      findings.addAll(preflight.kafka().warnings());
       List<BackupException> failures = new ArrayList<>(preflight.failures());
       if (failures.isEmpty()) {
         try {

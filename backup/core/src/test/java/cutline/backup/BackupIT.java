@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The one backup and restore on real servers that every build runs. */
 class BackupIT {
 
   @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** What a configuration means, and how its mistakes are explained. */
 class ConfigurationTest {
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.SavedConnector;
+import cutline.testing.Prerequisite;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,8 @@ class ConnectorRestoreIT {
   @BeforeEach
   void requirePrograms() {
     OutboxServers.requireDecoderbufs();
+    Prerequisite.program("curl", "curl");
+    Prerequisite.program("jq", "jq");
   }
 
   @ParameterizedTest
@@ -57,6 +60,7 @@ class ConnectorRestoreIT {
       Fixture.until(() -> old.published().containsAll(sent));
       sendEverywhere(old, "published");
       Fixture.until(() -> old.published().containsAll(sent));
+      Fixture.until(() -> old.connect.call("GET", "orders/offsets", "").contains("lsn"));
       old.connect.stopAll();
       old.awaitStreaming(0);
       sendEverywhere(old, "first");
@@ -82,14 +86,44 @@ class ConnectorRestoreIT {
       assertThatThrownBy(() -> restore(backup, old, ""))
           .hasMessageContainingAll("backups leave out", "database.password");
       assertThatThrownBy(() -> restore(backup, old, OutboxServers.PASSWORD_SETTING))
-          .hasMessageContaining("curl -X DELETE %s/connectors/orders", old.connect.url());
+          .hasMessageContaining("-X DELETE %s/connectors/orders/offsets", old.connect.url())
+          .satisfies(e -> runCommandsFor("orders", e));
+      assertThat(old.connect.names()).doesNotContain("orders");
       old.deleteConnectors();
       assertRestoresExactly(backup, old, saved);
+      Child.shell(
+          Child.commands("debezium.md", "### If you deleted a connector without its offsets")
+              .replace("http://connect:8083", old.connect.url())
+              .replace("orders-outbox-restored-d95e0ff0", restoredName(old, "payments"))
+              .replace("orders-outbox", "payments"),
+          directory);
+      assertHasNoOffsets(old, "orders");
+      assertHasNoOffsets(old, "payments");
     }
     try (OutboxServers fresh = new OutboxServers(directory, release)) {
       assertRestoresExactly(backup, fresh, saved);
     }
     assertThat(said + backup.manifest().json()).doesNotContain(OutboxServers.CONNECTOR_PASSWORD);
+  }
+
+  private void runCommandsFor(String connector, Throwable refusal) throws Exception {
+    for (String line : requireNonNull(refusal.getMessage()).lines().toList()) {
+      if (line.startsWith("connector %s ".formatted(connector))) {
+        Child.shell(line.substring(line.indexOf('"') + 1, line.lastIndexOf('"')), directory);
+      }
+    }
+  }
+
+  private static String restoredName(OutboxServers servers, String name) {
+    return servers.connect.names().stream()
+        .filter(each -> each.startsWith(name + "-"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void assertHasNoOffsets(OutboxServers servers, String name) {
+    servers.connect.createStopped(name, servers.settings(name, name, Map.of()));
+    assertThat(servers.connect.call("GET", name + "/offsets", "")).doesNotContain("lsn");
   }
 
   /** Shipping has two slots, one of them with two outboxes. Orders has a heartbeat table. */
@@ -137,7 +171,8 @@ class ConnectorRestoreIT {
   private void assertRestoresExactly(Backup backup, OutboxServers servers, List<String> saved)
       throws Exception {
     for (int run = 0; run < 2; run++) {
-      restore(backup, servers, OutboxServers.PASSWORD_SETTING);
+      assertThat(restore(backup, servers, OutboxServers.PASSWORD_SETTING))
+          .anyMatch(note -> note.contains("no offsets left for orders, payments"));
       assertThat(byOutbox(servers.published())).isEqualTo(byOutbox(saved));
       assertThat(servers.connect.names()).hasSize(4);
     }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Taking dumps, and what comes back from them. */
 @Tag("long")
 class DumpIT {
 

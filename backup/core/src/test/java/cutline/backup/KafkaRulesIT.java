@@ -17,6 +17,7 @@ import cutline.backup.kafka.SavedRecord;
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
+import cutline.servers.KafkaCluster;
 import cutline.servers.PostgresCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,10 +26,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -45,6 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The rules for saving and restoring topics and groups, and the cases that are refused. */
 @Tag("long")
 class KafkaRulesIT {
 
@@ -187,6 +192,14 @@ class KafkaRulesIT {
   }
 
   @Test
+  void refusesAGroupThatGetsANewNameAtEachStart() throws Exception {
+    commit("anonymous." + UUID.randomUUID(), name, 0, 0);
+    app.assertRefused("group anonymous.", "new name at each start");
+    app.extra = ", 'exclude': {'groups': ['anonymous[.].*']}";
+    assertThat(app.take().manifest().groups()).noneMatch(group -> group.startsWith("anonymous"));
+  }
+
+  @Test
   void aTopicThatAGroupReadsIsLeftOutOnlyOnRequest() throws Exception {
     app.createTopic(name + "-news", 1, Map.of());
     commit(name, name + "-news", 0, 0);
@@ -245,7 +258,7 @@ class KafkaRulesIT {
   }
 
   @Test
-  void namesASettingThatTheTargetRejects() throws Exception {
+  void namesTheSettingsOfATopicThatTheTargetRejects() throws Exception {
     Backup backup = takeAndDestroy();
     Path manifest = backup.directory().resolve(Manifest.FILE);
     Files.writeString(manifest, Files.readString(manifest).replace("segment.ms", "vendor.ms"));
@@ -253,11 +266,28 @@ class KafkaRulesIT {
         Configuration.parse(app.json(app.copy, PostgresCluster.SUPERUSER, "restorer"));
     assertThatThrownBy(() -> backup.restore(target, Trust.UNSIGNED, _ -> {}))
         .hasMessageContainingAll(
-            "topic %s with vendor.ms=7777777 (".formatted(name),
-            "create it yourself, with 2 partitions");
+            "create topic " + name, "vendor.ms=7777777", "create it yourself, with 2 partitions");
     app.createTopic(name, 2, Map.of());
     backup.restore(target, Trust.UNSIGNED, _ -> {});
     assertThat(unread(name, name)).containsExactly("b", "c");
+  }
+
+  @Test
+  void warnsAboutAClusterThatCouldNotTakeARestore() throws Exception {
+    try (KafkaCluster small = new KafkaCluster(1, "transaction.state.log.replication.factor=3");
+        Admin admin = Admin.create(Map.of("bootstrap.servers", small.address()))) {
+      admin.createTopics(List.of(new NewTopic(name, 1, (short) 1))).all().get();
+      Configuration source =
+          Configuration.parse(
+              Fixture.json(
+                  Map.of("shop", Fixture.postgres().url(name, PostgresCluster.BACKUP)),
+                  ", 'kafka': {'bootstrap.servers': '%s'}, 'topics': ['%s']"
+                      .formatted(small.address(), name)));
+      Fixture.until(() -> admin.listTopics().names().get().contains(name));
+      assertThat(Check.of(source, BackupMethod.DUMP).findings())
+          .anyMatch(
+              line -> line.contains("1 broker and transaction.state.log.replication.factor=3"));
+    }
   }
 
   @Test

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** When a dump gives way to statements that wait for its locks. */
 @Tag("long")
 class LockWatchIT {
 

@@ -267,6 +267,15 @@ class OutboxIT {
   }
 
   @Test
+  void namesTheConnectorsThatItDoesNotSave() throws Exception {
+    createSlot("pgoutput");
+    connect.createStopped("other", KafkaConnect.usualSettings(server, "postgres"));
+    assertThat(Check.of(Configuration.parse(source()), BackupMethod.DUMP).findings())
+        .contains("not covered: connector other");
+    assertThat(take().manifest().coverage()).contains("left out   connector other");
+  }
+
+  @Test
   void laterEventsInASurvivingTopicDoNotPassAsHeartbeats() throws Exception {
     shop("ALTER TABLE %s RENAME TO outbox".formatted(TABLE));
     settings.put("heartbeat.action.query", "INSERT INTO outbox DEFAULT VALUES");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** The triggers that hold writes during a search, and the bound on how long they do. */
 @Tag("long")
 class QuiescerIT {
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Backups that note WAL positions, and the servers that are recovered to them. */
 @Tag("long")
 class WalPositionIT {
 

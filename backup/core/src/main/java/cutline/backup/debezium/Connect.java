@@ -7,6 +7,7 @@ import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.ConnectOptions;
+import cutline.backup.text.Words;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -92,7 +93,6 @@ final class Connect {
     }
   }
 
-  /** Returns Debezium's connectors for PostgreSQL. */
   List<Connector> connectors() throws BackupException, InterruptedException {
     List<Connector> connectors = new ArrayList<>();
     for (var each : get("/connectors?expand=info").properties()) {
@@ -104,10 +104,8 @@ final class Connect {
       }
       connectors.add(new Connector(each.getKey(), settings));
     }
-    return connectors.stream()
-        .filter(Connector::isDebezium)
-        .sorted(Comparator.comparing(Connector::name))
-        .toList();
+    connectors.sort(Comparator.comparing(Connector::name));
+    return connectors;
   }
 
   /** Returns the version that runs a connector: the one that it asks for, or else the newest. */
@@ -174,7 +172,8 @@ final class Connect {
   }
 
   private static String rootCause(String trace) {
-    return shortened(trace.replaceFirst("(?s).*\nCaused by: ", "").lines().findFirst().orElse(""));
+    String cause = trace.replaceFirst("(?s).*\nCaused by: ", "").lines().findFirst().orElse("");
+    return Words.shortened(cause, MAX_REASON_LENGTH);
   }
 
   /** Returns the reason if Kafka Connect rejects the connector. */
@@ -190,14 +189,22 @@ final class Connect {
     String reason =
         Secrets.redact(answer.message(), connector.settings())
             .replaceAll("Connector configuration is invalid.*\n|\nYou can also find.*", "");
-    return Optional.of(reason.isEmpty() ? "status " + answer.status() : shortened(reason));
+    return Optional.of(
+        reason.isEmpty()
+            ? "status " + answer.status()
+            : Words.shortened(reason, MAX_REASON_LENGTH));
   }
 
-  /** Tells the user how to delete a connector. */
+  /**
+   * Tells the user how to delete a connector. Its offsets would outlive it, and make the next
+   * connector with its name skip events. Stopping takes a moment, so the second request may have to
+   * be repeated.
+   */
   String howToDelete(Connector connector) {
     return options.operator()
-        ? "through your operator"
-        : "with \"curl -X DELETE %s%s\"".formatted(options.address(), path(connector));
+        ? "through your operator, after stopping it and resetting its offsets"
+        : "and its offsets with \"curl -fsS -X PUT %1$s/stop && curl -fsS --retry 5 --retry-all-errors -X DELETE %1$s/offsets && curl -fsS -X DELETE %1$s\""
+            .formatted(options.address() + path(connector));
   }
 
   private static String path(Connector connector) {
@@ -275,11 +282,5 @@ final class Connect {
     } catch (JacksonException e) { // Such as the error page of a proxy.
       return JsonMapper.shared().missingNode();
     }
-  }
-
-  private static String shortened(String reason) {
-    return reason.length() <= MAX_REASON_LENGTH
-        ? reason
-        : reason.substring(0, MAX_REASON_LENGTH) + " ...";
   }
 }

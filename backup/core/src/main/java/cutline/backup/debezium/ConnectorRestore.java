@@ -65,7 +65,7 @@ final class ConnectorRestore {
     boolean isOwnSlot =
         isRestored && existing.filter(each -> each.dbname().equals(database.dbname())).isPresent();
     for (Connector other : connect.connectors()) {
-      if (plan.isReplacedBy(other)) {
+      if (other.isDebezium() && plan.isReplacedBy(other)) {
         adopt(other, isOwnSlot);
       }
     }

@@ -41,6 +41,7 @@ public final class DebeziumPreflight {
   private final Map<SlotName, Connector> readers = new HashMap<>();
   private final Map<String, Integer> copiesPerServer = new HashMap<>();
   private final List<SavedConnector> connectors = new ArrayList<>();
+  private final List<String> uncovered = new ArrayList<>();
   private final List<BackupException> failures = new ArrayList<>();
 
   private record SlotName(Database database, String name) {}
@@ -70,6 +71,11 @@ public final class DebeziumPreflight {
     return connectors;
   }
 
+  /** Names the connectors that are neither saved nor excluded, such as sinks. */
+  public List<String> uncovered() {
+    return uncovered;
+  }
+
   /** Returns what users should know about the connectors, although it doesn't prevent a backup. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
@@ -80,6 +86,7 @@ public final class DebeziumPreflight {
                 .formatted(setting, saved.name()));
       }
     }
+    uncovered.forEach(connector -> warnings.add("not covered: " + connector));
     return warnings;
   }
 
@@ -100,13 +107,16 @@ public final class DebeziumPreflight {
     Connect connect = new Connect(options);
     connect.requireCluster(kafka);
     for (Connector connector : connect.connectors()) {
-      List<Database> candidates = candidates(connector, options);
+      List<Database> candidates =
+          connector.isDebezium() ? candidates(connector, options) : List.of();
       if (!candidates.isEmpty()) {
         try {
-          preflight(connector, candidates, connect);
+          checkConnector(connector, candidates, connect);
         } catch (BackupException e) {
           failures.add(e);
         }
+      } else if (!connector.isNamed(configuration.exclude().connectors()::contains)) {
+        uncovered.add(connector.toString());
       }
     }
   }
@@ -137,7 +147,7 @@ public final class DebeziumPreflight {
     return better.isEmpty() ? databases : better;
   }
 
-  private void preflight(Connector connector, List<Database> candidates, Connect connect)
+  private void checkConnector(Connector connector, List<Database> candidates, Connect connect)
       throws BackupException, InterruptedException {
     SlotName slot = new SlotName(candidates.getFirst(), connector.slot());
     if (connector.isNamed(configuration.exclude().connectors()::contains)) {

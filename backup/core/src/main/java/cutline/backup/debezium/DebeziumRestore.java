@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -209,7 +210,7 @@ public final class DebeziumRestore implements LaterRecords {
   /**
    * Starts the connectors, and returns when the replayed events are in Kafka.
    *
-   * @return a note for each connector whose missing events the user has accepted
+   * @return notes on the missing events that the user has accepted, and on what can't be checked
    */
   public List<String> publish(Map<TopicPartition, Long> restoredEnds)
       throws BackupException, InterruptedException {
@@ -235,12 +236,22 @@ public final class DebeziumRestore implements LaterRecords {
         connector.awaitEvents(search, options()).ifPresent(notes::add);
       }
     }
-    if (!options().operator()) {
-      job.progress()
-          .accept(
-              "Put the connectors' new names and snapshot.mode into the files that you deploy them from.");
-    }
+    job.progress()
+        .accept(
+            "Before you start the application, put the connectors' new names and snapshot.mode into everything that deploys them.");
+    notes.add(uncheckedOffsets());
     return notes;
+  }
+
+  /** Kafka Connect doesn't show the offsets of a deleted connector. */
+  private String uncheckedOffsets() {
+    String names =
+        job.manifest().connectors().stream()
+            .flatMap(saved -> Stream.of(saved.name(), Connector.of(saved).originalName()))
+            .distinct()
+            .collect(Collectors.joining(", "));
+    return "not checked: that Kafka Connect has no offsets left for %s. If it has, a connector with that name would skip new events (see \"If you deleted a connector without its offsets\" in docs/backup/debezium.md)"
+        .formatted(names);
   }
 
   private List<ConnectorRestore> connectorsOf(Database database) {

@@ -16,12 +16,12 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -34,7 +34,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class EventIds {
 
-  private static final int MAX_NAMED = 5;
   private static final Pattern BYTEA = Pattern.compile("\\\\x(\\p{XDigit}{2})+");
 
   /** For each id, how many events with it haven't been found. Two outboxes may use the same ids. */
@@ -123,13 +122,10 @@ final class EventIds {
 
   /** Returns words such as "2 of 40 replayed events (id 7, 9)". */
   String describeMissing(long total) {
-    String ids =
-        awaited.entrySet().stream()
-            .filter(each -> each.getValue() > 0)
-            .map(Map.Entry::getKey)
-            .limit(MAX_NAMED)
-            .collect(Collectors.joining(", ", "", missing > MAX_NAMED ? ", ..." : ""));
-    return "%d of %s (id %s)".formatted(missing, Words.count(total, "replayed event"), ids);
+    List<String> ids =
+        awaited.keySet().stream().filter(id -> awaited.getOrDefault(id, 0) > 0).toList();
+    return "%d of %s (id %s)"
+        .formatted(missing, Words.count(total, "replayed event"), Words.some(ids));
   }
 
   private static Stream<String> ids(ConsumerRecord<?, ?> record) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -157,10 +158,14 @@ public final class Kafka implements AutoCloseable {
   }
 
   public Config config(String topic) throws BackupException, InterruptedException {
-    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    return requireNonNull(
-        get(admin().describeConfigs(List.of(resource)).all(), "DescribeConfigs on topic " + topic)
-            .get(resource));
+    return config(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+  }
+
+  Config config(ConfigResource resource) throws BackupException, InterruptedException {
+    String acl =
+        "DescribeConfigs on %s %s"
+            .formatted(resource.type().name().toLowerCase(Locale.ROOT), resource.name());
+    return requireNonNull(get(admin().describeConfigs(List.of(resource)).all(), acl).get(resource));
   }
 
   public List<TopicPartition> partitions(Collection<String> topics)

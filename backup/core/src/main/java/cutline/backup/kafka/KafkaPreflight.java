@@ -16,15 +16,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** An application's topics, the groups that read them, and why they can't be backed up. */
 public final class KafkaPreflight {
 
-  private static final int MAX_NAMED = 20;
+  /** Spring Cloud Stream invents such a name at each start of a consumer that has no group. */
+  private static final Pattern ANONYMOUS =
+      Pattern.compile("anonymous\\.\\p{XDigit}{8}(-\\p{XDigit}+){4}");
+
+  private static final String TRANSACTION_REPLICAS = "transaction.state.log.replication.factor";
 
   private final Configuration configuration;
   private final Kafka kafka;
@@ -117,6 +123,15 @@ public final class KafkaPreflight {
     String leaveOut = "whose state can't be backed up: list it in \"exclude\": {\"groups\": [...]}";
     if (group.isShareGroup()) {
       refusals.add("group %s is a share group, %s".formatted(group.name(), leaveOut));
+      return;
+    }
+    if (ANONYMOUS.matcher(group.name()).matches()) {
+      refusals.add(
+          """
+          group %s gets a new name at each start, so nothing would read its restored records: \
+          give its consumer a fixed group, and delete this one. If it may miss records, add "exclude": {"groups": ["anonymous[.].*"]}\
+          """
+              .formatted(group.name()));
       return;
     }
     for (String topic : unlisted) {
@@ -216,9 +231,32 @@ public final class KafkaPreflight {
     if (!unlisted.isEmpty()) {
       findings.add(
           "not covered: %s (%s)"
-              .formatted(Words.count(unlisted.size(), "other topic"), someOf(unlisted)));
+              .formatted(
+                  Words.count(unlisted.size(), "other topic"), Words.some(List.copyOf(unlisted))));
     }
     return findings;
+  }
+
+  /** Warns if a cluster with these settings couldn't take a restore, which needs transactions. */
+  public List<String> warnings() throws InterruptedException {
+    if (topics.isEmpty()) {
+      return List.of();
+    }
+    try {
+      Collection<Node> brokers = kafka.get(kafka.cluster().nodes(), "Describe on the cluster");
+      var broker =
+          new ConfigResource(ConfigResource.Type.BROKER, brokers.iterator().next().idString());
+      ConfigEntry replicas = kafka.config(broker).get(TRANSACTION_REPLICAS);
+      if (replicas != null && Integer.parseInt(replicas.value()) > brokers.size()) {
+        return List.of(
+            "warning: a restore to a cluster like this one would fail, because it has %s and %s=%s (see docs/backup/kafka.md)"
+                .formatted(
+                    Words.count(brokers.size(), "broker"), TRANSACTION_REPLICAS, replicas.value()));
+      }
+    } catch (BackupException e) {
+      // A backup doesn't need the brokers' settings, and its user often may not read them.
+    }
+    return List.of();
   }
 
   private String readers(String topic) {
@@ -228,11 +266,5 @@ public final class KafkaPreflight {
             .map(Map.Entry::getKey)
             .toList();
     return names.isEmpty() ? "no group" : String.join(", ", names);
-  }
-
-  static String someOf(Collection<String> names) {
-    return names.stream()
-        .limit(MAX_NAMED)
-        .collect(Collectors.joining(", ", "", names.size() > MAX_NAMED ? ", ..." : ""));
   }
 }

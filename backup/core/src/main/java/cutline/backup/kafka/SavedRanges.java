@@ -3,6 +3,7 @@ package cutline.backup.kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
+import cutline.backup.text.Words;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -80,7 +81,9 @@ public final class SavedRanges {
     var first = unknown.pollFirstEntry();
     if (first != null) {
       String others =
-          unknown.isEmpty() ? "" : ". The same goes for " + KafkaPreflight.someOf(unknown.keySet());
+          unknown.isEmpty()
+              ? ""
+              : ". The same goes for " + Words.some(List.copyOf(unknown.keySet()));
       throw BackupException.refused(
           """
           group %1$s has no valid offset for partition %2$s: say where it starts, as in \

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** How a connector's settings are read, and which of them are secrets. */
 class ConnectorTest {
 
   private static final SavedConnector.Table OUTBOX = new SavedConnector.Table("public", "outbox");
