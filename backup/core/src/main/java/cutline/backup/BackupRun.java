@@ -4,6 +4,7 @@ import cutline.backup.concurrent.Parallel;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.Preflight;
 import cutline.backup.dump.DatabaseDump;
+import cutline.backup.dump.TableLocks;
 import cutline.backup.files.BackupFiles;
 import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
@@ -14,7 +15,9 @@ import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
 import cutline.backup.model.SavedConnector;
+import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.DatabasePreflight;
+import cutline.backup.postgres.ServerPreflight;
 import cutline.backup.postgres.WalArchive;
 import cutline.backup.text.Words;
 import java.io.IOException;
@@ -34,10 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * One attempt to take a backup: runs the preflight checks, locks the tables, finds the cut, and
- * saves it.
- */
+/** One attempt to take a backup: runs the preflight checks, finds the cut, and saves it. */
 final class BackupRun {
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
@@ -46,7 +46,7 @@ final class BackupRun {
   private final Kafka kafka;
   private final BackupMethod method;
   private final Consumer<String> progress;
-  private final Map<String, DatabaseDump> dumps = new ConcurrentHashMap<>();
+
   private final Map<String, Manifest.Database> databases = new ConcurrentHashMap<>();
   private final Set<String> leftOut = new ConcurrentSkipListSet<>();
   private final Map<String, String> files = new ConcurrentHashMap<>();
@@ -66,18 +66,17 @@ final class BackupRun {
     leftOut.addAll(preflight.debezium().uncovered());
     try (Cut cut = new Cut(preflight, kafka, Spool.in(backup))) {
       if (method == BackupMethod.DUMP) {
-        Parallel.each(
-            preflight.databases(),
-            each ->
-                dumps.put(
-                    each.database().name(),
-                    DatabaseDump.prepare(
-                        each.database(), configuration.dumpOptions(each.database().name()))));
+        // A job that holds a table's lock is likely to rewrite the table, which would spoil the
+        // cut.
+        Parallel.each(preflight.databases(), each -> locks(each.database(), cut).awaitTables());
       }
       progress.accept("Looking for a cut ...");
       String found = cut.find(configuration.timeout());
       Instant at = Instant.now();
       progress.accept(found);
+      for (DatabasePreflight each : preflight.databases()) {
+        cut.database(each.database().name()).keep();
+      }
       for (SavedConnector connector : cut.connectors()) {
         files.put(connector.file(), backup.digest(connector.file()));
       }
@@ -90,30 +89,28 @@ final class BackupRun {
           cut.connectors(),
           Stream.concat(configuration.excluded().stream(), leftOut.stream()).toList(),
           files);
-    } catch (BackupException e) {
-      throw explained(e);
-    } finally {
-      dumps.values().forEach(dump -> dump.locks().close());
-      dumps.values().forEach(DatabaseDump::close);
     }
   }
 
-  /** A connection may have been lost because the backup gave way to a migration. */
-  private BackupException explained(BackupException e) {
-    dumps.values().forEach(dump -> dump.locks().close());
-    for (DatabaseDump dump : dumps.values()) {
-      String reason = dump.locks().watch().reason();
-      if (reason != null) {
-        return DatabaseDump.disturbed(dump.database() + ": " + reason);
-      }
-    }
-    return e;
+  private TableLocks locks(Database database, Cut cut) {
+    return new TableLocks(
+        cut.database(database.name()).session(),
+        configuration.dumpOptions(database.name()).exclude(),
+        configuration.timeout(),
+        progress);
   }
 
   private void save(Preflight preflight, Cut cut, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
     List<Parallel.Step<BackupFiles>> parts = new ArrayList<>();
-    preflight.databases().forEach(database -> parts.add(to -> saveDatabase(database, cut, to)));
+    for (ServerPreflight server : preflight.servers()) {
+      Budget budget = server.budget();
+      parts.add(to ->
+          Parallel.each(
+              server.databases(),
+              budget.databases(),
+              each -> saveDatabase(each, budget.jobs(), cut, to)));
+    }
     if (!cut.topics().isEmpty()) {
       parts.add(to -> saveRecords(preflight.kafka(), cut, to));
     }
@@ -129,28 +126,22 @@ final class BackupRun {
     }
   }
 
-  private void saveDatabase(DatabasePreflight preflight, Cut cut, BackupFiles backup)
+  private void saveDatabase(DatabasePreflight preflight, int jobs, Cut cut, BackupFiles backup)
       throws BackupException, IOException, InterruptedException {
     Database database = preflight.database();
     String name = database.name();
 
-    DatabaseDump dump = dumps.get(name);
-    if (dump != null) {
+    if (method == BackupMethod.DUMP) {
       String file = Manifest.dumpFile(name);
-      String snapshot =
-          dump.locks().use(cut.database(name).session().text("SELECT pg_export_snapshot()"));
-      cut.database(name).close();
+      Manifest.Dump dump =
+          new DatabaseDump(locks(database, cut), jobs).save(backup.file(file), leftOut::add);
       databases.put(
-          name,
-          new Manifest.Database(
-              preflight.origin(),
-              preflight.version(),
-              dump.save(snapshot, backup.file(file), leftOut::add),
-              null));
+          name, new Manifest.Database(preflight.origin(), preflight.version(), dump, null));
       files.put(file, backup.digest(file));
       progress.accept("Dumped %s (%s).".formatted(database, size(backup.file(file))));
     } else {
-      Manifest.WalPosition position = WalArchive.await(cut.database(name).session(), cut.lsn(name));
+      Manifest.WalPosition position =
+          WalArchive.await(cut.database(name).session(), cut.server(name).lsn());
       databases.put(
           name, new Manifest.Database(preflight.origin(), preflight.version(), null, position));
       progress.accept("The WAL of %s is archived beyond %s.".formatted(database, position.lsn()));

@@ -19,6 +19,7 @@ import cutline.backup.model.Manifest;
 import cutline.services.Audit;
 import cutline.services.BranchService;
 import cutline.services.Transfer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -53,7 +54,7 @@ class AuditedCutsIT {
   /** Delays some first readings, as a slow network does, so that the second reading matters. */
   private record Stalling(Source source, boolean readsAgain) implements Source {
     @Override
-    public void read() throws BackupException, InterruptedException {
+    public void read() throws BackupException, IOException, InterruptedException {
       if (ThreadLocalRandom.current().nextInt(20) == 0) {
         Thread.sleep(40);
       }

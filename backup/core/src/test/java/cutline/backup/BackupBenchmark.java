@@ -57,7 +57,7 @@ class BackupBenchmark {
   /** Adds a network's delay. */
   private record Distant(Source source, int millis) implements Source {
     @Override
-    public void read() throws BackupException, InterruptedException {
+    public void read() throws BackupException, IOException, InterruptedException {
       Thread.sleep(millis);
       source.read();
     }
@@ -294,7 +294,7 @@ class BackupBenchmark {
       }
       String source = server.url("shop", PostgresCluster.BACKUP);
       String copy = server.url("copy", PostgresCluster.SUPERUSER);
-      String jobs = "--jobs=" + Fixture.defaults().jobsFor(1 << 30);
+      String jobs = "--jobs=" + Math.min(4, Runtime.getRuntime().availableProcessors());
       List<Double> takes = new ArrayList<>();
       List<Double> restores = new ArrayList<>();
       for (int i = 0; i < 3; i++) {

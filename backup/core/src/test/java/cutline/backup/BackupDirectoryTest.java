@@ -35,7 +35,7 @@ class BackupDirectoryTest {
   private Backup write(int second, List<String> excludedTables, Map<String, Manifest.Topic> topics)
       throws Exception {
     String json =
-        "{'roles': {}, 'firstSuperuser': 'a', 'encoding': 'UTF8', 'locale': '', 'excluded': {'schemas': [], 'tables': %s, 'credentials': false}}"
+        "{'roles': {}, 'unsavedLogins': [], 'firstSuperuser': 'a', 'encoding': 'UTF8', 'locale': '', 'excluded': {'schemas': [], 'tables': %s}}"
             .formatted(excludedTables);
     return write(
         second,

@@ -51,7 +51,6 @@ class ConfigurationTest {
           {'databases': {'a': {'url': 'postgresql://h/d%'}}}       | must be like postgresql://
           {'databases': {'a': {'url': 'postgresql://h/d?x=y'}}}    | may only set
           {DB, 'exclude': {'tables': ['public.a']}}                | beside its "url"
-          {'databases': {'a': {URL, 'jobs': 0}}}                   | from 1 to 64
           {'databases': {'a': {URL, 'accept': ['all']}}}           | "databases.a.accept[0]" must be one of
           {'databases': {'a': {URL, 'exclude': {'tables': ['*']}}}}| not a regular expression
           """)

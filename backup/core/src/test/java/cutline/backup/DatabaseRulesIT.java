@@ -8,13 +8,13 @@ import static cutline.servers.PostgresCluster.OWNER;
 import static cutline.servers.PostgresCluster.SUPERUSER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.postgres.PinnedDatabase;
+import cutline.backup.postgres.PinnedServer;
 import cutline.backup.postgres.Session;
 import cutline.servers.Ports;
 import cutline.servers.PostgresCluster;
@@ -22,13 +22,13 @@ import cutline.testing.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules that keep a database's part of a cut correct, and the databases that are refused. */
 @Tag("long")
@@ -42,9 +42,12 @@ class DatabaseRulesIT {
     app = new Fixture();
   }
 
-  private static PinnedDatabase pin(String url) throws BackupException {
-    Database database = Database.parse("shop", url);
-    return new PinnedDatabase(Session.open(database), Session.open(database));
+  private static PinnedServer pin(Session pin, Session probe) throws BackupException {
+    return new PinnedServer(List.of(new PinnedDatabase(pin)), probe);
+  }
+
+  private static Session open(String url) throws BackupException {
+    return Session.open(Database.parse("shop", url));
   }
 
   @ParameterizedTest
@@ -63,15 +66,15 @@ class DatabaseRulesIT {
       throws Exception {
     app.sql(
         "ALTER DATABASE %s SET default_transaction_isolation = serializable".formatted(app.name));
-    PinnedDatabase pinned = pin(postgres().url(app.name, BACKUP));
-    try (Session service = Fixture.session(postgres().url(app.name, OWNER))) {
+    try (Session pin = open(postgres().url(app.name, BACKUP));
+        Session probe = open(postgres().url(app.name, BACKUP));
+        Session service = Fixture.session(postgres().url(app.name, OWNER))) {
+      PinnedServer pinned = pin(pin, probe);
       service.execute(before);
       app.sql("SELECT pg_current_xact_id()"); // Puts an open transaction below the snapshot's xmax.
       pinned.read();
       service.execute(between);
       assertThat(pinned.readAgain()).hasSize(moves ? 1 : 0);
-    } finally {
-      pinned.close();
     }
   }
 
@@ -81,7 +84,8 @@ class DatabaseRulesIT {
         new PostgresCluster("max_prepared_transactions = 1\nautovacuum = off")) {
       server.create("shop");
       sql(server.url("shop", OWNER), "BEGIN; CREATE TABLE sale (); PREPARE TRANSACTION 'half'");
-      PinnedDatabase pinned = pin(server.url("shop", BACKUP));
+      PinnedServer pinned =
+          pin(open(server.url("shop", BACKUP)), open(server.url("postgres", BACKUP)));
       pinned.read();
       assertThat(pinned.readAgain()).containsExactly("database shop had a prepared transaction");
       sql(server.url("shop", OWNER), "ROLLBACK PREPARED 'half'");
@@ -195,28 +199,43 @@ class DatabaseRulesIT {
   }
 
   @Test
-  void givesWayToAMigrationAndStartsOver() throws Exception {
+  void startsOverIfATableIsRewrittenAfterTheCut() throws Exception {
     app.restore(app.takeWith(() -> app.sql("ALTER TABLE sale ALTER id TYPE bigint USING id + 1")));
     assertThat(app.said)
-        .anyMatch(sentence -> sentence.matches("Starting over: .*gave way.*sale.*"));
+        .anyMatch(sentence -> sentence.matches("Starting over: .*sale.* was truncated, altered.*"));
     assertThat(app.sqlInCopy("TABLE sale")).containsExactly("2");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UPDATE sale SET id = 3", "TRUNCATE sale", "ALTER TABLE sale DROP id"})
-  void aRestoreCanBeRepeatedUntilTheDatabaseIsUsed(String use) throws Exception {
+  @Test
+  void aRepeatedRestoreSkipsAFinishedDatabaseAndSaysSo() throws Exception {
     Backup backup = app.takeWith(() -> app.sql("INSERT INTO sale VALUES (2)"));
     app.restore(backup);
     app.restore(backup);
     assertThat(app.sqlInCopy("TABLE sale; SELECT attname FROM pg_stats WHERE tablename = 'sale'"))
         .containsExactly("1", "id");
     assertThatThrownBy(() -> app.restore(app.take())).hasMessageContaining("is not empty");
-    app.sqlInCopy(use);
-    await()
-        .atMost(Fixture.TIMEOUT)
-        .untilAsserted(() ->
-            assertThatThrownBy(() -> app.restore(backup)).hasMessageContaining("changed since"));
-    assertThat(app.sqlInCopy("TABLE sale")).doesNotContain("1");
+    app.sqlInCopy("UPDATE sale SET id = 3");
+    assertThat(
+            backup.restore(
+                configuration(postgres().url(app.copy, SUPERUSER)), Trust.SIGNED, _ -> {}))
+        .contains(TwoServers.UNCHECKED);
+    assertThat(app.sqlInCopy("TABLE sale")).containsExactly("3");
+  }
+
+  @Test
+  void aFailedLoadLetsTheOtherDatabasesFinish() throws Exception {
+    Fixture other = new Fixture();
+    app.sql("ALTER TABLE sale ADD CHECK (current_database() = '%s')".formatted(app.name));
+    Backup backup =
+        Backup.take(two(app.name, other.name, BACKUP), app.directory, BackupMethod.DUMP, _ -> {});
+    Configuration target = two(app.copy, other.copy, SUPERUSER);
+    assertThat(TwoServers.reasons(() -> backup.restore(target, Trust.SIGNED, _ -> {})))
+        .allMatch(reason -> reason.startsWith("database a "));
+    assertThat(other.sqlInCopy("TABLE sale")).containsExactly("1");
+    assertThat(TwoServers.reasons(() -> backup.restore(target, Trust.SIGNED, _ -> {})))
+        .singleElement()
+        .asString()
+        .startsWith("database a is not empty");
   }
 
   @Test
@@ -246,7 +265,7 @@ class DatabaseRulesIT {
     Backup own = app.take();
     sql(postgres().url(app.name, SUPERUSER), "CREATE TABLE secret ()");
     assertThatThrownBy(() -> app.take().restore(target, Trust.SIGNED, _ -> {}))
-        .hasMessageContaining("load TABLE public secret postgres");
+        .hasMessageContaining("objects of the role postgres");
     own.restore(target, Trust.SIGNED, _ -> {});
     assertThat(app.sqlInCopy("TABLE sale")).containsExactly("1");
   }

@@ -3,7 +3,6 @@ package cutline.backup;
 import static cutline.servers.PostgresCluster.BACKUP;
 import static cutline.servers.PostgresCluster.OWNER;
 import static cutline.servers.PostgresCluster.SUPERUSER;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,8 +12,10 @@ import cutline.backup.model.Configuration;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test follows the advice of a failed backup, and ends in an exact restore. */
 @Tag("long")
@@ -42,8 +45,8 @@ class DifficultSourceIT {
       servers.inSource(OWNER, thousand);
     }
     String advice = TwoServers.reasons(servers::take).getFirst().replaceFirst(".* in psql: ", "");
-    TwoServers.tool(servers.source, "shop", OWNER)
-        .runPsql(out -> out.write(advice.getBytes(UTF_8)));
+    Path script = Files.writeString(servers.directory.resolve(".advice"), advice);
+    TwoServers.tool(servers.source, "shop", OWNER).run("psql", "--file=" + script);
     assertThatThrownBy(() ->
             servers.inSource(
                 BACKUP, "SELECT lo_put(min(oid), 0, 'y') FROM pg_largeobject_metadata"))
@@ -104,20 +107,62 @@ class DifficultSourceIT {
   }
 
   @Test
-  void leavesOutHiddenCredentialsOnlyIfAskedTo() throws Exception {
+  void namesTheCredentialsThatItsRoleCannotRead() throws Exception {
     servers.inSource(
         SUPERUSER,
         """
         CREATE EXTENSION postgres_fdw; CREATE SERVER remote FOREIGN DATA WRAPPER postgres_fdw;
         CREATE USER MAPPING FOR app SERVER remote OPTIONS (password 'secret')
         """);
-    servers.follow(TwoServers.reasons(servers::take).getFirst());
+
     Backup backup = servers.take();
-    assertThat(backup.manifest().excluded()).singleElement().asString().contains("user mappings");
+    assertThat(backup.manifest().excluded())
+        .singleElement()
+        .asString()
+        .contains("user mapping for app on remote");
     servers.restore(backup, SUPERUSER);
     servers.inTarget(
         SUPERUSER, "ALTER USER MAPPING FOR app SERVER remote OPTIONS (password 'secret')");
     servers.assertSame();
+  }
+
+  @Test
+  void savesTransactionIdsIfAskedTo() throws Exception {
+    servers.inSource(OWNER, "ALTER TABLE sale ADD tx bigint DEFAULT txid_current()");
+    servers.follow(TwoServers.reasons(servers::take).getFirst());
+    servers.restore(servers.take(), SUPERUSER);
+    servers.assertSame();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"REFRESH MATERIALIZED VIEW report", "TRUNCATE sale; INSERT INTO sale VALUES (2)"})
+  void waitsForALockedTableAndNamesItsHolder(String sql) throws Exception {
+    servers.inSource(OWNER, "CREATE MATERIALIZED VIEW report AS TABLE sale");
+    try (Session job = Fixture.session(servers.source.url("shop", OWNER))) {
+      String holder = "process %s (role app".formatted(job.text("SELECT pg_backend_pid()"));
+      job.execute("BEGIN; " + sql);
+      String url = servers.source.url("shop", BACKUP);
+      Configuration hasty =
+          Configuration.parse(Fixture.json(Map.of("shop", url), ", 'timeoutSeconds': 1"));
+      assertThatThrownBy(() -> Backup.take(hasty, servers.directory, BackupMethod.DUMP, _ -> {}))
+          .hasMessageContainingAll(holder, "timeoutSeconds");
+
+      FutureTask<?> commit = new FutureTask<>(() -> job.rows("COMMIT"));
+      Backup backup =
+          Backup.take(
+              Fixture.configuration(url),
+              servers.directory,
+              BackupMethod.DUMP,
+              sentence -> {
+                assertThat(sentence).doesNotStartWith("Starting over");
+                if (sentence.contains(holder)) {
+                  commit.run();
+                }
+              });
+      servers.restore(backup, SUPERUSER);
+      servers.assertSame();
+    }
   }
 
   @Test

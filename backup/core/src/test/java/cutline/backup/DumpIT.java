@@ -8,16 +8,13 @@ import cutline.backup.dump.DatabaseDump;
 import cutline.backup.dump.TableLocks;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
-import cutline.backup.postgres.Connections;
+import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.PostgresTool;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +65,7 @@ class DumpIT {
     String warning = "--command=DO $$ BEGIN RAISE WARNING '%', repeat('x', 200000); END $$";
     assertThatThrownBy(
             () -> tool(place(server, "postgres")).run("psql", warning, "--command=TABLE missing"))
-        .hasMessageStartingWith("database postgres: ERROR");
+        .hasMessageContaining("relation \"missing\" does not exist");
   }
 
   @Test
@@ -96,13 +93,21 @@ class DumpIT {
   }
 
   @Test
-  void tablesCannotBeTruncatedBeforeTheDumpStarts() throws Exception {
-    Database place = database("reloads", "CREATE UNLOGGED TABLE price ()");
-    try (TableLocks locks = TableLocks.take(place, Fixture.defaults().exclude())) {
-      assertThat(locks.session().connection().isValid(0)).isTrue();
-      String reload = "--command=SET lock_timeout = '100ms'; TRUNCATE price";
-      assertThatThrownBy(() -> tool(place).run("psql", reload)).hasMessageContaining("timeout");
-    }
+  void aDumpGivesWayToAMigration() throws Exception {
+    Database place = database("reloads", "CREATE UNLOGGED TABLE price (); CREATE SCHEMA other");
+    FutureTask<String> reload =
+        new FutureTask<>(() -> tool(place).run("psql", "--command=TRUNCATE price"));
+    TableLocks locks =
+        new TableLocks(
+            Fixture.pin(place.as("dump")),
+            new Exclusions(List.of("other"), List.of()),
+            Fixture.TIMEOUT,
+            _ -> {});
+    // The dump names what it leaves out while it holds its locks.
+    assertThatThrownBy(
+            () -> new DatabaseDump(locks, 1).save(directory.resolve("dump"), _ -> reload.run()))
+        .hasMessageContaining("gave way to a statement on public.price");
+    assertThat(reload).succeedsWithin(Fixture.TIMEOUT);
   }
 
   @Test
@@ -119,7 +124,7 @@ class DumpIT {
             """);
     dumpAfter(
         place,
-        "ALTER TYPE state ADD VALUE 'sent'; REFRESH MATERIALIZED VIEW note; CREATE TABLE later ()");
+        "ALTER TYPE state ADD VALUE 'sent'; REFRESH MATERIALIZED VIEW note; CREATE TABLE later (at integer)");
     for (String migration :
         List.of(
             "TRUNCATE sale",
@@ -131,7 +136,10 @@ class DumpIT {
             "ALTER INDEX by_state RENAME TO by_old",
             "ALTER SEQUENCE id RESTART",
             "CREATE OR REPLACE FUNCTION one() RETURNS integer RETURN 2",
-            "DROP FUNCTION one")) {
+            "DROP FUNCTION one",
+            "ALTER TABLE later ALTER at TYPE oid",
+            "ALTER TABLE later RENAME TO last",
+            "DROP TABLE last")) {
       assertThatThrownBy(() -> dumpAfter(place, migration), migration)
           .hasMessageContaining("dropped during the dump");
     }
@@ -152,18 +160,10 @@ class DumpIT {
 
   /** Runs a migration between the cut and the dump, while no table is locked. */
   private void dumpAfter(Database place, String migration) throws Exception {
-    try (Connection service = Connections.open(place);
-        Statement cut = service.createStatement()) {
-      cut.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
-      ResultSet row = cut.executeQuery("SELECT pg_export_snapshot()");
-      row.next();
+    try (Session pin = Fixture.pin(place)) {
       tool(place).run("psql", "--command=" + migration);
-      try (DatabaseDump dump = DatabaseDump.prepare(place, Fixture.defaults())) {
-        dump.save(
-            dump.locks().use(row.getString(1)),
-            Files.createTempDirectory(directory, "dump"),
-            _ -> {});
-      }
+      new DatabaseDump(Fixture.locks(pin), 1)
+          .save(Files.createTempDirectory(directory, "dump"), _ -> {});
     }
   }
 }

@@ -5,8 +5,8 @@ import static cutline.servers.PostgresCluster.OWNER;
 import static cutline.servers.PostgresCluster.SUPERUSER;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.backup.postgres.PostgresTool;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,10 +36,10 @@ class DumpRestoreIT {
         CREATE TABLE refund (sale integer REFERENCES sale); INSERT INTO refund VALUES (1);
         COMMENT ON DATABASE shop IS 'Ours'; ALTER DATABASE shop SET work_mem = '5MB'
         """);
-    servers.set("\"jobs\": 2");
+    servers.addBallast();
     Backup backup = servers.take();
     assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
-    assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
+    assertThat(servers.restore(backup, SUPERUSER)).containsExactly(TwoServers.UNCHECKED);
     servers.assertSame();
   }
 
@@ -53,19 +53,17 @@ class DumpRestoreIT {
     servers.target.execute("ALTER ROLE backup BYPASSRLS");
     Backup backup = servers.take();
     servers.name = "renamed";
-    assertThat(TwoServers.reasons(() -> servers.restore(backup, SUPERUSER)))
-        .allMatch(reason -> reason.contains("\"searchPath\""));
-    assertThat(servers.targetDatabases()).isEmpty();
-
-    servers.set("\"searchPath\": \"shop, public\"");
-    assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
+    servers.loadByHand(backup, SUPERUSER, "With a search path");
+    assertThat(servers.restore(backup, SUPERUSER))
+        .allMatch(note -> note.matches(".*(by hand|ANALYZE shop.sale).*"));
     servers.assertSame();
     servers.assertSameRoles();
 
+    servers.options.removeAll();
+    servers.inSource(SUPERUSER, "ALTER FUNCTION shop.in_usd SET search_path = shop");
     servers.createTarget("");
     servers.inTarget(SUPERUSER, "CREATE EXTENSION pg_stat_statements");
-    servers.restore(backup, SUPERUSER);
-    assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
+    assertThat(servers.restore(servers.take(), SUPERUSER)).isEmpty();
     servers.assertSame();
   }
 
@@ -85,8 +83,9 @@ class DumpRestoreIT {
 
   /** The load stalls in its second table for as long as the role {@code stall} exists. */
   @ParameterizedTest
-  @CsvSource({"KILL, false", "KILL, true", "STOP, false", "STOP, true"})
-  void aKilledOrFrozenRestoreCanBeRepeated(String signal, boolean exists) throws Exception {
+  @CsvSource({"KILL, false", "STOP, true"})
+  void aKilledOrFrozenLoadIsNeitherJoinedNorTakenForFinished(String signal, boolean exists)
+      throws Exception {
     String provided = "CREATE FUNCTION provided() RETURNS integer RETURN 1";
     servers.inSource(SUPERUSER, provided);
     servers.inSource(
@@ -99,7 +98,7 @@ class DumpRestoreIT {
         """);
     Backup backup = servers.take();
     servers.target.execute("CREATE ROLE stall");
-    servers.target.create("cutline_unfinished_other");
+
     if (exists) {
       servers.createTarget("");
       servers.inTarget(SUPERUSER, provided);
@@ -118,44 +117,66 @@ class DumpRestoreIT {
                   servers.target.url("postgres", BACKUP),
                   "SELECT has_database_privilege(oid, 'CONNECT') FROM pg_database ORDER BY oid DESC LIMIT 1"))
           .containsExactly(exists ? "t" : "f");
-      assertThat(servers.targetDatabases().contains("shop")).isEqualTo(exists);
       servers.target.execute("DROP ROLE stall");
-      servers.restore(backup, SUPERUSER);
+      String reason = TwoServers.reasons(() -> servers.restore(backup, SUPERUSER)).getFirst();
+      if (signal.equals("STOP") || reason.contains("another restore")) {
+        assertThat(reason).contains("is being loaded by another restore");
+        servers.target.execute(reason.replaceFirst(".* run SELECT", "SELECT"));
+      }
       first.signal("CONT");
       assertThat(first.process().onExit()).succeedsWithin(Fixture.TIMEOUT);
       assertThat(first.process().exitValue()).isNotZero();
     }
+    String reason = servers.refusals(backup, SUPERUSER).getFirst();
+    assertThat(reason).contains("is not empty");
+    servers.follow(reason);
+    assertThat(servers.refusals(backup, SUPERUSER).getFirst()).contains("rows of table public.b");
+
+    servers.options.removeAll();
+    servers.inTarget(SUPERUSER, "DROP TABLE a, b");
+    assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
     servers.assertSame();
-    assertThat(servers.targetDatabases())
-        .containsExactlyInAnyOrder("shop", "cutline_unfinished_other");
   }
 
   @Test
-  void aFailedLoadLeavesNothingAndCanBeDoneByHand() throws Exception {
+  void aFailedLoadStaysAndCanBeFinishedByHand() throws Exception {
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE TABLE sale (id integer PRIMARY KEY); CREATE TABLE refund (sale integer REFERENCES sale);
+        CREATE TABLE receipt (sale integer REFERENCES sale); SET session_replication_role = replica;
+        INSERT INTO refund VALUES (7); INSERT INTO receipt VALUES (8)
+        """);
+    Backup backup = servers.take();
+    assertThat(servers.acceptFailedLoad(backup, SUPERUSER)).contains("(sale)=(7)", "(sale)=(8)");
+    assertThatThrownBy(() -> servers.inTarget(BACKUP, "SELECT")).hasMessageContaining("CONNECT");
+
+    servers.inTarget(
+        SUPERUSER, "ALTER TABLE refund ADD FOREIGN KEY (sale) REFERENCES sale NOT VALID");
+    assertThat(String.join("\n", servers.restore(backup, SUPERUSER)))
+        .contains("loaded by hand", "lacks table constraint receipt_sale_fkey")
+        .doesNotContain("refund");
+    assertThat(servers.inTarget(BACKUP, "TABLE refund")).containsExactly("7");
+  }
+
+  @Test
+  void aRowThatViolatesACheckCanBeLoadedByHand() throws Exception {
     servers.inSource(
         OWNER,
         """
         SELECT lo_create(7); GRANT SELECT ON LARGE OBJECT 7 TO backup; CREATE TABLE customer ();
-        CREATE TABLE sale (id integer CONSTRAINT here CHECK (inet_server_port() = %s));
+        CREATE TABLE sale (id integer CONSTRAINT is_recent CHECK (inet_server_port() = %s));
         INSERT INTO sale VALUES (4711)
         """
             .formatted(servers.source.port()));
     Backup backup = servers.take();
+    assertThat(servers.acceptFailedLoad(backup, SUPERUSER))
+        .contains("\"is_recent\"", "Failing row contains (4711)");
     assertThat(servers.refusals(backup, SUPERUSER).getFirst())
-        .contains("\"here\"", "Failing row contains (4711)");
-    servers.createTarget("OWNER master");
-    servers.refusals(backup, SUPERUSER);
-    servers.createTarget("OWNER app");
-    String reason = servers.refusals(backup, OWNER).getFirst();
-    assertThat(reason).contains("\"here\"", "Failing row contains (4711)");
+        .contains("rows of table public.sale");
 
-    servers.follow(reason);
-    assertThat(servers.refusals(backup, OWNER).getFirst()).contains("ready for you", "pg_restore");
-    PostgresTool hand = TwoServers.tool(servers.target, "shop", OWNER);
-    String dump = backup.directory().resolve("shop.dump").toString();
-    hand.run("pg_restore", "--dbname=shop", "--section=pre-data", dump);
-    servers.inTarget(OWNER, "ALTER TABLE sale DROP CONSTRAINT here");
-    hand.run("pg_restore", "--dbname=shop", "--section=data", "--section=post-data", dump);
+    servers.createTarget("OWNER app");
+    servers.loadByHand(backup, OWNER, "Without a constraint");
     assertThat(servers.restore(backup, OWNER))
         .singleElement()
         .asString()
@@ -167,6 +188,24 @@ class DumpRestoreIT {
   }
 
   @Test
+  void savesOnlyRelatedRolesAndNamesTheOtherLogins() throws Exception {
+    servers.inSource(
+        TwoServers.MASTER,
+        """
+        CREATE ROLE reader; CREATE ROLE staff; CREATE ROLE analyst LOGIN IN ROLE reader, staff;
+        CREATE ROLE janitor IN ROLE staff; CREATE ROLE other_team LOGIN; GRANT reader, other_team TO master
+        """);
+    servers.inSource(OWNER, "GRANT CONNECT ON DATABASE shop TO reader");
+    Backup backup = servers.take();
+    assertThat(backup.manifest().coverage())
+        .contains("not saved  these logins of shop: other_team");
+    assertThat(servers.restore(backup, SUPERUSER).toString()).doesNotContain("other_team");
+    assertThat(servers.inTarget(SUPERUSER, "SELECT rolname FROM pg_roles"))
+        .contains("reader", "staff", "analyst")
+        .doesNotContain("janitor", "other_team");
+  }
+
+  @Test
   void membershipsGiveNeitherLessNorMoreThanBefore() throws Exception {
     servers.inSource(
         TwoServers.MASTER, "CREATE ROLE team; GRANT team TO master; CREATE ROLE dba ROLE team");
@@ -174,8 +213,8 @@ class DumpRestoreIT {
     servers.target.execute(
         "CREATE ROLE dba IN ROLE pg_execute_server_program; GRANT app TO master");
     Backup backup = servers.take();
-    servers.refusals(backup, SUPERUSER).forEach(servers::follow);
-    servers.restore(backup, TwoServers.MASTER);
+    assertThat(servers.restore(backup, TwoServers.MASTER))
+        .anyMatch(note -> note.contains("doesn't get GRANT dba"));
     assertThat(
             servers.inTarget(
                 TwoServers.MASTER, "SET ROLE team; SELECT pg_has_role('dba', 'MEMBER')"))
@@ -201,6 +240,7 @@ class DumpRestoreIT {
     servers.assertSame();
     servers.inTarget(SUPERUSER, "DROP STATISTICS inverse");
     assertThat(servers.restore(backup, SUPERUSER))
-        .containsExactly("database shop lacks statistics object public.inverse");
+        .containsExactly(
+            TwoServers.UNCHECKED, "database shop lacks statistics object public.inverse");
   }
 }

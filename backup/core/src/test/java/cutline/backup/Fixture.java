@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import cutline.backup.dump.TableLocks;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
-import cutline.backup.model.DumpOptions;
+import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.Session;
 import cutline.servers.KafkaCluster;
@@ -182,8 +183,14 @@ final class Fixture {
     return "{'databases': {%s}%s}".formatted(databases, extra).replace('\'', '"');
   }
 
-  static DumpOptions defaults() throws BackupException {
-    return configuration("postgresql://host/shop").dumpOptions("shop");
+  static TableLocks locks(Session pin) {
+    return new TableLocks(pin, new Exclusions(List.of(), List.of()), TIMEOUT, _ -> {});
+  }
+
+  static Session pin(Database database) throws BackupException {
+    Session pin = Session.open(database);
+    pin.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT");
+    return pin;
   }
 
   static Configuration configuration(String url) throws BackupException {

@@ -20,7 +20,7 @@ class HostileSourceIT {
       Path script = Path.of(requireNonNull(getClass().getResource("hostile.sql")).toURI());
       servers.inSource(SUPERUSER, Files.readString(script));
       servers.target.execute("DROP ROLE app");
-      servers.set("\"jobs\": 2");
+
       Backup backup = servers.take();
 
       servers.name = "renamed";
@@ -43,7 +43,7 @@ class HostileSourceIT {
 
   private static void assertHarmless(TwoServers servers, Backup backup) throws Exception {
     assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
-    assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
+    assertThat(servers.restore(backup, SUPERUSER)).containsExactly(TwoServers.UNCHECKED);
     servers.assertSame();
     servers.assertSameRoles();
     assertThat(

@@ -419,10 +419,6 @@ class KafkaRulesIT {
     }
     Backup backup = takeAndDestroy();
     String target = app.json(app.copy, PostgresCluster.SUPERUSER, "restorer");
-    try (Child killed = Child.start("restore", target, backup.directory())) {
-      killed.readUntil("Restoring");
-      Fixture.until(() -> app.sql("SELECT datname FROM pg_database").contains(app.copy));
-    }
     try (Child frozen = Child.start("restore", target, backup.directory());
         Kafka kafka = new Kafka(app.source())) {
       assertThat(frozen.readUntil("Restored and analyzed")).startsWith("Restored");

@@ -3,8 +3,9 @@ package cutline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import cutline.backup.dump.TableLocks;
+import cutline.backup.dump.LockWatch;
 import cutline.backup.model.Database;
+import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -34,8 +35,9 @@ class LockWatchIT {
       server.execute("CREATE TABLE price AS SELECT 1 AS price");
       String url = server.jdbcUrl("postgres", PostgresCluster.SUPERUSER);
       Database database = Database.parse("prices", server.url("postgres", PostgresCluster.BACKUP));
-      try (TableLocks locks = TableLocks.take(database, Fixture.defaults().exclude());
-          Statement dump = locks.session().connection().createStatement();
+      try (Session pin = Fixture.pin(database);
+          LockWatch watch = Fixture.locks(pin).take();
+          Statement dump = pin.connection().createStatement();
           Connection connection = DriverManager.getConnection(url);
           Statement administrator = connection.createStatement()) {
         dump.execute("TABLE public.price");
@@ -48,9 +50,9 @@ class LockWatchIT {
           await().atMost(TIMEOUT).until(() -> administrator.executeQuery(waiting).next());
         }
         assertThat(start(server, change)).succeedsWithin(TIMEOUT);
-        assertThat(await().atMost(TIMEOUT).until(locks.watch()::reason, Objects::nonNull))
+        assertThat(await().atMost(TIMEOUT).until(watch::reason, Objects::nonNull))
             .contains("price by postgres");
-        assertThat(locks.session().connection().isValid(0)).isFalse();
+        assertThat(pin.connection().isValid(0)).isFalse();
       }
     }
   }

@@ -64,14 +64,13 @@ class ManagedTargetIT {
     servers.inTarget(SUPERUSER, provided);
     servers.target.execute("REVOKE CONNECT ON DATABASE postgres FROM PUBLIC");
 
-    servers.refusals(backup, OWNER).forEach(servers::follow);
+    assertThat(servers.refusals(backup, OWNER).getFirst()).contains("auth.users", "\"exclude\"");
+    servers.set("\"exclude\": {\"schemas\": [\"auth\"]}");
     assertThat(servers.restore(backup, OWNER))
         .singleElement()
         .asString()
         .contains("without the backup's schema auth");
     servers.assertSame();
-    servers.inTarget(SUPERUSER, "TRUNCATE sale");
-    assertThat(servers.refusals(backup, OWNER).getFirst()).contains("changed since");
 
     Backup without = servers.take();
     assertThat(without.manifest().excluded())
@@ -86,7 +85,7 @@ class ManagedTargetIT {
   }
 
   @Test
-  void namesAllObstaclesAtOnce() throws Exception {
+  void refusesWhatTheCatalogShowsAndReportsWhatTheServerRejects() throws Exception {
     servers.inSource(
         SUPERUSER,
         """
@@ -98,31 +97,31 @@ class ManagedTargetIT {
     servers.inTarget(
         SUPERUSER,
         """
-        GRANT app TO master; CREATE FUNCTION one() RETURNS integer RETURN 2; CREATE TABLE heartbeat ();
+        CREATE FUNCTION one() RETURNS integer RETURN 2; CREATE TABLE heartbeat ();
         ALTER DEFAULT PRIVILEGES FOR ROLE master GRANT ALL ON TABLES TO PUBLIC
         """);
     Backup backup = servers.take();
+    servers.set("\"exclude\": {\"tables\": [\"public.heartbeat\"]}");
     assertThat(String.join("\n", servers.refusals(backup, MASTER)))
-        .hasLineCount(8)
+        .hasLineCount(4)
         .contains(
-            "encoding SQL_ASCII",
-            "public.heartbeat",
-            "function public.one()",
-            "default privileges",
+            "SQL_ASCII", "function public.one()", "default privileges", "GRANT \"app\" TO master");
+
+    servers.inTarget(
+        SUPERUSER,
+        "GRANT app TO master; CREATE OR REPLACE FUNCTION one() RETURNS integer RETURN 1");
+    servers.set("\"accept\": [\"locale\", \"privileges\"]");
+    assertThat(servers.acceptFailedLoad(backup, MASTER))
+        .contains("log_statement", "pg_stat_statements", "PUBLICATION \"everything\"");
+    servers.set("\"accept\": [\"locale\", \"loadedByHand\"]");
+    assertThat(String.join("\n", servers.restore(backup, MASTER)))
+        .contains(
+            "SQL_ASCII",
             "role auditor",
             "log_statement",
-            "EXTENSION - pg_stat_statements",
-            "PUBLICATION - everything");
-
-    servers.inTarget(MASTER, "CREATE ROLE auditor");
-    servers.set(
-        """
-        "accept": ["encoding", "properties", "privileges"], "exclude": {"tables": ["public.heartbeat"]},
-        "skip": ["EXTENSION - pg_stat_statements", "PUBLICATION - everything postgres",
-          "FUNCTION public one() postgres"]
-        """);
-    assertThat(servers.restore(backup, MASTER)).hasSize(8);
-    assertThat(servers.inTarget(OWNER, "SELECT id, one() FROM sale")).containsExactly("1", "2");
+            "extension pg_stat_statements",
+            "publication everything");
+    assertThat(servers.inTarget(OWNER, "SELECT id, one() FROM sale")).containsExactly("1", "1");
   }
 
   @Test
@@ -155,28 +154,36 @@ class ManagedTargetIT {
         "CREATE TABLE place AS SELECT ST_Point(1, 2) AS at; CREATE INDEX ON place USING gist (at)");
     Backup plain = servers.take();
     servers.createTarget("OWNER app");
-    assertThat(servers.refusals(plain, OWNER))
-        .anyMatch(reason -> reason.contains("EXTENSION - postgis "));
     servers.inTarget(SUPERUSER, postgis);
     servers.restore(plain, OWNER);
     servers.assertSame();
 
-    servers.inSource(
-        SUPERUSER,
-        "INSERT INTO spatial_ref_sys (srid) VALUES (990001); SELECT topology.CreateTopology('roads', 4326)");
+    servers.inSource(SUPERUSER, "INSERT INTO spatial_ref_sys (srid) VALUES (990001)");
+    servers.createTarget("OWNER app");
+    servers.inTarget(SUPERUSER, postgis);
+    assertThat(TwoServers.reasons(() -> servers.restore(servers.take(), OWNER)).toString())
+        .contains("permission denied for table spatial_ref_sys", "only partly loaded");
+
+    servers.inSource(SUPERUSER, "SELECT topology.CreateTopology('roads', 4326)");
     Backup extended = servers.take();
     servers.createTarget("OWNER app");
     servers.inTarget(SUPERUSER, postgis);
-    assertThat(String.join("\n", servers.refusals(extended, OWNER)))
-        .contains("INSERT ON public.spatial_ref_sys", "topology_id_seq");
-    servers.inTarget(SUPERUSER, "INSERT INTO spatial_ref_sys (srid) VALUES (990001)");
-    assertThat(servers.refusals(extended, SUPERUSER).getFirst()).contains("rows of its own");
-    servers.inTarget(SUPERUSER, "DELETE FROM spatial_ref_sys WHERE srid = 990001");
     servers.restore(extended, SUPERUSER);
     servers.assertSame();
 
     servers.name = "missing_before";
     servers.restore(extended, SUPERUSER);
+    servers.assertSame();
+  }
+
+  @Test
+  void aRoleThatNothingNeedsIsOnlyANote() throws Exception {
+    servers.source.execute("CREATE ROLE developer LOGIN IN ROLE app");
+    servers.createTarget("OWNER app");
+    assertThat(servers.restore(servers.take(), OWNER))
+        .singleElement()
+        .asString()
+        .contains("CREATE ROLE developer");
     servers.assertSame();
   }
 
@@ -211,16 +218,9 @@ class ManagedTargetIT {
     servers.createTarget("OWNER app");
     List<String> reasons = servers.refusals(backup, OWNER);
     assertThat(reasons).noneMatch(reason -> reason.contains("run GRANT"));
-    servers.follow(reasons.getFirst());
-    servers.set("\"loadedByHand\": true");
-    TwoServers.tool(servers.target, "shop", OWNER)
-        .run(
-            "pg_restore",
-            "--dbname=shop",
-            "--no-owner",
-            "--no-acl",
-            backup.directory() + "/shop.dump");
-    assertThat(String.join("\n", servers.restore(backup, OWNER))).contains("by hand", "role clerk");
+    assertThat(reasons).singleElement().asString().contains("--no-owner --no-acl");
+    servers.loadByHand(backup, OWNER, "With a single login");
+    assertThat(String.join("\n", servers.restore(backup, OWNER))).contains("by hand", "ROLE clerk");
   }
 
   @Test
@@ -235,7 +235,7 @@ class ManagedTargetIT {
         ALTER DATABASE shop SET work_mem = '5MB'
         """);
     Backup backup = servers.take();
-    servers.refusals(backup, SUPERUSER).forEach(servers::follow);
+    servers.set("\"exclude\": {\"tables\": [\"public.users\"]}");
     assertThat(String.join("\n", servers.restore(backup, SUPERUSER)))
         .contains(
             "CREATE for PUBLIC (schema api)", "setting work_mem", "policy own on public.users");

@@ -32,6 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class TwoServers implements AutoCloseable {
 
   static final String MASTER = "master";
+  static final String UNCHECKED =
+      "database shop was restored by an earlier run, so Cutline hasn't checked its rows";
   private static final Pattern ADVICE = Pattern.compile("add (\"\\w+\": .*?) beside its \"url\"");
 
   final PostgresCluster source = server();
@@ -54,11 +56,19 @@ final class TwoServers implements AutoCloseable {
             .map(Path::of)
             .or(PostgresCluster::installed)
             .orElseThrow();
-    PostgresCluster server = new PostgresCluster(programs, "fsync = off\nautovacuum = off");
+    PostgresCluster server =
+        new PostgresCluster(programs, "fsync = off\nautovacuum = off\nwal_level = logical");
     server.execute(
         "CREATE ROLE master LOGIN CREATEROLE CREATEDB PASSWORD '%s'"
             .formatted(PostgresCluster.PASSWORD));
     return server;
+  }
+
+  /** Makes the source large enough to be dumped with several jobs. */
+  void addBallast() throws Exception {
+    inSource(
+        SUPERUSER,
+        "CREATE TABLE public.ballast AS SELECT pg_catalog.repeat('x', 1000) FROM pg_catalog.generate_series(1, 10000)");
   }
 
   void createTarget(String clauses) throws Exception {
@@ -88,6 +98,28 @@ final class TwoServers implements AutoCloseable {
     Matcher advice = ADVICE.matcher(message);
     assertThat(advice.find()).as(message).isTrue();
     set(advice.group(1));
+  }
+
+  /** Loads a dump with the recipe that {@code databases.md} has under a heading. */
+  void loadByHand(Backup backup, String role, String heading) throws Exception {
+    set("\"accept\": [\"loadedByHand\"]");
+    assertThat(reasons(() -> restore(backup, role)).getFirst()).contains("ready for you");
+    String page = Files.readString(Path.of("../../docs/backup/databases.md"));
+    String recipe = page.substring(page.indexOf("### " + heading)).split("```(sh)?", -1)[1];
+    ProcessBuilder shell = PostgresCluster.program(List.of("sh", "-ec", recipe));
+    Path programs = Path.of(tool(target, name, SUPERUSER).path("psql")).resolveSibling("");
+    shell.environment().merge("PATH", programs.toString(), (rest, first) -> first + ":" + rest);
+    shell.environment().put("dump", backup.directory() + "/shop.dump");
+    shell.environment().put("url", target.url(name, role));
+    new Child(shell.start()).assertSucceeds();
+  }
+
+  /** Runs a restore whose load fails, and returns its errors. Then accepts what was loaded. */
+  String acceptFailedLoad(Backup backup, String role) {
+    List<String> reasons = reasons(() -> restore(backup, role));
+    assertThat(reasons.getLast()).contains("only partly loaded");
+    follow(reasons.getLast());
+    return String.join("\n", reasons);
   }
 
   String json(String url) {

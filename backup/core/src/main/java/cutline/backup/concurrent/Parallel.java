@@ -4,9 +4,12 @@ import cutline.backup.model.BackupException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -25,6 +28,22 @@ public final class Parallel {
   }
 
   private Parallel() {}
+
+  /** Runs at most {@code limit} steps at a time. */
+  public static <T> void each(Collection<? extends T> items, int limit, Step<T> step)
+      throws BackupException, IOException, InterruptedException {
+    Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
+    each(
+        Collections.nCopies(limit, waiting),
+        queue -> {
+          for (T item = queue.poll(); item != null; item = queue.poll()) {
+            if (Thread.interrupted()) {
+              throw new InterruptedException();
+            }
+            step.run(item);
+          }
+        });
+  }
 
   /** Returns when no step is running. The first failure interrupts the others, and is thrown. */
   public static <T> void each(Collection<? extends T> items, Step<T> step)

@@ -1,6 +1,7 @@
 package cutline.backup.cut;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.groupingBy;
 
 import cutline.backup.concurrent.MiddleReading;
 import cutline.backup.concurrent.Parallel;
@@ -17,11 +18,15 @@ import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
 import cutline.backup.model.SavedConnector;
+import cutline.backup.postgres.DatabasePreflight;
 import cutline.backup.postgres.PinnedDatabase;
+import cutline.backup.postgres.PinnedServer;
+import cutline.backup.postgres.ServerPreflight;
 import cutline.backup.postgres.Session;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -37,6 +42,10 @@ public final class Cut implements AutoCloseable {
   private final Spool spool;
   private final Queue<Session> sessions = new ConcurrentLinkedQueue<>();
   private final SortedMap<String, PinnedDatabase> databases = new ConcurrentSkipListMap<>();
+
+  /** The server of each database, by the database's name. */
+  private final SortedMap<String, PinnedServer> servers = new ConcurrentSkipListMap<>();
+
   private final SortedMap<String, SlotCopy> slots = new ConcurrentSkipListMap<>();
   private final EndOffsets ends;
   private final GroupOffsets groups;
@@ -54,22 +63,26 @@ public final class Cut implements AutoCloseable {
     quiescer = new Quiescer(preflight.databases());
     try {
       records.copyAhead();
-      Parallel.each(preflight.databases(), each -> connect(each.database()));
-      quiescer.connect(); // Connecting later would keep the tables locked for longer.
+      Parallel.each(preflight.servers(), this::connect);
+      for (SavedConnector each : preflight.debezium().connectors()) {
+        slots.put(
+            each.name(), new SlotCopy(each, database(each.database()), server(each.database())));
+      }
     } catch (BackupException | IOException | InterruptedException | RuntimeException e) {
       close();
       throw e;
     }
   }
 
-  private void connect(Database database) throws BackupException {
-    databases.put(database.name(), new PinnedDatabase(open(database), open(database)));
-    for (SavedConnector connector : preflight.debezium().connectors()) {
-      if (connector.database().equals(database.name())) {
-        slots.put(
-            connector.name(), new SlotCopy(open(database), connector, database(database.name())));
-      }
+  private void connect(ServerPreflight server) throws BackupException {
+    List<Database> all = server.databases().stream().map(DatabasePreflight::database).toList();
+    for (Database each : all) {
+      databases.put(each.name(), new PinnedDatabase(open(each)));
     }
+    PinnedServer pinned =
+        new PinnedServer(
+            all.stream().map(each -> database(each.name())).toList(), open(all.getFirst()));
+    all.forEach(each -> servers.put(each.name(), pinned));
   }
 
   private Session open(Database database) throws BackupException {
@@ -88,15 +101,21 @@ public final class Cut implements AutoCloseable {
     while (true) {
       String found = new DoubleCollect(sources(), middleReadings(), quiescer).find(timeout);
       Set<String> ahead = new ConcurrentSkipListSet<>();
-      Parallel.each(
-          slots.values(),
-          slot -> {
-            if (!slot.save(spool)) {
-              ahead.add(slot.saved().database());
+      Parallel.each( // The slots of one database share its session.
+          slots.values().stream().collect(groupingBy(slot -> slot.saved().database())).values(),
+          ofDatabase -> {
+            for (SlotCopy slot : ofDatabase) {
+              if (!slot.save(spool)) {
+                ahead.add(slot.saved().database());
+              }
             }
           });
       if (ahead.isEmpty()) {
-        slots.values().forEach(SlotCopy::close);
+        for (SlotCopy slot : slots.values()) {
+          slot.drop();
+        }
+        quiescer.close();
+        servers.values().forEach(server -> server.probe().close());
         return found;
       }
       if (System.nanoTime() - start > timeout.toNanos()) {
@@ -110,7 +129,7 @@ public final class Cut implements AutoCloseable {
 
   public List<Source> sources() {
     List<Source> sources = new ArrayList<>(List.of(ends));
-    sources.addAll(databases.values());
+    sources.addAll(new LinkedHashSet<>(servers.values()));
     return sources;
   }
 
@@ -122,16 +141,8 @@ public final class Cut implements AutoCloseable {
     return requireNonNull(databases.get(name));
   }
 
-  /**
-   * Returns one WAL position for all databases on a server, which can only be recovered as a whole.
-   */
-  public String lsn(String name) {
-    String server = database(name).server();
-    return databases.values().stream()
-        .filter(each -> each.server().equals(server))
-        .findFirst()
-        .orElseThrow()
-        .lsn();
+  public PinnedServer server(String database) {
+    return requireNonNull(servers.get(database));
   }
 
   public List<SavedConnector> connectors() {

@@ -1,5 +1,7 @@
 package cutline.backup.cut;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import cutline.backup.concurrent.Parallel;
 import cutline.backup.debezium.DebeziumPreflight;
 import cutline.backup.kafka.Kafka;
@@ -9,7 +11,9 @@ import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
+import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.DatabasePreflight;
+import cutline.backup.postgres.ServerPreflight;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,6 +32,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 public record Preflight(
     List<DatabasePreflight> databases,
+    List<ServerPreflight> servers,
     KafkaPreflight kafka,
     DebeziumPreflight debezium,
     List<BackupException> failures) {
@@ -55,6 +60,7 @@ public record Preflight(
     List<BackupException> failures = Collections.synchronizedList(new ArrayList<>());
     Parallel.each(
         parts,
+        Budget.MAX_DATABASES,
         part -> {
           try {
             part.preflight().forEach(reason -> failures.add(BackupException.refused(reason)));
@@ -69,6 +75,15 @@ public record Preflight(
         failures.add(each.database().refused("is the same as %s: correct its url".formatted(same)));
       }
     }
+    List<ServerPreflight> servers = new ArrayList<>();
+    for (List<DatabasePreflight> each :
+        databases.values().stream().collect(groupingBy(DatabasePreflight::server)).values()) {
+      try {
+        servers.add(ServerPreflight.of(each));
+      } catch (BackupException e) {
+        failures.add(e);
+      }
+    }
     DebeziumPreflight debezium = new DebeziumPreflight(configuration, kafka);
     boolean areServersUp =
         databases.size() == configuration.databases().size()
@@ -77,7 +92,7 @@ public record Preflight(
       failures.addAll(debezium.run());
     }
     failures.sort(Comparator.comparing(BackupException::toString));
-    return new Preflight(List.copyOf(databases.values()), topics, debezium, failures);
+    return new Preflight(List.copyOf(databases.values()), servers, topics, debezium, failures);
   }
 
   public Preflight orThrow() throws BackupException {

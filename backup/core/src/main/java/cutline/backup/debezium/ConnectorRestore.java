@@ -120,11 +120,6 @@ final class ConnectorRestore {
       requireNonNull(role).createIfMissing(server, job.progress());
       requirePublication(session);
       new Slots(session).recreate(slot, plan.saved().plugin(), plan.connector().hasFailoverSlot());
-      String searchPath = job.target().dumpOptions(database.name()).searchPath();
-      if (searchPath != null) {
-        session.execute(
-            "SELECT set_config('search_path', %s, false)".formatted(Sql.literal(searchPath)));
-      }
       OutboxReplay.run(session, job.backup(), plan.saved());
     }
     job.progress()

@@ -9,6 +9,7 @@ import cutline.backup.model.Configuration;
 import cutline.backup.model.ConnectOptions;
 import cutline.backup.model.Database;
 import cutline.backup.model.SavedConnector;
+import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.Session;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public final class DebeziumPreflight {
   /** Returns the reasons why a backup would fail. */
   public List<BackupException> run() throws IOException, InterruptedException {
     try {
-      Parallel.each(configuration.databases().values(), this::readSlots);
+      Parallel.each(configuration.databases().values(), Budget.MAX_DATABASES, this::readSlots);
       Optional<ConnectOptions> options = configuration.connect();
       if (options.isPresent()) {
         checkConnectors(options.get());

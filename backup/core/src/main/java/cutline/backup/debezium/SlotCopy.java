@@ -9,6 +9,7 @@ import cutline.backup.model.SavedConnector;
 import cutline.backup.model.SavedConnector.Table;
 import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.PinnedDatabase;
+import cutline.backup.postgres.PinnedServer;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import java.io.IOException;
@@ -32,8 +33,8 @@ import org.postgresql.copy.CopyOut;
  */
 public final class SlotCopy {
 
-  /** Limits both the decoding and how long a frozen backup can make the server keep its WAL. */
-  public static final Duration TIMEOUT = Duration.ofMinutes(30);
+  /** Limits the decoding. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -48,14 +49,17 @@ public final class SlotCopy {
   private final SavedConnector checked;
   private final Connector connector;
   private final PinnedDatabase pinned;
+  private final PinnedServer server;
   private final WalDecoder decoder;
   private final String name = "cutline_" + UUID.randomUUID().toString().replace('-', '_');
   private final Map<Table, OutboxTable> outboxes = new HashMap<>();
   private long events;
 
-  public SlotCopy(Session session, SavedConnector checked, PinnedDatabase pinned)
+  /** Uses the pinned session, so call this before the cut. */
+  public SlotCopy(SavedConnector checked, PinnedDatabase pinned, PinnedServer server)
       throws BackupException {
-    this.session = session;
+    session = pinned.session();
+    this.server = server;
     this.checked = checked;
     this.pinned = pinned;
     connector = Connector.of(checked);
@@ -63,9 +67,7 @@ public final class SlotCopy {
         checked.plugin().equals(PgOutput.PLUGIN)
             ? new PgOutput(connector.publication())
             : new TestDecodingParser();
-    session.execute(TEXT_FORMATS);
-    session.execute(
-        "SET tcp_user_timeout = 60000; SET idle_session_timeout = " + TIMEOUT.toMillis());
+    session.execute(TEXT_FORMATS + "; SET tcp_user_timeout = 60000; COMMIT AND CHAIN");
     session.execute(
         "SELECT pg_copy_logical_replication_slot(%s, '%s', true, '%s')"
             .formatted(Sql.literal(checked.slot()), name, decoder.plugin()));
@@ -76,14 +78,14 @@ public final class SlotCopy {
    * Debezium may have published it, so the cut is invalid.
    */
   public boolean save(Spool spool) throws BackupException, IOException, InterruptedException {
-    awaitFlush(pinned.secondLsn());
+    awaitFlush(server.secondLsn());
     for (Table table : checked.outboxes()) {
-      outboxes.put(table, OutboxTable.read(pinned.session(), table));
+      outboxes.put(table, OutboxTable.read(session, table));
     }
     spool.delete(checked.file());
     try (OutputStream out = spool.append(checked.file())) {
       session.connection().setNetworkTimeout(Runnable::run, (int) TIMEOUT.toMillis());
-      String copy = "COPY (%s) TO STDOUT".formatted(decoder.query(name, pinned.secondLsn()));
+      String copy = "COPY (%s) TO STDOUT".formatted(decoder.query(name, server.secondLsn()));
       return decode(
           session.connection().unwrap(PGConnection.class).getCopyAPI().copyOut(copy), out);
     } catch (SQLException e) {
@@ -157,7 +159,7 @@ public final class SlotCopy {
    * message would be faster, but Debezium would publish it.
    */
   private void awaitFlush(String lsn) throws BackupException, InterruptedException {
-    session.execute("SELECT pg_current_xact_id()");
+    server.probe().execute("SELECT pg_current_xact_id()");
     for (long start = System.nanoTime();
         session.is("pg_current_wal_flush_lsn() < '%s'".formatted(lsn));
         Thread.sleep(POLL_INTERVAL)) {
@@ -168,7 +170,7 @@ public final class SlotCopy {
     }
   }
 
-  public void close() {
-    session.close();
+  public void drop() throws BackupException {
+    session.execute("SELECT pg_drop_replication_slot('%s')".formatted(name));
   }
 }

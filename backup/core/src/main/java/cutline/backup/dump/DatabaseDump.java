@@ -3,7 +3,6 @@ package cutline.backup.dump;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Database;
-import cutline.backup.model.DumpOptions;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
@@ -25,9 +24,15 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Dumps a database. Create this before the cut, because it locks the database's tables. */
-public record DatabaseDump(Database database, DumpOptions options, TableLocks locks)
-    implements AutoCloseable {
+/**
+ * Dumps a database as its pinned session sees it.
+ *
+ * @param maxJobs how many tables the server can afford to dump at once
+ */
+public record DatabaseDump(TableLocks locks, int maxJobs) {
+
+  /** Below this size, more connections aren't worth it. */
+  private static final long MIN_PARALLEL_BYTES = 16 << 20;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final int MAX_ATTEMPTS = 3;
@@ -40,60 +45,75 @@ public record DatabaseDump(Database database, DumpOptions options, TableLocks lo
       FROM pg_database WHERE datname = current_database()
       """;
 
-  public static DatabaseDump prepare(Database database, DumpOptions options)
-      throws BackupException {
-    return new DatabaseDump(database, options, TableLocks.take(database, options.exclude()));
-  }
+  /** {@code pg_dump} leaves out the credentials that its role can't read. */
+  private static final String HIDDEN_CREDENTIALS =
+      """
+      SELECT format('the options of the user mapping for %I on %I', usename, srvname)
+        FROM pg_user_mappings WHERE umoptions IS NULL AND NOT current_setting('is_superuser')::boolean
+      UNION ALL SELECT format('subscription %I', subname)
+        FROM pg_subscription JOIN pg_database d ON d.oid = subdbid
+        WHERE datname = current_database() AND NOT current_setting('is_superuser')::boolean
+      """;
 
   /**
-   * Saves the snapshot that {@link TableLocks#use} has returned, and releases the locks.
+   * Saves the dump, and closes the pinned session.
    *
-   * @param leftOut receives the name of everything that is excluded
+   * @param leftOut receives the name of everything that the dump lacks
    */
-  public Manifest.Dump save(String snapshot, Path path, Consumer<String> leftOut)
+  public Manifest.Dump save(Path path, Consumer<String> leftOut)
       throws BackupException, IOException, InterruptedException {
-    try (locks) {
-      // Read these first, because the connection may be lost during a long dump.
-      Session session = locks.session();
-      Inventory inventory = Inventory.read(session);
-      Scope scope = new Scope(inventory, options.exclude());
-      TextRules text = TextRules.read(session);
-      Row properties = session.row(PROPERTIES);
-      Map<String, List<String>> roles = DumpedRoles.needed(session, scope);
-      List<DatabaseObject> excludedTables = readable(session, scope.excludedRelations());
-      Catalog atCut = Catalog.read(session).without(scope.excludedKeys());
-
-      DumpDirectory directory = new DumpDirectory(path);
-      PgDump program = new PgDump(new PostgresTool(database, session.version()), text.encoding());
-      int jobs = options.jobsFor(Long.parseLong(properties.text("bytes")));
-      CountDownLatch ended = new CountDownLatch(1);
-      Future<Catalog> afterSchema = catalogAfterSchema(directory, ended);
-      try {
-        program.dump(snapshot, scope, jobs, directory);
-      } finally {
-        ended.countDown();
-      }
-      requireUnchanged(atCut, afterSchema);
-      directory.write(inventory);
-      boolean areDefined = program.dumpDefinitions(excludedTables, directory.excludedTables());
-      if (!areDefined || excludedTables.size() < scope.excludedRelations().size()) {
-        leftOut.accept(
-            "the definitions of excluded tables in %s (some were locked, dropped or unreadable)"
-                .formatted(database.name()));
-      }
-
-      scope.describeExcluded(database).forEach(leftOut);
-      if (options.exclude().credentials()) {
-        leftOut.accept("subscriptions and the options of user mappings in " + database.name());
-      }
-      return new Manifest.Dump(
-          roles,
-          properties.text("first_superuser"),
-          text.encoding(),
-          text.locale(),
-          properties.findText("comment").orElse(null),
-          options.exclude());
+    LockWatch watch = locks.take();
+    try (Session pin = locks.pin()) {
+      return dump(pin, new DumpDirectory(path), leftOut);
+    } catch (BackupException e) {
+      String reason = watch.reason(); // It may have ended our connections.
+      throw reason == null ? e : disturbed(locks.pin().database() + ": " + reason);
+    } finally {
+      watch.close();
     }
+  }
+
+  private Manifest.Dump dump(Session pin, DumpDirectory directory, Consumer<String> leftOut)
+      throws BackupException, IOException, InterruptedException {
+    // Read these first, because the connection may be lost during a long dump.
+    Database database = pin.database();
+    Inventory inventory = Inventory.read(pin);
+    Scope scope = new Scope(inventory, locks.excluded());
+    Catalog atCut = Catalog.read(pin).without(scope.excludedKeys());
+    atCut.requireUnchanged(currentCatalog()); // Don't start a dump that is bound to be rejected.
+    TextRules text = TextRules.read(pin);
+    Row properties = pin.row(PROPERTIES);
+    Map<String, List<String>> roles = DumpedRoles.needed(pin, scope);
+    List<String> unsavedLogins = DumpedRoles.loginsBeyond(pin, roles.keySet());
+    List<DatabaseObject> excludedTables = readable(pin, scope.excludedRelations());
+    scope.describeExcluded(database).forEach(leftOut);
+    pin.texts(HIDDEN_CREDENTIALS).forEach(name -> leftOut.accept(name + " in " + database.name()));
+
+    PgDump program = new PgDump(new PostgresTool(database, pin.version()), text.encoding());
+    int jobs = Long.parseLong(properties.text("bytes")) < MIN_PARALLEL_BYTES ? 1 : maxJobs;
+    CountDownLatch ended = new CountDownLatch(1);
+    Future<Catalog> afterSchema = catalogAfterSchema(directory, ended);
+    try {
+      program.dump(pin.text("SELECT pg_export_snapshot()"), scope, jobs, directory);
+    } finally {
+      ended.countDown();
+    }
+    requireUnchanged(atCut, afterSchema);
+    directory.write(inventory);
+    boolean areDefined = program.dumpDefinitions(excludedTables, directory.excludedTables());
+    if (!areDefined || excludedTables.size() < scope.excludedRelations().size()) {
+      leftOut.accept(
+          "the definitions of excluded tables in %s (some were locked, dropped or unreadable)"
+              .formatted(database.name()));
+    }
+    return new Manifest.Dump(
+        roles,
+        unsavedLogins,
+        properties.text("first_superuser"),
+        text.encoding(),
+        text.locale(),
+        properties.findText("comment").orElse(null),
+        locks.excluded());
   }
 
   private static List<DatabaseObject> readable(Session session, List<DatabaseObject> relations)
@@ -136,7 +156,7 @@ public record DatabaseDump(Database database, DumpOptions options, TableLocks lo
   /** Tries several times, because one refused connection must not cost a dump that took hours. */
   private Catalog currentCatalog() throws BackupException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
-      try (Session session = Session.open(database)) {
+      try (Session session = Session.open(locks.pin().database())) {
         return Catalog.read(session);
       } catch (BackupException e) {
         if (attempt == MAX_ATTEMPTS) {
@@ -148,18 +168,12 @@ public record DatabaseDump(Database database, DumpOptions options, TableLocks lo
   }
 
   /** Explains that {@code what} has made a dump fail, and that another attempt may succeed. */
-  public static BackupException disturbed(String what) {
+  static BackupException disturbed(String what) {
     String remedy =
         """
         . If a job keeps doing this to a table that you don't need, \
         add "exclude": {"tables": ["SCHEMA.TABLE"]} beside the database's "url"\
         """;
     return new BackupException(Kind.CHANGED, what + remedy);
-  }
-
-  @Override
-  public void close() {
-    locks.close();
-    locks.watch().close();
   }
 }

@@ -7,8 +7,10 @@ import cutline.backup.postgres.Scope;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.SqlStatement;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -16,7 +18,10 @@ import java.util.TreeMap;
  */
 public final class DumpedRoles {
 
-  /** The roles that the database mentions, and all that are related to those by membership. */
+  /**
+   * The roles that the database mentions, the members that use their privileges, and the groups of
+   * all those. An administrator's groups don't count: it is in every group that it has created.
+   */
   private static final String NEEDED =
       """
       WITH RECURSIVE here AS (
@@ -28,13 +33,23 @@ public final class DumpedRoles {
         UNION SELECT datdba FROM here
         UNION SELECT setrole FROM pg_db_role_setting, here WHERE setdatabase = here.oid
         UNION SELECT 10 -- pg_shdepend never lists the server's first superuser.
-      ), needed AS (
+      ), users AS (
         SELECT role FROM mentioned
-        UNION SELECT CASE role WHEN member THEN roleid ELSE member END
-        FROM pg_auth_members JOIN needed ON role IN (member, roleid)
-        WHERE roleid >= 16384 -- not built-in
+        UNION SELECT member FROM users JOIN pg_auth_members m ON role = roleid
+        WHERE NOT to_jsonb(m) @> '{"inherit_option": false, "set_option": false}' -- PostgreSQL 16
+      ), needed AS (
+        SELECT role FROM users
+        UNION SELECT roleid FROM needed JOIN pg_auth_members ON role = member JOIN pg_roles r ON r.oid = role
+        WHERE NOT rolsuper AND NOT rolcreaterole
       )
       SELECT rolname FROM needed JOIN pg_roles ON oid = role
+      """;
+
+  private static final String LOGINS =
+      """
+      SELECT rolname FROM pg_roles
+      WHERE rolcanlogin AND rolname <> session_user AND has_database_privilege(oid, current_database(), 'CONNECT')
+      ORDER BY 1
       """;
 
   private DumpedRoles() {}
@@ -43,8 +58,18 @@ public final class DumpedRoles {
       throws BackupException, InterruptedException {
     List<String> needed = session.texts(NEEDED.formatted(String.join(",", scope.excludedKeys())));
     Map<String, List<String>> roles = all(session);
-    roles.keySet().retainAll(needed);
+    Set<String> unrelated = new HashSet<>(roles.keySet());
+    needed.forEach(unrelated::remove);
+    roles.keySet().removeAll(unrelated);
+    roles
+        .values()
+        .forEach(own -> own.removeIf(sql -> SqlStatement.parse(sql).grantsOneOf(unrelated)));
     return roles;
+  }
+
+  /** Returns the other roles that can log in to the database, apart from the session's own. */
+  static List<String> loginsBeyond(Session session, Set<String> saved) throws BackupException {
+    return session.texts(LOGINS).stream().filter(role -> !saved.contains(role)).toList();
   }
 
   /** Returns the statements for each role of a server. The first one creates the role. */

@@ -1,65 +1,70 @@
 package cutline.backup.dump;
 
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Database;
+import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.Scope;
 import cutline.backup.postgres.Session;
-import cutline.backup.postgres.Sql;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Locks all tables in a database, so that none can be truncated or rewritten before a dump has
- * started. Otherwise, a table that had rows at the time of the cut could be empty in the dump.
+ * Locks the tables of a pinned database, so that none is truncated or rewritten until it is dumped.
+ * The locks only help a backup to succeed: the {@link Catalog} notices such a change in any case.
+ *
+ * @param timeout how long to wait for a table that another session has locked
  */
-public record TableLocks(Session session, Exclusions excluded, LockWatch watch)
-    implements AutoCloseable {
+public record TableLocks(
+    Session pin, Exclusions excluded, Duration timeout, Consumer<String> progress) {
 
-  private static final String LOCK_STATEMENT =
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  private static final String HOLDER =
       """
-      SELECT 'LOCK TABLE ' || string_agg('ONLY ' || oid::regclass, ', ') || ' IN ACCESS SHARE MODE'
-      FROM %s WHERE relkind IN ('r', 'p')
+      SELECT format('%%s, which %%s has locked', c.oid::regclass, coalesce(
+        'process ' || pid || ' (' || concat_ws(', ', 'role ' || usename, nullif(application_name, '')) || ')',
+        'a prepared transaction'))
+      FROM %s JOIN pg_locks l ON relation = c.oid LEFT JOIN pg_stat_activity USING (pid), pg_stat_clear_snapshot()
+      WHERE granted AND mode = 'AccessExclusiveLock'
+        AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())
+      ORDER BY relkind = 'i' -- Name a table rather than its index.
       """;
 
-  /** Call this before the cut. */
-  public static TableLocks take(Database database, Exclusions excluded) throws BackupException {
-    Session session = Session.open(database);
-    LockWatch watch = null;
-    try {
-      // Look for tables first, because the transaction must not have a snapshot yet.
-      String lock = lockStatement(session, excluded);
-      session.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = '5s'");
-      watch = new LockWatch(database);
-      session.execute(lock);
-      return new TableLocks(session, excluded, watch);
-    } catch (BackupException e) {
-      session.close();
-      if (watch != null) {
-        watch.close();
-      }
-      throw e;
-    }
-  }
+  private static final String LOCK =
+      """
+      SELECT 'LOCK TABLE ' || string_agg('ONLY ' || oid::regclass, ', ') || ' IN ACCESS SHARE MODE'
+      FROM %s WHERE relkind IN ('r', 'p') AND oid::regclass::text <> oid::text -- not dropped since the cut
+      """;
 
   /**
-   * Continues with the state of an exported snapshot, and also locks tables that were created after
-   * {@link #take}.
-   *
-   * @return a new name for the snapshot, which is valid until these locks are closed
+   * Waits until no table is busy, and returns the statement that locks them all. Waiting inside
+   * that statement would keep the other tables locked meanwhile.
    */
-  public String use(String snapshot) throws BackupException {
-    session.execute("SET TRANSACTION SNAPSHOT " + Sql.literal(snapshot));
-    session.execute(lockStatement(session, excluded));
-    return session.text("SELECT pg_export_snapshot()");
+  public String awaitTables() throws BackupException, InterruptedException {
+    String relations = Scope.read(pin, excluded).relations();
+    String query = HOLDER.formatted(relations);
+    long start = System.nanoTime();
+    Optional<String> busy = pin.findText(query);
+    busy.ifPresent(
+        table -> progress.accept("In %s, waiting for %s ...".formatted(pin.database(), table)));
+    for (; busy.isPresent(); busy = pin.findText(query)) {
+      if (System.nanoTime() - start > timeout.toNanos()) {
+        throw new BackupException(
+            Kind.BUSY,
+            "%s: waited %d s for %s. Back up at another time, raise \"timeoutSeconds\", or list that table in \"exclude\""
+                .formatted(pin.database(), timeout.toSeconds(), busy.get()));
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+    return pin.findText(LOCK.formatted(relations)).orElse("");
   }
 
-  private static String lockStatement(Session session, Exclusions excluded) throws BackupException {
-    return session
-        .findText(LOCK_STATEMENT.formatted(Scope.read(session, excluded).relations()))
-        .orElse("");
-  }
-
-  @Override
-  public void close() {
-    session.close();
+  /** The locks and their watch last until the pinned session is closed. */
+  public LockWatch take() throws BackupException, InterruptedException {
+    String lock = awaitTables();
+    LockWatch watch = new LockWatch(pin.database());
+    pin.execute("SET LOCAL lock_timeout = '5s'; " + lock);
+    return watch;
   }
 }

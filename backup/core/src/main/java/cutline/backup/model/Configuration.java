@@ -174,7 +174,10 @@ public record Configuration(
     return requireNonNull(entries.get(database));
   }
 
-  /** {@return how long to look for a cut, and to wait for a restored connector's next event} */
+  /**
+   * {@return how long to look for a cut, and to wait for a locked table or a restored connector's
+   * next event}
+   */
   public Duration timeout() {
     return Duration.ofSeconds(timeoutSeconds);
   }

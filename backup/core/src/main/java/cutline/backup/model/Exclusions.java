@@ -10,10 +10,8 @@ import java.util.stream.Stream;
  * @param schemas names or regular expressions; a schema includes everything in it
  * @param tables names or regular expressions, as in {@code public.scratch}, without quotes; a table
  *     includes its partitions, indexes and sequences
- * @param credentials whether a dump may lack the subscriptions and the options of user mappings
- *     that its role can't read
  */
-public record Exclusions(List<String> schemas, List<String> tables, boolean credentials) {
+public record Exclusions(List<String> schemas, List<String> tables) {
 
   /** Copies the lists, and rejects invalid regular expressions. */
   public Exclusions {
@@ -22,7 +20,7 @@ public record Exclusions(List<String> schemas, List<String> tables, boolean cred
   }
 
   Exclusions() {
-    this(List.of(), List.of(), false);
+    this(List.of(), List.of());
   }
 
   /**
@@ -52,7 +50,6 @@ public record Exclusions(List<String> schemas, List<String> tables, boolean cred
   public Exclusions and(Exclusions other) {
     return new Exclusions(
         Stream.concat(schemas.stream(), other.schemas.stream()).distinct().toList(),
-        Stream.concat(tables.stream(), other.tables.stream()).distinct().toList(),
-        credentials || other.credentials);
+        Stream.concat(tables.stream(), other.tables.stream()).distinct().toList());
   }
 }

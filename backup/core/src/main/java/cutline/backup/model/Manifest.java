@@ -105,6 +105,7 @@ public record Manifest(
    * What a restore needs besides the directory {@code NAME.dump}.
    *
    * @param roles for each role that the dump may mention, the SQL statements that create it
+   * @param unsavedLogins the other roles that could log in to the database
    * @param firstSuperuser the role that created the server; restored only if it owns something
    * @param encoding as in {@code UTF8}
    * @param locale the options of {@code CREATE DATABASE} that choose the database's locale
@@ -113,6 +114,7 @@ public record Manifest(
    */
   public record Dump(
       Map<String, List<String>> roles,
+      List<String> unsavedLogins,
       String firstSuperuser,
       String encoding,
       String locale,
@@ -121,6 +123,7 @@ public record Manifest(
     /** Rejects missing parts. */
     public Dump {
       roles = sorted(roles);
+      unsavedLogins = List.copyOf(unsavedLogins);
       require(firstSuperuser != null && encoding != null && locale != null && excluded != null);
       require(roles.values().stream().noneMatch(List::isEmpty));
     }
@@ -301,6 +304,13 @@ public record Manifest(
     if (!excluded.isEmpty()) {
       lines.add("left out   " + names(excluded));
     }
+    databases.forEach((name, database) -> {
+      if (database.dump() != null && !database.dump().unsavedLogins().isEmpty()) {
+        lines.add(
+            "not saved  these logins of %s: %s"
+                .formatted(name, Words.some(database.dump().unsavedLogins())));
+      }
+    });
     return lines;
   }
 

@@ -4,7 +4,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
-import cutline.backup.model.Exclusions;
+import cutline.backup.model.DumpOptions;
 import cutline.backup.text.Words;
 import java.util.List;
 
@@ -45,11 +45,11 @@ public record DatabasePreflight(
       if (session.is("pg_is_in_recovery()")) {
         throw database.refused("is a standby: connect to the primary");
       }
-      Exclusions excluded = configuration.dumpOptions(database.name()).exclude();
+      DumpOptions options = configuration.dumpOptions(database.name());
       List<String> refusals =
           method == BackupMethod.DUMP
-              ? DumpRefusals.of(session, excluded)
-              : ArchiveRefusals.of(session, excluded);
+              ? DumpRefusals.of(session, options)
+              : ArchiveRefusals.of(session, options.exclude());
 
       refusals.replaceAll(why -> database + " " + why);
       Row tables = session.row(TABLES);

@@ -1,7 +1,8 @@
 package cutline.backup.postgres;
 
 import cutline.backup.model.BackupException;
-import cutline.backup.model.Exclusions;
+import cutline.backup.model.DumpOptions;
+import cutline.backup.model.DumpOptions.Risk;
 import cutline.backup.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,20 +11,20 @@ import java.util.Optional;
 /** The reasons why a dump would fail, or couldn't be restored. Each continues "database x ...". */
 record DumpRefusals(Session session, Scope scope, String role) {
 
-  static List<String> of(Session session, Exclusions excluded)
+  static List<String> of(Session session, DumpOptions options)
       throws BackupException, InterruptedException {
     PostgresTool tool = new PostgresTool(session.database(), session.version());
     tool.path("pg_dump");
     tool.path("pg_dumpall");
-    var rules = new DumpRefusals(session, Scope.read(session, excluded), session.quotedRole());
+    var rules =
+        new DumpRefusals(session, Scope.read(session, options.exclude()), session.quotedRole());
     List<String> reasons = new ArrayList<>(rules.neededExcludedTables());
     rules.unreadableTable().ifPresent(reasons::add);
     rules.hiddenRows().ifPresent(reasons::add);
     rules.unreadableLargeObjects().ifPresent(reasons::add);
     rules.ambiguousEncoding().ifPresent(reasons::add);
-    rules.storedTransactionIds().ifPresent(reasons::add);
-    if (!excluded.credentials()) {
-      rules.hiddenCredentials().ifPresent(reasons::add);
+    if (!options.accept().contains(Risk.TRANSACTION_IDS)) {
+      rules.storedTransactionIds().ifPresent(reasons::add);
     }
     return reasons;
   }
@@ -84,24 +85,6 @@ record DumpRefusals(Session session, Scope scope, String role) {
         .map(owner -> reason.formatted(owner, Sql.literal(" TO " + role)));
   }
 
-  private Optional<String> hiddenCredentials() throws BackupException {
-    String query =
-        """
-        SELECT name FROM (
-          SELECT format('the user mapping for %I on %I', usename, srvname) FROM pg_user_mappings
-            WHERE umoptions IS NULL
-          UNION ALL SELECT format('the subscription %I', subname) FROM pg_subscription
-            JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database()) hidden (name)
-        WHERE NOT current_setting('is_superuser')::boolean
-        """;
-    String reason =
-        """
-        hides the credentials of %s from its role: back it up as a role that sees them, \
-        or add "exclude": {"credentials": true} beside its "url", and enter them again after a restore\
-        """;
-    return session.findText(query).map(reason::formatted);
-  }
-
   /**
    * All databases share the catalogs of roles and settings, so their text has no known encoding.
    */
@@ -133,8 +116,8 @@ record DumpRefusals(Session session, Scope scope, String role) {
         """;
     return session
         .findText(query.formatted(scope.relations()))
-        .map(
-            "stores transaction ids in %s, which mean nothing in a restored dump: use --method lsn"
-                ::formatted);
+        .map(column ->
+            "stores transaction ids in %s, which mean nothing in a restored dump. If a poller finds new rows by them, use --method lsn. Otherwise, %s"
+                .formatted(column, Risk.TRANSACTION_IDS.advice()));
   }
 }

@@ -6,7 +6,6 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,39 +47,12 @@ public record PostgresTool(Database database, int version) {
 
   public String run(String program, List<String> arguments)
       throws BackupException, InterruptedException {
-    try (Program running = start(program, arguments)) {
-      return running.awaitOutput();
-    }
+    return attempt(program, arguments).outputOrThrow(database);
   }
 
-  /** Starts a program without input. */
-  public Program start(String program, List<String> arguments)
+  public Outcome attempt(String program, List<String> arguments)
       throws BackupException, InterruptedException {
     return launch(program, List.of("sh", "-c", GUARD, path(program), "--no-password"), arguments);
-  }
-
-  public interface Script {
-    void writeTo(OutputStream out) throws BackupException, IOException, InterruptedException;
-  }
-
-  /**
-   * Runs a script with {@code psql}, and returns the error output. If this process is killed, the
-   * script ends early, and its open transaction is rolled back.
-   */
-  public String runPsql(Script script, String... arguments)
-      throws BackupException, IOException, InterruptedException {
-    List<String> command =
-        List.of(
-            path("psql"), CONNECT, "--no-password", "--no-psqlrc", "--quiet", "--output=/dev/null");
-    try (Program psql = launch("psql", command, List.of(arguments))) {
-      try (OutputStream out = psql.input()) {
-        script.writeTo(out);
-      } catch (IOException e) {
-        psql.awaitSuccess(); // If psql has closed the pipe, its own error says why.
-        throw e;
-      }
-      return psql.awaitSuccess();
-    }
   }
 
   /** Finds a program where Debian or Red Hat install it, or on the {@code PATH}. */
@@ -102,13 +74,12 @@ public record PostgresTool(Database database, int version) {
   }
 
   private boolean hasRightVersion(String file) throws BackupException, InterruptedException {
-    try (Program program = launch(file, List.of(file), List.of("--version"))) {
-      return program.awaitOutput().matches("\\D*%d(\\D.*)?".formatted(version));
-    }
+    String output = launch(file, List.of(file), List.of("--version")).outputOrThrow(database);
+    return output.matches("\\D*%d(\\D.*)?".formatted(version));
   }
 
-  private Program launch(String name, List<String> command, List<String> arguments)
-      throws BackupException {
+  private Outcome launch(String name, List<String> command, List<String> arguments)
+      throws BackupException, InterruptedException {
     ProcessBuilder builder =
         new ProcessBuilder(Stream.concat(command.stream(), arguments.stream()).toList());
     // Remove the user's variables that could override this connection's settings. For example,
@@ -121,7 +92,7 @@ public record PostgresTool(Database database, int version) {
       builder.environment().put("PGPASSFILE", passwords);
     }
     try {
-      return new Program(database, name, builder.start());
+      return Outcome.of(name, builder.start());
     } catch (IOException e) {
       throw BackupException.ofFile(name + " can't be run", e);
     }

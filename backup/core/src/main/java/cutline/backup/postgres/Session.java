@@ -78,6 +78,15 @@ public record Session(Database database, Connection connection) implements AutoC
     return findText("SELECT " + condition).equals(Optional.of("t"));
   }
 
+  /** Lets statements take as long as they need. */
+  public void removeTimeout() throws BackupException {
+    try {
+      connection.setNetworkTimeout(Runnable::run, 0);
+    } catch (SQLException e) {
+      throw Connections.failed(database, e);
+    }
+  }
+
   /** Returns the server's major version. */
   public int version() throws BackupException {
     return Integer.parseInt(text("SHOW server_version_num")) / 10_000;

@@ -3,6 +3,7 @@ package cutline.backup.postgres;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -65,6 +66,11 @@ public record SqlStatement(List<String> tokens) {
     return name.startsWith("\"")
         ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
         : name;
+  }
+
+  /** Returns whether this makes a role a member of one of these. */
+  public boolean grantsOneOf(Set<String> roles) {
+    return startsWith("GRANT") && !has("ON") && roles.contains(nameAfter("GRANT"));
   }
 
   public SqlStatement withNameAfter(String keyword, String name) {

@@ -31,7 +31,7 @@ record Contents(List<Entry> entries) {
    * One step of a load.
    *
    * @param catalog the catalog of the object that it creates; 0 if it creates none
-   * @param oid that object, or the table that it fills; 0 for comments, privileges and the like
+   * @param oid that object, or the table that it fills; 0 for comments, ACLs and the like
    * @param label its kind, schema, name and owner, as in {@code TABLE DATA public sale app}
    * @param needs the ids of the entries that must come first
    */
@@ -51,11 +51,8 @@ record Contents(List<Entry> entries) {
     }
 
     /** A table in a schema named DATA has such a label, too, but creates an object. */
-    boolean isData() {
-      return is("BLOBS")
-          || (!creates()
-              && Stream.of("TABLE DATA", "MATERIALIZED VIEW DATA", "SEQUENCE SET")
-                  .anyMatch(this::is));
+    boolean isTableData() {
+      return !creates() && is("TABLE DATA");
     }
   }
 
@@ -84,9 +81,7 @@ record Contents(List<Entry> entries) {
     return new Contents(entries.stream().filter(isWanted).toList());
   }
 
-  /**
-   * Returns the chosen entries, and those that only add to them, such as comments and privileges.
-   */
+  /** Returns the chosen entries, and those that only add to them, such as comments and ACLs. */
   Contents withDetails(Predicate<Entry> isChosen) {
     Set<Integer> ids = new HashSet<>();
     for (Entry entry : entries) {
@@ -109,8 +104,8 @@ record Contents(List<Entry> entries) {
   }
 
   /**
-   * Puts the schemas and their privileges into a stage of their own. {@code pg_restore} grants
-   * privileges last, but only a superuser can give a table to a role that has none on its schema.
+   * Puts the schemas and their ACLs into a stage of their own. {@code pg_restore} restores ACLs
+   * last, but only a superuser can give a table to a role that has no privileges on its schema.
    */
   List<Contents> stages() {
     // The schema public has no entry, unless its owner was changed.
@@ -127,11 +122,8 @@ record Contents(List<Entry> entries) {
     return Stream.of(first, without(first)).filter(stage -> !stage.entries.isEmpty()).toList();
   }
 
-  Contents withoutLargeObjects() {
-    return without(withDetails(entry -> entry.is("BLOB")));
-  }
-
-  List<String> labels() {
-    return entries.stream().map(Entry::label).toList();
+  boolean hasOwner(String role) {
+    String end = " " + role.replaceAll("\\p{Cc}", " ").stripTrailing();
+    return entries.stream().anyMatch(entry -> entry.creates() && entry.label().endsWith(end));
   }
 }

@@ -1,7 +1,8 @@
 package cutline.backup.restore;
 
 import cutline.backup.model.BackupException;
-import cutline.backup.model.DumpOptions.Difference;
+import cutline.backup.model.Database;
+import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import cutline.backup.postgres.SqlStatement;
 import java.io.IOException;
@@ -10,56 +11,98 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements that create a database, and give it its owner, privileges, settings and comment.
+ * Creates a database, and gives it its properties: its owner, ACL, settings and comment. The
+ * methods return the statements that the server has rejected, in words that continue "database x
+ * ...".
+ *
+ * @param name the database's name on the target server
  */
-record DatabaseDefinition(
-    SqlStatement creation, List<SqlStatement> properties, @Nullable String comment) {
+record DatabaseDefinition(String name, String creation, List<String> properties) {
 
-  static DatabaseDefinition parse(String script, @Nullable String comment) throws IOException {
-    // A privilege is granted in the name of its original grantor, by SET SESSION AUTHORIZATION.
-    List<SqlStatement> statements =
-        SqlStatement.parseAll(script).stream()
-            .filter(statement -> statement.has("DATABASE") || statement.has("AUTHORIZATION"))
-            .toList();
-    if (statements.isEmpty() || !statements.getFirst().startsWith("CREATE", "DATABASE")) {
+  /**
+   * This comment tells a later run that the ACL is ours, and not one that a provider has chosen.
+   */
+  private static final String UNFINISHED =
+      Sql.literal(
+          "Cutline hasn't finished restoring this database, so only its owner can connect.");
+
+  private static final String GRANTEES =
+      """
+      SELECT 'PUBLIC' UNION SELECT grantee::regrole::text FROM pg_database, aclexplode(datacl)
+      WHERE datname = %s AND grantee NOT IN (0, datdba)
+      """;
+
+  private static final String IS_UNFINISHED =
+      "shobj_description(oid, 'pg_database') = %s FROM pg_database WHERE datname = current_database()"
+          .formatted(UNFINISHED);
+
+  static DatabaseDefinition parse(String script, @Nullable String comment, Database target)
+      throws IOException {
+    String name = target.dbname();
+    List<String> statements = new ArrayList<>();
+    for (SqlStatement statement : SqlStatement.parseAll(script)) {
+      if (statement.has("DATABASE")) {
+        statements.add(statement.withNameAfter("DATABASE", name).toString());
+      } else if (statement.has("AUTHORIZATION")) { // Grants in the name of the original grantor.
+        statements.add(statement.toString());
+      }
+    }
+    if (statements.isEmpty() || !statements.getFirst().startsWith("CREATE DATABASE ")) {
       throw new IOException("a dump contains no CREATE DATABASE command");
     }
-    return new DatabaseDefinition(
-        statements.getFirst(), statements.subList(1, statements.size()), comment);
-  }
-
-  DatabaseDefinition onlySettings() {
-    return new DatabaseDefinition(
-        creation,
-        properties.stream().filter(each -> each.startsWith("ALTER") && each.has("SET")).toList(),
-        null);
-  }
-
-  String create(String name) {
-    return renamed(creation, name);
-  }
-
-  void applyProperties(Transaction transaction, String name, Findings findings)
-      throws BackupException {
-    List<String> statements = new ArrayList<>();
-    properties.forEach(statement -> statements.add(renamed(statement, name)));
     if (comment != null) {
-      statements.add(
-          "COMMENT ON DATABASE %s IS %s".formatted(Sql.identifier(name), Sql.literal(comment)));
+      statements.add(comment(name, Sql.literal(comment)));
     }
-    for (String sql : statements) {
+    return new DatabaseDefinition(name, statements.removeFirst(), statements);
+  }
+
+  /**
+   * Creates the database so that only its owner can connect. A dump restores the ACLs last, and
+   * until then any visitor could call any function.
+   */
+  List<String> createUnfinished(Session server) throws BackupException {
+    server.execute(creation + " ALLOW_CONNECTIONS false");
+    try (Transaction transaction = new Transaction(server)) {
+      List<String> rejected = apply(transaction);
+      String grantees = String.join(", ", server.texts(GRANTEES.formatted(Sql.literal(name))));
+      server.execute(
+          "REVOKE CONNECT ON DATABASE %1$s FROM %2$s CASCADE; ALTER DATABASE %1$s ALLOW_CONNECTIONS true"
+              .formatted(Sql.identifier(name), grantees));
+      server.execute(comment(name, UNFINISHED));
+      transaction.commit();
+      return rejected;
+    }
+  }
+
+  /** Restores the properties of an existing database. An unfinished one stays closed. */
+  List<String> applyProperties(Session session) throws BackupException {
+    return session.is(IS_UNFINISHED) ? List.of() : finish(session);
+  }
+
+  /** Restores the properties, which lets other roles into an unfinished database. */
+  List<String> finish(Session session) throws BackupException {
+    try (Transaction transaction = new Transaction(session)) {
+      if (session.is(IS_UNFINISHED)) {
+        session.execute("GRANT CONNECT ON DATABASE %s TO PUBLIC".formatted(Sql.identifier(name)));
+        session.execute(comment(name, "NULL"));
+      }
+      List<String> rejected = apply(transaction);
+      transaction.commit();
+      return rejected;
+    }
+  }
+
+  private List<String> apply(Transaction transaction) throws BackupException {
+    List<String> rejected = new ArrayList<>();
+    for (String sql : properties) {
       transaction
           .attempt(sql)
-          .ifPresent(why ->
-              findings.differ(
-                  Difference.PROPERTIES,
-                  "rejects %s (%s)".formatted(sql.replace(Sql.identifier(name), "..."), why),
-                  "give its role that privilege"));
+          .ifPresent(why -> rejected.add("rejects %s (%s)".formatted(sql, why)));
     }
+    return rejected;
   }
 
-  private static String renamed(SqlStatement statement, String name) {
-    return (statement.has("DATABASE") ? statement.withNameAfter("DATABASE", name) : statement)
-        .toString();
+  private static String comment(String name, String literal) {
+    return "COMMENT ON DATABASE %s IS %s".formatted(Sql.identifier(name), literal);
   }
 }

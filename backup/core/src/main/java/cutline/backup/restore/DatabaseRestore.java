@@ -9,10 +9,12 @@ import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
+import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.Session;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,13 +25,22 @@ import org.jspecify.annotations.Nullable;
 /** Restores one database, or checks that its server was recovered to the backup's WAL position. */
 final class DatabaseRestore implements AutoCloseable {
 
+  /** All sessions of a restore have the same name, including those of {@code pg_restore}. */
+  private static final String OTHER_RUNS =
+      """
+      FROM pg_stat_activity
+      WHERE application_name = current_setting('application_name') AND pid <> pg_backend_pid()
+      """;
+
   /** An earlier run may be frozen, or its last statement may still be running. */
   private static final String FENCE =
-      """
-      SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity
-      WHERE application_name = current_setting('application_name') AND pid <> pg_backend_pid()
-        AND pg_has_role(usesysid, 'USAGE')
-      """;
+      "SELECT pg_terminate_backend(pid, 30000) %s AND pg_has_role(usesysid, 'USAGE')"
+          .formatted(OTHER_RUNS);
+
+  /** How long a closed session may still be listed. */
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /**
    * Whether fewer synchronous standbys are connected than the server requires, as in {@code ANY 2
@@ -43,18 +54,20 @@ final class DatabaseRestore implements AutoCloseable {
       FROM current_setting('synchronous_standby_names') wanted
       """;
 
-  /** The restored settings must not choose another role for us, or forbid our writes. */
+  /** The restored settings must not choose another role, forbid writes, or fill the output. */
   private static final Map<String, String> WRITER =
-      Map.of("role", "none", "default_transaction_read_only", "off");
+      Map.of(
+          "role", "none", "default_transaction_read_only", "off", "client_min_messages", "warning");
 
   private static final String NO_SUCH_DATABASE = "3D000";
+  private static final String NO_CONNECTIONS_ALLOWED = "55000";
 
   private final RestoreJob job;
   private final Database database;
   private final Manifest.Database saved;
   private final Findings findings;
 
-  /** A later run ends this session to fence this one. */
+  /** Shows other runs that this one is alive. A later run ends this session to fence this one. */
   private final Session server;
 
   private @Nullable DumpRestore dump;
@@ -66,7 +79,7 @@ final class DatabaseRestore implements AutoCloseable {
             .as("cutline restore " + UUID.nameUUIDFromBytes(target.dbname().getBytes(UTF_8)))
             .withOptions(WRITER);
     saved = requireNonNull(job.manifest().databases().get(target.name()));
-    findings = new Findings(target, job.target().dumpOptions(target.name()).accepted());
+    findings = new Findings(target, job.target().dumpOptions(target.name()).accept());
     server = Session.open(database.sibling(entrance(target, saved)));
   }
 
@@ -76,10 +89,11 @@ final class DatabaseRestore implements AutoCloseable {
       Connections.refusePooler(target);
       return target.dbname();
     } catch (BackupException e) {
-      boolean isMissing =
-          e.getCause() instanceof SQLException cause
-              && NO_SUCH_DATABASE.equals(cause.getSQLState());
-      if (!isMissing || saved.dump() == null) {
+      String state = e.getCause() instanceof SQLException cause ? cause.getSQLState() : null;
+      if (NO_CONNECTIONS_ALLOWED.equals(state)) {
+        throw target.refused("allows no connections: if a killed restore has created it, drop it");
+      }
+      if (!NO_SUCH_DATABASE.equals(state) || saved.dump() == null) {
         throw e;
       }
       Connections.refusePooler(target.sibling("postgres"));
@@ -88,14 +102,21 @@ final class DatabaseRestore implements AutoCloseable {
   }
 
   /**
-   * Fences earlier runs, and throws all reasons why the database can't be restored.
+   * Throws the reasons why the database can't be restored.
    *
    * @param taken the databases that this restore is going to create, with their servers
    */
   void check(Map<List<String>, Database> taken, DebeziumRestore connectors)
       throws BackupException, IOException, InterruptedException {
     checkServer(taken);
-    server.execute(FENCE);
+    if (saved.dump() != null) {
+      dump = new DumpRestore(job, server, database, saved.dump(), findings);
+    }
+    if (dump == null || dump.isLoaded()) {
+      server.execute(FENCE);
+    } else {
+      requireNoOtherRun();
+    }
     List<BackupException> obstacles = findings.obstacles();
     RestoreRun.collect(obstacles, this::checkDatabase);
     RestoreRun.collect(obstacles, () -> connectors.check(server, dump == null || dump.isLoaded()));
@@ -117,24 +138,44 @@ final class DatabaseRestore implements AutoCloseable {
           "runs PostgreSQL %d: restore to version %d or later"
               .formatted(server.version(), saved.version()));
     }
-    Database same =
-        taken.put(List.of(server.text(Session.SERVER), "database", database.dbname()), database);
+    Database same = taken.put(List.of(server(), database.dbname()), database);
     if (same != null) {
       throw database.refused("is the same as %s: correct its url".formatted(same));
     }
   }
 
-  private void checkDatabase() throws BackupException, IOException, InterruptedException {
-    if (saved.dump() == null) {
+  /** Each run connects before it looks for others, so two runs can't miss each other. */
+  private void requireNoOtherRun() throws BackupException, InterruptedException {
+    long start = System.nanoTime();
+    while (server.is("true " + OTHER_RUNS)) {
+      if (System.nanoTime() - start > EXIT_TIMEOUT.toNanos()) {
+        throw database.refused(
+            "is being loaded by another restore: wait for it. If you have killed it, run SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '%s'"
+                .formatted(server.text("SHOW application_name")));
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  private void checkDatabase() throws BackupException, IOException {
+    if (dump == null) {
       RecoveryCheck.run(
           server,
           requireNonNull(saved.recovery()),
           ConnectorTables.of(job.manifest(), database),
           findings);
     } else {
-      dump = new DumpRestore(job, server, database, saved.dump(), findings);
       dump.check();
     }
+  }
+
+  String server() throws BackupException {
+    return server.text(Session.SERVER);
+  }
+
+  /** Returns what the server has left for loads, beside the sessions that are open. */
+  Budget budget() throws BackupException {
+    return Budget.of(server, List.of(database), 0, 0);
   }
 
   /**
@@ -144,15 +185,18 @@ final class DatabaseRestore implements AutoCloseable {
    */
   void prepare(Map<String, Set<String>> newRoles) throws BackupException, InterruptedException {
     if (dump != null) {
-      dump.prepare(newRoles.computeIfAbsent(server.text(Session.SERVER), _ -> new TreeSet<>()));
+      dump.prepare(newRoles.computeIfAbsent(server(), _ -> new TreeSet<>()));
     }
   }
 
-  void restore() throws BackupException, IOException, InterruptedException {
+  void restore(int jobs) throws BackupException, IOException, InterruptedException {
     if (dump == null) {
-      job.progress().accept("The server of %s is at the backup's position.".formatted(database));
+      job.progress()
+          .accept(
+              "The server of %s was recovered to the backup's position. Cutline hasn't checked its rows."
+                  .formatted(database));
     } else {
-      dump.restore();
+      dump.restore(jobs);
     }
   }
 
@@ -171,9 +215,7 @@ final class DatabaseRestore implements AutoCloseable {
 
   @Override
   public void close() {
-    if (dump != null) {
-      dump.close();
-    }
+
     server.close();
   }
 }

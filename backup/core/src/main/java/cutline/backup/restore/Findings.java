@@ -2,24 +2,21 @@ package cutline.backup.restore;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
-import cutline.backup.model.DumpOptions.Difference;
+import cutline.backup.model.DumpOptions.Risk;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import tools.jackson.databind.json.JsonMapper;
 
-/**
- * What the checks of one database have found. They continue after an obstacle, to name them all.
- */
+/** The reasons against restoring one database, and the ways in which it differs from the backup. */
 final class Findings {
 
   private final Database database;
-  private final Set<Difference> accepted;
+  private final Set<Risk> accepted;
   private final List<BackupException> obstacles = new ArrayList<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
-  Findings(Database database, Set<Difference> accepted) {
+  Findings(Database database, Set<Risk> accepted) {
     this.database = database;
     this.accepted = accepted;
   }
@@ -29,25 +26,22 @@ final class Findings {
     obstacles.add(database.refused(why));
   }
 
-  /** Adds a difference from the backup to the summary. {@code what} continues "database x ...". */
+  /** Adds a line to the summary. {@code what} continues "database x ...". */
   void note(String what) {
-    notes.add(database + " " + what);
+    notes.add(database + " " + what.replaceAll("\\s*\\R\\s*", " "));
   }
 
-  /** Notes a difference if the user has accepted it, and refuses it otherwise. */
-  void differ(Difference difference, String what, String remedy) {
-    if (accepted.contains(difference)) {
+  boolean accepts(Risk risk) {
+    return accepted.contains(risk);
+  }
+
+  /** Notes a risk if the user has accepted it, and refuses it otherwise. */
+  void refuseUnless(Risk risk, String what, String remedy) {
+    if (accepts(risk)) {
       note(what);
     } else {
-      refuse(
-          "%s: %s, or %s".formatted(what, remedy, add("accept", List.of(difference.toString()))));
+      refuse("%s: %s, or %s".formatted(what, remedy, risk.advice()));
     }
-  }
-
-  /** Tells the user to add a key to the database's entry in the configuration. */
-  static String add(String key, Object value) {
-    return "add \"%s\": %s beside its \"url\""
-        .formatted(key, JsonMapper.shared().writeValueAsString(value));
   }
 
   List<BackupException> obstacles() {

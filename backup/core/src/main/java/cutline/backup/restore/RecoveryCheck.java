@@ -1,10 +1,10 @@
 package cutline.backup.restore;
 
-import cutline.backup.debezium.ConnectorTables;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
+import java.util.List;
 
 /**
  * Checks that the user has recovered a server to a backup's WAL position, and not used it since.
@@ -31,12 +31,20 @@ final class RecoveryCheck {
         pg_stat_file('pg_wal/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '.history')
       """;
 
+  /** The rows written since the recovery. Replaying an outbox's events doesn't count as a use. */
+  private static final String HAS_WRITES =
+      """
+      sum(pg_stat_get_tuples_inserted(oid) + pg_stat_get_tuples_updated(oid)
+        + pg_stat_get_tuples_deleted(oid)) > 0
+      FROM %s WHERE relkind = 'r' AND NOT ARRAY[%s]::oid[] && ARRAY[oid, pg_partition_root(oid)::oid]
+      """;
+
   private RecoveryCheck() {}
 
   static void run(
       Session session,
       Manifest.WalPosition position,
-      ConnectorTables connectorTables,
+      List<String> connectorTables,
       Findings findings)
       throws BackupException {
     String advice =
@@ -47,7 +55,7 @@ final class RecoveryCheck {
     } else if (!session.is(
         WAS_RECOVERED.formatted(position.system(), position.timeline(), position.lsn()))) {
       findings.refuse("is not at the backup's position" + advice);
-    } else if (session.is(RestoreMark.writes(Sql.RELATIONS, connectorTables) + " > 0")
+    } else if (session.is(HAS_WRITES.formatted(Sql.RELATIONS, String.join(", ", connectorTables)))
         || !session.is(HAS_COUNTED)) {
       findings.refuse("may have been changed since its recovery" + advice);
     }

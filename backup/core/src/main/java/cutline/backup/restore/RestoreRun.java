@@ -7,8 +7,10 @@ import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.KafkaRestore;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
+import cutline.backup.postgres.Budget;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +24,12 @@ public final class RestoreRun {
     void run() throws BackupException, IOException, InterruptedException;
   }
 
+  /** The databases that share a server, and so its connections. */
+  private record Server(List<DatabaseRestore> databases, Budget budget) {}
+
   private final RestoreJob job;
   private final List<DatabaseRestore> databases = new ArrayList<>();
+  private final Map<String, Server> servers = new HashMap<>();
   private final List<String> notes = new ArrayList<>();
   private @Nullable KafkaRestore topics;
 
@@ -37,7 +43,7 @@ public final class RestoreRun {
     try {
       check(kafka, connectors);
       prepare(connectors);
-      Parallel.each(databases, DatabaseRestore::restore);
+      restoreDatabases();
       if (topics != null) {
         restoreChannels(topics, connectors);
       }
@@ -49,6 +55,19 @@ public final class RestoreRun {
         topics.close();
       }
     }
+  }
+
+  /** A database that fails doesn't stop the others. */
+  private void restoreDatabases() throws BackupException, IOException, InterruptedException {
+    List<BackupException> failures = Collections.synchronizedList(new ArrayList<>());
+    Parallel.each(
+        servers.values(),
+        server ->
+            Parallel.each(
+                server.databases(),
+                server.budget().databases(),
+                each -> collect(failures, () -> each.restore(server.budget().jobs()))));
+    BackupException.throwAll(failures);
   }
 
   private void restoreChannels(KafkaRestore records, DebeziumRestore connectors)
@@ -75,17 +94,30 @@ public final class RestoreRun {
     collect(obstacles, connectors::plan);
     Map<List<String>, Database> taken = new HashMap<>();
     for (Database database : job.target().databases().values()) {
-      collect(
-          obstacles,
-          () -> {
-            databases.add(new DatabaseRestore(job, database));
-            databases.getLast().check(taken, connectors);
-          });
+      DatabaseRestore restore;
+      try {
+        restore = new DatabaseRestore(job, database);
+      } catch (BackupException e) {
+        obstacles.add(e);
+        continue;
+      }
+      add(restore);
+      collect(obstacles, () -> restore.check(taken, connectors));
     }
     if (!job.manifest().topics().isEmpty()) {
       collect(obstacles, () -> checkTopics(kafka, connectors));
     }
     BackupException.throwAll(obstacles);
+  }
+
+  /** Throws as soon as a server runs short of connections, so that no more are opened. */
+  private void add(DatabaseRestore database) throws BackupException {
+    databases.add(database);
+    String id = database.server();
+    Server known = servers.get(id);
+    List<DatabaseRestore> all = known == null ? new ArrayList<>() : known.databases();
+    all.add(database);
+    servers.put(id, new Server(all, database.budget()));
   }
 
   private void checkTopics(Kafka kafka, DebeziumRestore connectors)
@@ -103,8 +135,8 @@ public final class RestoreRun {
   private void prepare(DebeziumRestore connectors)
       throws BackupException, IOException, InterruptedException {
     if (topics != null) {
-      topics
-          .prepare(); // This comes first: Kafka reports the rights on a topic only once it exists.
+      // This comes first: Kafka reports what a topic's ACLs allow only once it exists.
+      topics.prepare();
     }
     List<BackupException> obstacles = new ArrayList<>();
     Map<String, Set<String>> newRoles = new HashMap<>();

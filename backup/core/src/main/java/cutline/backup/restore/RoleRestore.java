@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 
 import cutline.backup.dump.DumpedRoles;
 import cutline.backup.model.BackupException;
-import cutline.backup.model.DumpOptions;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
@@ -44,7 +43,7 @@ final class RoleRestore {
     this.contents = contents;
     this.findings = findings;
     saved = new TreeMap<>(dump.roles());
-    if (!ownsSomething(dump.firstSuperuser())) {
+    if (!contents.hasOwner(dump.firstSuperuser())) {
       saved.remove(dump.firstSuperuser());
     }
     present = DumpedRoles.all(server);
@@ -57,11 +56,28 @@ final class RoleRestore {
     });
   }
 
-  /** Returns the names of the roles that it has created. */
-  Set<String> createMissing(Transaction transaction) throws BackupException {
+  /**
+   * Returns the names of the roles that it has created, and notes what the server has rejected.
+   *
+   * @param newRoles the roles that this run has created on the server; this adds to them
+   */
+  Set<String> run(Set<String> newRoles) throws BackupException {
+    noteDifferences();
+    try (Transaction transaction = new Transaction(server)) {
+      Set<String> created = createMissing(transaction);
+      newRoles.addAll(created);
+      for (String role : newRoles) {
+        joinIfOwner(transaction, role);
+      }
+      transaction.commit();
+      return created;
+    }
+  }
+
+  private Set<String> createMissing(Transaction transaction) throws BackupException {
     Set<String> created = new TreeSet<>();
     for (String role : missing) { // The memberships below need all roles to exist.
-      if (attempt(transaction, role, requireNonNull(saved.get(role)).getFirst())) {
+      if (attempt(transaction, requireNonNull(saved.get(role)).getFirst())) {
         created.add(role);
       } else if (transaction.attempt("CREATE ROLE " + Sql.identifier(role)).isEmpty()) {
         created.add(role); // Even without its attributes, it can own objects and have privileges.
@@ -69,13 +85,10 @@ final class RoleRestore {
     }
     for (var role : saved.entrySet()) {
       for (String sql : role.getValue().stream().skip(1).toList()) {
-        if (created.contains(role.getKey()) || grantsOneOf(created, sql)) {
+        if (created.contains(role.getKey()) || SqlStatement.parse(sql).grantsOneOf(created)) {
           complete(transaction, role.getKey(), sql);
         }
       }
-    }
-    for (String role : created) {
-      joinIfOwner(transaction, role);
     }
     return created;
   }
@@ -83,12 +96,10 @@ final class RoleRestore {
   /** Restores a membership, a setting or a comment. */
   private void complete(Transaction transaction, String role, String sql) throws BackupException {
     SqlStatement statement = SqlStatement.parse(sql);
-    if (grantsOneOf(stronger, sql)) {
-      findings.differ(
-          DumpOptions.Difference.ROLES,
+    if (statement.grantsOneOf(stronger)) {
+      findings.note(
           "doesn't get %s, because that role has more privileges here than in the backup"
-              .formatted(sql),
-          "create the role %s yourself".formatted(role));
+              .formatted(sql));
     } else if (statement.has("ADMIN")
         && server.version() >= 16
         && !server.isSuperuser()
@@ -96,13 +107,12 @@ final class RoleRestore {
       // A role's creator already administers it, and can't grant that to itself again.
       attempt(
           transaction,
-          role,
           (statement.has("INHERIT")
                   ? statement.without("ADMIN", "OPTION", ",")
                   : statement.before("WITH"))
               .toString());
     } else {
-      attempt(transaction, role, sql);
+      attempt(transaction, sql);
     }
   }
 
@@ -120,21 +130,17 @@ final class RoleRestore {
     return powers;
   }
 
-  private boolean attempt(Transaction transaction, String role, String sql) throws BackupException {
+  private boolean attempt(Transaction transaction, String sql) throws BackupException {
     Optional<String> rejection = transaction.attempt(sql);
-    rejection.ifPresent(why ->
-        findings.differ(
-            DumpOptions.Difference.ROLES,
-            "needs the role %s, but can't run %s (%s)".formatted(role, sql, why),
-            "create the role yourself, with the privileges that you can give it"));
+    rejection.ifPresent(why -> findings.note("rejects %s (%s)".formatted(sql, why)));
     return rejection.isEmpty();
   }
 
   /**
    * Only a role's members can give it a table. The role's creator can join it at any time anyway.
    */
-  void joinIfOwner(Transaction transaction, String role) throws BackupException {
-    if (ownsSomething(role)
+  private void joinIfOwner(Transaction transaction, String role) throws BackupException {
+    if (contents.hasOwner(role)
         && !server.is("pg_has_role(%s, 'USAGE')".formatted(Sql.literal(role)))
         && transaction
             .attempt("GRANT %s TO CURRENT_USER".formatted(Sql.identifier(role)))
@@ -146,7 +152,7 @@ final class RoleRestore {
   }
 
   /** Notes what the existing roles had, and now lack. */
-  void noteDifferences() {
+  private void noteDifferences() {
     present.forEach((role, now) -> {
       // PostgreSQL 16 and later spell out the default.
       List<String> current =
@@ -155,7 +161,8 @@ final class RoleRestore {
               .toList();
       String lacking =
           saved.getOrDefault(role, List.of()).stream()
-              .filter(sql -> !current.contains(sql) && !grantsOneOf(missing, sql))
+              .filter(
+                  sql -> !current.contains(sql) && !SqlStatement.parse(sql).grantsOneOf(missing))
               .map(sql -> sql.replaceFirst("^CREATE", "ALTER") + ";")
               .collect(joining(" "));
       if (!lacking.isEmpty()) {
@@ -163,18 +170,5 @@ final class RoleRestore {
             "uses the existing role %s. To make it as it was, run: %s".formatted(role, lacking));
       }
     });
-  }
-
-  private boolean ownsSomething(String role) {
-    String end = " " + role.replaceAll("\\p{Cc}", " ").stripTrailing();
-    return contents.entries().stream()
-        .anyMatch(entry -> entry.creates() && entry.label().endsWith(end));
-  }
-
-  private static boolean grantsOneOf(Set<String> roles, String sql) {
-    SqlStatement statement = SqlStatement.parse(sql);
-    return statement.startsWith("GRANT")
-        && !statement.has("ON")
-        && roles.contains(statement.nameAfter("GRANT"));
   }
 }

@@ -3,6 +3,7 @@ package cutline.backup.restore;
 import static java.util.stream.Collectors.toSet;
 
 import cutline.backup.dump.DumpDirectory;
+import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
 import cutline.backup.restore.Contents.Entry;
@@ -19,22 +20,34 @@ import java.util.stream.Stream;
 final class Selection {
 
   private final DumpDirectory dump;
-  private final Inventory saved;
   private final Map<String, DatabaseObject> objects = new HashMap<>();
-  private final Set<DatabaseObject> ofExtensions;
-  private final Findings findings;
   private final List<String> kept = new ArrayList<>();
   private Contents contents;
 
-  Selection(DumpDirectory dump, Inventory saved, Contents all, Findings findings) {
+  Selection(DumpDirectory dump, Inventory saved, Contents all, Exclusions excluded)
+      throws IOException {
     this.dump = dump;
-    this.saved = saved;
-    this.findings = findings;
     contents = all;
     saved.objects().stream()
         .filter(object -> !object.is("database"))
         .forEach(object -> objects.put(object.key(), object));
-    ofExtensions = saved.withParts(object -> object.is("extension"));
+    Set<DatabaseObject> unwanted = saved.excluded(excluded);
+    Set<String> keys = unwanted.stream().map(DatabaseObject::key).collect(toSet());
+    // An extension's sequence has no entry on which its value could depend.
+    Set<DatabaseObject> ofExtensions = saved.withParts(object -> object.is("extension"));
+    List<String> values =
+        unwanted.stream()
+            .filter(object -> object.is("sequence") && ofExtensions.contains(object))
+            .map(sequence -> "SEQUENCE SET %s %s".formatted(sequence.schema(), sequence.relation()))
+            .toList();
+    remove(entry -> keys.contains(entry.key()) || values.stream().anyMatch(entry::is));
+    for (Entry entry : contents.filter(Entry::isTableData).entries()) {
+      // Even an empty COPY needs the INSERT privilege, which few roles have on an extension's
+      // table.
+      if (ofExtensions.contains(objects.get(entry.key())) && !dump.hasRows(entry.id())) {
+        remove(entry::equals);
+      }
+    }
   }
 
   Contents contents() {
@@ -49,85 +62,52 @@ final class Selection {
         .toList();
   }
 
+  /** Returns the tables that get rows. */
+  List<DatabaseObject> filledTables() throws IOException {
+    List<DatabaseObject> tables = new ArrayList<>();
+    for (Entry entry : contents.filter(Entry::isTableData).entries()) {
+      DatabaseObject table = objects.get(entry.key());
+      if (table != null && dump.hasRows(entry.id())) {
+        tables.add(table);
+      }
+    }
+    return tables;
+  }
+
   /** Returns the names of the objects that the target already has. */
   List<String> kept() {
     return kept;
   }
 
-  private boolean isExtensionData(Entry entry) {
-    return entry.isData()
-        && entry.is("TABLE DATA")
-        && ofExtensions.contains(objects.get(entry.key()));
-  }
-
-  void leaveOut(Set<DatabaseObject> unwanted) {
-    // An extension's sequence has no entry on which its value could depend.
-    List<String> values =
-        unwanted.stream()
-            .filter(object -> object.is("sequence") && ofExtensions.contains(object))
-            .map(sequence -> "SEQUENCE SET %s %s".formatted(sequence.schema(), sequence.relation()))
-            .toList();
-    Set<String> keys = unwanted.stream().map(DatabaseObject::key).collect(toSet());
-    remove(entry -> keys.contains(entry.key()) || values.stream().anyMatch(entry::is));
-  }
-
-  /** Leaves out entries, and the parts of the objects that they create. */
-  void skip(List<String> labels) {
-    Contents skipped =
-        contents.without(contents.ofDatabase()).filter(entry -> labels.contains(entry.label()));
-    skipped.labels().forEach(label -> findings.note("was restored without " + label));
-    Set<String> keys =
-        skipped.entries().stream().filter(Entry::creates).map(Entry::key).collect(toSet());
-    leaveOut(saved.withParts(object -> keys.contains(object.key())));
-    remove(skipped.entries()::contains);
-  }
-
-  /** Leaves out the objects that the target already has, and refuses those that may differ. */
-  void keepExisting(Inventory target) throws IOException {
+  /** Leaves out the objects that the target already has, and returns those that may differ. */
+  List<String> keepExisting(Inventory target) {
     Map<String, DatabaseObject> present = target.byName();
+    List<String> conflicts = new ArrayList<>();
     for (Entry entry : contents.filter(Entry::creates).entries()) {
       DatabaseObject object = objects.get(entry.key());
       DatabaseObject twin = object == null ? null : present.get(object.name());
       // The entries for these two only change what is there.
-      if (object != null
-          && twin != null
-          && !twin.name().equals("schema public")
-          && !twin.is("default acl")) {
-        keep(entry, object, twin);
+      if (object == null
+          || twin == null
+          || twin.name().equals("schema public")
+          || twin.is("default acl")) {
+        continue;
+      }
+      if (twin.definition() == null) {
+        conflicts.add(twin.name());
+      } else if (!twin.definition().equals(object.definition())) {
+        conflicts.add(
+            "%s with %s instead of %s"
+                .formatted(twin.name(), twin.definition(), object.definition()));
+      }
+      kept.add(twin.name());
+      if (twin.owned()) {
+        contents = contents.filter(each -> !each.equals(entry));
+      } else {
+        remove(entry::equals); // Only its owner could restore its comment and ACL.
       }
     }
-    for (Entry entry : contents.filter(this::isExtensionData).entries()) {
-      if (!dump.hasRows(entry.id())) { // Even an empty COPY needs the ACL to insert.
-        remove(entry::equals);
-      }
-    }
-  }
-
-  private void keep(Entry entry, DatabaseObject object, DatabaseObject twin) {
-    if (twin.definition() == null || !twin.definition().equals(object.definition())) {
-      String difference =
-          twin.definition() == null
-              ? ""
-              : " with %s instead of %s".formatted(twin.definition(), object.definition());
-      findings.refuse(
-          "already has %s%s: drop it, or, to keep it, %s"
-              .formatted(twin.name(), difference, Findings.add("skip", List.of(entry.label()))));
-      remove(entry::equals);
-      return;
-    }
-    kept.add(twin.name());
-    if (twin.owned()) {
-      contents = contents.filter(each -> !each.equals(entry));
-    } else {
-      remove(entry::equals); // Only its owner could restore its comment and privileges.
-    }
-  }
-
-  /** Returns the keys of the extensions' tables that get rows. */
-  Set<String> filledExtensionTables() {
-    return contents.filter(this::isExtensionData).entries().stream()
-        .map(Entry::key)
-        .collect(toSet());
+    return conflicts;
   }
 
   private void remove(Predicate<Entry> isUnwanted) {

@@ -8,16 +8,13 @@ import java.sql.Statement;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * A transaction that survives rejected statements. Closing it without a commit makes it a trial.
- */
+/** A transaction that survives rejected statements. */
 final class Transaction implements AutoCloseable {
 
   /** If a role may not revoke or grant a privilege, PostgreSQL only warns. */
-  static final Set<String> IGNORED_GRANT = Set.of("01006", "01007");
+  private static final Set<String> IGNORED_GRANT = Set.of("01006", "01007");
 
   private final Session session;
-  private final StringBuilder script = new StringBuilder();
 
   Transaction(Session session) throws BackupException {
     this.session = session;
@@ -39,13 +36,8 @@ final class Transaction implements AutoCloseable {
       return Optional.of(String.valueOf(e.getMessage()).replaceFirst("^ERROR: ", ""));
     }
     session.execute("RELEASE attempt");
-    script.append(sql).append(";\n");
-    return Optional.empty();
-  }
 
-  /** Returns the statements that have succeeded. */
-  String script() {
-    return script.toString();
+    return Optional.empty();
   }
 
   void commit() throws BackupException {

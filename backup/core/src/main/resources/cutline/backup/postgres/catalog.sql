@@ -2,7 +2,7 @@
 SELECT catalog || ' ' || id AS key, name, affects_data, o::text AS details FROM (
   SELECT tableoid, oid, relnamespace, relname, relkind IN ('c', 'S'), concat(
       CASE WHEN relkind IN ('r', 'S') THEN relfilenode END,
-      ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 ORDER BY attnum))
+      ARRAY(SELECT (attname, atttypid)::text FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 ORDER BY attnum))
     FROM pg_class c
   UNION ALL SELECT t.tableoid, t.oid, typnamespace, typname, true, e.oid || ' ' || enumlabel
     FROM pg_enum e JOIN pg_type t ON t.oid = enumtypid

@@ -1,0 +1,164 @@
+package cutline.backup.restore;
+
+import cutline.backup.model.BackupException;
+import cutline.backup.model.DumpOptions.Risk;
+import cutline.backup.model.Exclusions;
+import cutline.backup.model.Manifest;
+import cutline.backup.postgres.DatabaseObject;
+import cutline.backup.postgres.Inventory;
+import cutline.backup.postgres.Row;
+import cutline.backup.postgres.Session;
+import cutline.backup.postgres.Sql;
+import cutline.backup.postgres.TextRules;
+import cutline.backup.text.Words;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads a target's catalog to find reasons against loading a dump. It doesn't predict everything
+ * that {@code pg_restore} may reject.
+ */
+record TargetPreflight(Session target, Selection selection, Findings findings) {
+
+  /** The load creates every object as the restoring role, so only that role's defaults matter. */
+  private static final String DEFAULT_PRIVILEGES =
+      """
+      SELECT DISTINCT nspname AS schema FROM pg_default_acl
+        LEFT JOIN pg_namespace n ON n.oid = defaclnamespace
+      WHERE pg_get_userbyid(defaclrole) = current_user
+      """;
+
+  /** Only an administrator is advised to join a role, and never one that leads to a superuser. */
+  private static final String OWNER =
+      """
+      SELECT me.rolsuper OR coalesce(pg_has_role(owner.oid, 'USAGE'), me.rolcreaterole) AS is_usable,
+        me.rolcreaterole AND NOT EXISTS (SELECT FROM pg_roles
+          WHERE rolsuper AND pg_has_role(owner.oid, oid, 'MEMBER')) AS may_join
+      FROM pg_roles me LEFT JOIN pg_roles owner ON owner.rolname = %s WHERE me.rolname = current_user
+      """;
+
+  /**
+   * A failed {@code COPY} leaves only dead rows. Don't query the table itself: planning that would
+   * call the functions in its indexes, with our privileges.
+   */
+  private static final String IS_EMPTY =
+      """
+      pg_relation_size(id) = 0 OR (pg_stat_get_live_tuples(id) = 0 AND pg_stat_get_dead_tuples(id) > 0)
+      FROM CAST(%d AS oid) id
+      """;
+
+  private static final String BY_HAND = Risk.LOADED_BY_HAND.advice();
+
+  void checkCreation(DatabaseDefinition definition) throws BackupException {
+    if (!target.is("rolsuper OR rolcreatedb FROM pg_roles WHERE rolname = current_user")) {
+      findings.refuse(
+          "doesn't exist, and its role can't create it: have an administrator run "
+              + definition.creation());
+    }
+  }
+
+  /** Throws at once if the database has tables, because it may be in use. */
+  void checkEmpty(Inventory present, Exclusions excluded) throws BackupException {
+    List<String> tables = present.tables(excluded).stream().map(DatabaseObject::identity).toList();
+    if (!tables.isEmpty()) {
+      throw target
+          .database()
+          .refused(
+              "is not empty (it has %s): rename it, or restore to another database. If these tables are your provider's, list them in \"exclude\". If you have finished loading this backup's dump yourself, %s"
+                  .formatted(Words.some(tables), BY_HAND));
+    }
+    if (!findings.accepts(Risk.LOADED_BY_HAND)) {
+      for (String conflict : selection.keepExisting(present)) {
+        findings.refuse(
+            "already has %s: drop it. Or, to load the dump yourself, %s"
+                .formatted(conflict, BY_HAND));
+      }
+    }
+    for (Row row : target.rows(DEFAULT_PRIVILEGES)) {
+      Optional<String> schema = row.findText("schema");
+      if (schema.filter(excluded::hasSchema).isEmpty()) {
+        findings.refuseUnless(
+            Risk.PRIVILEGES,
+            "has default privileges in %s, which change who may use the restored objects"
+                .formatted(schema.map("schema "::concat).orElse("all schemas")),
+            "undo them with ALTER DEFAULT PRIVILEGES (psql lists them with \\ddp)");
+      }
+    }
+  }
+
+  /** With another locale, a unique index on {@code lower(name)} may admit duplicates. */
+  void checkLocale(Manifest.Dump saved) throws BackupException {
+    TextRules present = TextRules.read(target);
+    if (!present.encoding().equals(saved.encoding()) || !present.hasLocale(saved.locale())) {
+      findings.refuseUnless(
+          Risk.LOCALE,
+          "has another locale or encoding (%s %s), which changes how text is sorted and what counts as a duplicate"
+              .formatted(present.encoding(), present.locale()),
+          "create it with TEMPLATE template0 ENCODING '%s' %s"
+              .formatted(saved.encoding(), saved.locale()));
+    }
+  }
+
+  void checkExtensions() throws BackupException {
+    List<String> available = target.texts("SELECT quote_ident(name) FROM pg_available_extensions");
+    for (DatabaseObject object : selection.objects()) {
+      if (object.is("extension") && !available.contains(object.identity())) {
+        findings.refuse(
+            "needs the %s: install it on the server. Or, to load the dump yourself, %s"
+                .formatted(object.name(), BY_HAND));
+      }
+    }
+  }
+
+  /** Otherwise, tables and {@code SECURITY DEFINER} functions would stay the restoring role's. */
+  void checkOwners(Set<String> roles) throws BackupException {
+    Contents owned = selection.contents().filter(each -> each.is("TABLE") || each.is("FUNCTION"));
+    for (String role : roles.stream().filter(owned::hasOwner).toList()) {
+      Row owner = target.row(OWNER.formatted(Sql.literal(role)));
+      if (!owner.is("is_usable")) {
+        findings.refuse(
+            "has objects of the role %s, which the restoring role isn't a member of: %s. Or %s, and load the dump with pg_restore --no-owner --no-acl"
+                .formatted(
+                    role,
+                    owner.is("may_join")
+                        ? "run GRANT %s TO %s".formatted(Sql.identifier(role), target.quotedRole())
+                        : "restore as that role, or list a provider's schemas in \"exclude\"",
+                    BY_HAND));
+      }
+    }
+  }
+
+  /**
+   * Returns whether the user has started to load the dump, and refuses a load that is plainly
+   * unfinished. A table is loaded in one statement, so it has all its rows or none.
+   */
+  boolean isLoadedByHand(Inventory present) throws BackupException, IOException {
+    Map<String, DatabaseObject> twins = present.byName();
+    List<String> tables =
+        selection.objects().stream()
+            .filter(each -> each.is("table"))
+            .map(DatabaseObject::name)
+            .toList();
+    List<String> lacking = new ArrayList<>(tables);
+    lacking.removeAll(twins.keySet());
+    if (!tables.isEmpty() && lacking.equals(tables)) {
+      return false;
+    }
+    for (DatabaseObject table : selection.filledTables()) {
+      DatabaseObject twin = twins.get(table.name());
+      if (twin != null && target.is(IS_EMPTY.formatted(twin.oid()))) {
+        lacking.add("the rows of " + table.name());
+      }
+    }
+    if (!lacking.isEmpty()) {
+      findings.refuse(
+          "lacks %s: finish loading its dump, or list those tables in \"exclude\""
+              .formatted(Words.some(lacking)));
+    }
+    return true;
+  }
+}
