@@ -225,7 +225,6 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
               .formatted(e.getMessage()),
           e);
     }
-    keyed.load();
     keep();
   }
 

@@ -14,8 +14,14 @@ import cutline.runtime.Untrusted;
  */
 public final class BufferedStore {
 
+  private static final int LARGE_BATCH = 4 * 1024 * 1024;
+  private static final int CHANGE_OVERHEAD = 100;
+
   private final Store store;
   private Batch batch = new Batch();
+
+  /** Roughly how much memory the batch takes. */
+  private long bytes;
 
   public BufferedStore(Store store) {
     this.store = store;
@@ -27,14 +33,16 @@ public final class BufferedStore {
 
   public void put(String key, byte[] value) {
     batch.put(key, value);
+    bytes += CHANGE_OVERHEAD + key.length() + value.length;
   }
 
   public void put(String key, MessageLite value) {
-    batch.put(key, value.toByteArray());
+    put(key, value.toByteArray());
   }
 
   public void delete(String key) {
     batch.delete(key);
+    bytes += CHANGE_OVERHEAD + key.length();
   }
 
   public void deletePrefix(String prefix) {
@@ -52,7 +60,15 @@ public final class BufferedStore {
   public void commit() throws Store.StoreException {
     Batch all = batch;
     batch = new Batch();
+    bytes = 0;
     store.commit(all);
+  }
+
+  /** Keeps the batch small during work that needn't be atomic. */
+  public void commitIfLarge() throws Store.StoreException {
+    if (bytes > LARGE_BATCH) {
+      commit();
+    }
   }
 
   public void scan(String prefix, Reader<byte[]> reader) throws Store.StoreException {

@@ -1,5 +1,9 @@
 package cutline.runtime.channel;
 
+import java.util.List;
+
+import cutline.runtime.wire.CompleteSnapshot;
+
 import static cutline.runtime.Invariant.check;
 
 import cutline.runtime.DialFailure;
@@ -31,7 +35,10 @@ public final class Handshakes {
 
     void learn(Hello hello);
 
-    void connected(Peer peer);
+    /** Returns the value of {@code Hello.complete}. */
+    List<CompleteSnapshot> completeSnapshots();
+
+    void connected(Peer peer, Hello hello);
   }
 
   /**
@@ -171,7 +178,7 @@ public final class Handshakes {
     peer.link().establish(offer);
     peer.resumeWith(
         new Incarnation(offer.hello().getIncarnation(), offer.hello().getNonce()), offer.heard());
-    restores.connected(peer);
+    restores.connected(peer, offer.hello());
   }
 
   private void greet(Session session, Peer peer) {
@@ -189,6 +196,7 @@ public final class Handshakes {
             .setAcknowledged(peer.outbox().acknowledged())
             .setEpoch(local.epoch())
             .setEpochAttempt(local.epochAttempt())
+.addAllComplete(restores.completeSnapshots())
             .build();
     context.afterCommit(() -> session.greet(hello));
   }

@@ -1,5 +1,7 @@
 package cutline.runtime.channel;
 
+import java.util.function.IntPredicate;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -17,8 +19,7 @@ public final class Mailbox {
   /** The most tasks, and the most entries, that share one step and its commit. */
   public static final int BATCH = 2_048;
 
-  /** Tasks yield to other work after a multiple of this many. */
-  private static final int STRIDE = 256;
+  
 
   private final Queue<Mail> mail = new LinkedBlockingQueue<>();
   private volatile Runnable onPost = () -> {};
@@ -52,21 +53,19 @@ public final class Mailbox {
   /** Removes and returns the events for a step that has no time limit. */
   public List<Mail> drain() {
     List<Mail> batch = new ArrayList<>();
-    drain(() -> false, batch::add);
+    drain(tasks -> false, batch::add);
     return batch;
   }
 
   /**
    * Passes on the events that are waiting now, until the step has run enough tasks. Other events
-   * take little time.
+   * take little time. {@code mustYield} receives the number of tasks so far.
    */
-  public void drain(BooleanSupplier mustYield, Consumer<Mail> handler) {
+  public void drain(IntPredicate mustYield, Consumer<Mail> handler) {
     for (int left = mail.size(), tasks = 0; left > 0 && !closed; left--) {
       Mail item = mail.remove();
       handler.accept(item);
-      if (item instanceof Mail.Task
-          && ++tasks % STRIDE == 0
-          && (tasks == BATCH || mustYield.getAsBoolean())) {
+      if (item instanceof Mail.Task && (++tasks == BATCH || mustYield.test(tasks))) {
         return;
       }
     }

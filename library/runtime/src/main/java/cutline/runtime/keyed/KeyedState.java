@@ -1,5 +1,9 @@
 package cutline.runtime.keyed;
 
+import java.util.List;
+
+import java.util.ArrayList;
+
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
@@ -25,31 +29,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoded entries of an application's keyed state, both now and at the latest cuts. A cut is
- * the moment at which a snapshot records this process's state. Each key consists of the name of a
- * map, a space, and the key in that map.
- *
- * <p>A cut copies nothing. Instead, when an entry first changes after a cut, its old value is
- * saved. An entry's value at a cut is therefore the first old value saved after the cut, or the
- * current value if the entry hasn't changed since.
+ * The encoded entries of an application's keyed state. Each key consists of the name of a map, a
+ * space, and the key in that map. The current entries are both in memory and in the store. Their
+ * earlier versions are only in the store, in {@link Cuts}.
  */
 public final class KeyedState {
 
   private static final String ENTRY = "keyed ";
-  private static final String CUT = "cut ";
-  private static final String OLD = "old ";
-
-  /** How many of the latest cuts are kept. */
-  private static final int KEPT = 16;
-
-  /**
-   * Limits the old values of keys that come and go. If the newest cut has this many more old values
-   * than there are entries, a new cut starts, so that the oldest cut can be dropped.
-   */
-  private static final int MAX_SURPLUS = 100_000;
+  
+  /** Names the snapshot to whose cut the entries must return; empty if it had no entries. */
+  private static final String ROLLBACK = "rollback";
 
   /** Maximum size of a value, and of a piece with several entries. A piece must fit in a frame. */
   static final int MAX_BYTES = 56 * 1024;
+
+  /** A restore saves its changes in groups of this many. Even the largest values fit into 4 MiB. */
+  private static final int ROLLBACK_STRIDE = 64;
 
   private static final int MAX_NAME_LENGTH = 64;
   static final int MAX_KEY_LENGTH = 512;
@@ -67,35 +62,32 @@ public final class KeyedState {
 
   private final Map<String, Integer> sizes = new HashMap<>();
 
-  /** The numbers of the cuts that are kept, oldest first, by the id of their snapshot. */
-  private final SequencedMap<String, Long> cuts = new LinkedHashMap<>();
-
-  private long newestCut;
-  private @Nullable SnapshotId pinned;
-
-  /** The keys whose old values have already been saved for the newest cut. */
-  private Set<String> saved = new HashSet<>();
-
-  /** Old values that aren't in the store yet, by cut. Saving them together is faster. */
-  private final NavigableMap<Long, KeyedEntries.Builder> unsaved = new TreeMap<>();
+  private final Cuts cuts;
 
   /**
    * The keys whose current values aren't in the next commit yet. One step may change a key often.
    */
   private Set<String> changed = new LinkedHashSet<>();
 
-  /** The cuts that are being read piece by piece. */
-  private final Map<SnapshotId, Reading> readings = new HashMap<>();
-
   /**
-   * @param old the values at the cut of all entries that have changed since; {@code null} for an
-   *     entry that didn't exist
-   * @param newestCut the number of the newest cut when the last piece was read
+   * For each cut that is being read piece by piece, the values at the cut of all entries that have
+   * changed since; {@code null} for an entry that didn't exist.
    */
-  private record Reading(NavigableMap<String, byte @Nullable []> old, long newestCut) {}
+  private final Map<SnapshotId, NavigableMap<String, byte @Nullable []>> readings = new HashMap<>();
 
-  public KeyedState(BufferedStore store) {
+  /** The readings that haven't continued since the last {@link #closeIdleReadings}. */
+  private final Set<SnapshotId> idleReadings = new HashSet<>();
+
+  /** Loads all entries. If a restore was interrupted, call {@link #finishRestore} next. */
+  public KeyedState(BufferedStore store) throws Store.StoreException {
     this.store = store;
+    this.cuts = new Cuts(store);
+    store.scan(ENTRY, (key, value) -> put(key.substring(ENTRY.length()), value.clone()));
+    cuts.resume();
+  }
+
+  public Cuts cuts() {
+    return cuts;
   }
 
   /**
@@ -190,14 +182,10 @@ public final class KeyedState {
   }
 
   private void keepForCuts(String key, byte @Nullable [] old) {
-    if (newestCut > 0 && saved.add(key)) {
-      unsaved
-          .computeIfAbsent(newestCut, unused -> KeyedEntries.newBuilder())
-          .addEntries(entry(key, old));
-    }
-    for (Reading reading : readings.values()) {
-      if (!reading.old().containsKey(key)) {
-        reading.old().put(key, old == null ? null : old.clone());
+    cuts.keep(key, old);
+    for (NavigableMap<String, byte @Nullable []> reading : readings.values()) {
+      if (!reading.containsKey(key)) {
+        reading.put(key, old == null ? null : old.clone());
       }
     }
   }
@@ -214,48 +202,17 @@ public final class KeyedState {
     sizes.merge(key.substring(0, key.indexOf(' ')), change, Integer::sum);
   }
 
-  private static KeyedEntry entry(String key, byte @Nullable [] value) {
-    KeyedEntry.Builder entry = KeyedEntry.newBuilder().setKey(key);
-    return (value == null ? entry : entry.setValue(ByteString.copyFrom(value))).build();
-  }
+  
 
   /** Makes a cut. If there are no entries, no cut is needed, and the result is {@code false}. */
   public boolean cut(SnapshotId id) {
     if (!entries.isEmpty()) {
-      addCut(id.toString());
+      cuts.add(id);
     }
     return !entries.isEmpty();
   }
 
-  private void addCut(String id) {
-    check(!cuts.containsKey(id), "a cut is never replaced");
-    if (cuts.size() == KEPT) {
-      if (cuts.firstEntry().getKey().equals("" + pinned)) {
-        return; // There is no room for the cut, so its snapshot can't be restored.
-      }
-      long oldest = cuts.pollFirstEntry().getValue();
-      store.delete(cutKey(CUT, oldest));
-      store.deletePrefix(cutKey(OLD, oldest));
-      unsaved.remove(oldest);
-      readings.values().removeIf(abandoned -> abandoned.newestCut() <= oldest);
-    }
-    cuts.put(id, ++newestCut);
-    store.put(cutKey(CUT, newestCut), id.getBytes(StandardCharsets.UTF_8));
-    saved = new HashSet<>();
-  }
-
-  /** Keeps this cut while its snapshot might still be restored. {@code null} releases the cut. */
-  public void pin(@Nullable SnapshotId id) {
-    pinned = id;
-  }
-
-  public boolean wasEverCut() {
-    return newestCut > 0;
-  }
-
-  public boolean hasCut(SnapshotId id) {
-    return cuts.containsKey(id.toString());
-  }
+  
 
   /**
    * Returns the next few entries at a cut, starting after the given key; {@code null} if the cut is
@@ -263,19 +220,27 @@ public final class KeyedState {
    */
   public KeyedPiece.@Nullable Builder piece(SnapshotId id, String after)
       throws Store.StoreException {
-    Reading reading = readings.remove(id);
-    Long cut = cuts.get(id.toString());
-    NavigableMap<String, byte @Nullable []> old =
-        reading != null ? reading.old() : cut != null ? oldValues(cut) : null;
+    idleReadings.remove(id);
+    NavigableMap<String, byte @Nullable []> old = readings.remove(id);
     if (old == null) {
-      return null;
+      if (!cuts.has(id)) {
+        return null;
+      }
+      old = oldValues(id);
     }
     PieceWriter piece = new PieceWriter();
     boolean isLast = fill(piece, after, old);
     if (!isLast) {
-      readings.put(id, new Reading(old, newestCut));
+      readings.put(id, old);
     }
     return piece.finish(isLast);
+  }
+
+  /** A reading holds old values in memory, so call this regularly, to end the abandoned ones. */
+  public void closeIdleReadings() {
+    readings.keySet().removeAll(idleReadings);
+    idleReadings.clear();
+    idleReadings.addAll(readings.keySet());
   }
 
   /**
@@ -295,56 +260,97 @@ public final class KeyedState {
     return piece.addAll(sorted.tailMap(from, false));
   }
 
-  private NavigableMap<String, byte @Nullable []> oldValues(long cut) throws Store.StoreException {
+  private NavigableMap<String, byte @Nullable []> oldValues(SnapshotId id) throws Store.StoreException {
     NavigableMap<String, byte @Nullable []> old = new TreeMap<>();
-    for (long later : cuts.values().stream().filter(each -> each >= cut).toList()) {
-      readOld(
-          later,
+    for (long cut : cuts.since(id.toString())) {
+ cuts.read(
+ cut,
           entry -> {
             if (!old.containsKey(entry.getKey())) {
-              old.put(entry.getKey(), entry.hasValue() ? entry.getValue().toByteArray() : null);
+              old.put(entry.getKey(), value(entry));
             }
           });
     }
     return old;
   }
 
-  private void readOld(long cut, Consumer<KeyedEntry> reader) throws Store.StoreException {
-    store.scan(
-        cutKey(OLD, cut),
-        KeyedEntries.parser(),
-        (key, old) -> old.getEntriesList().forEach(reader));
-    unsaved.getOrDefault(cut, KeyedEntries.newBuilder()).getEntriesList().forEach(reader);
+  private static byte @Nullable [] value(KeyedEntry old) {
+    return old.hasValue() ? old.getValue().toByteArray() : null;
   }
 
   /**
-   * Restores the entries to a snapshot's cut. The restore counts as a change like any other, so
-   * later cuts can still be restored.
+   * Notes in the next commit that the entries must return to a snapshot's cut. That may change more
+   * entries than fit into memory twice, so {@link #finishRestore} does it in several commits.
    *
    * @param hadEntries the result of {@link #cut} for this snapshot
    */
-  public void restore(SnapshotId id, boolean hadEntries) throws Store.StoreException {
-    Long cut = cuts.get(id.toString());
-    if (cut != null) {
-      oldValues(cut).forEach(this::set);
-    } else if (hadEntries) {
+  public static void beginRestore(BufferedStore store, SnapshotId id, boolean hadEntries)
+      throws Store.StoreException {
+    if (hadEntries && !new Cuts(store).has(id)) {
       throw new Store.StoreException("the keyed state of snapshot " + id + " is no longer kept");
-    } else {
-      while (!entries.isEmpty()) {
-        set(sorted.firstKey(), null);
-      }
     }
-    save();
+    store.put(ROLLBACK, (hadEntries ? id.toString() : "").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Carries out a restore that has begun, if any. Its changes count like all others, so they leave
+   * every cut intact: later snapshots can still be restored, and after a crash, it starts over.
+   */
+  public void finishRestore() throws Store.StoreException {
+    List<String> wanted = new ArrayList<>();
+    store.scan(ROLLBACK, (key, id) -> wanted.add(new String(id, StandardCharsets.UTF_8)));
+    if (wanted.isEmpty()) {
+      return;
+    }
+    readings.clear();
+    cuts.pin(null);
+    while (wanted.getFirst().isEmpty() && !entries.isEmpty()) {
+      rollBack(sorted.firstKey(), null);
+    }
+    for (long cut : cuts.since(wanted.getFirst()).reversed()) {
+      // Entries that shrink go first, so that memory never has to hold more than at either cut.
+      undo(cut, true);
+      undo(cut, false);
+    }
+    store.delete(ROLLBACK);
+    saveChanges();
+    store.commit();
+  }
+
+  private void undo(long cut, boolean onlyIfSmaller) throws Store.StoreException {
+    cuts.forEachChunk(
+        cut,
+        (chunk, old) -> {
+          for (KeyedEntry entry : old) {
+            byte[] current = entries.get(entry.getKey());
+            if (!onlyIfSmaller || (current != null && entry.getValue().size() <= current.length)) {
+              rollBack(entry.getKey(), value(entry));
+            }
+          }
+        });
+  }
+
+  private void rollBack(String key, byte @Nullable [] value) throws Store.StoreException {
+    set(key, value);
+    if (changed.size() >= ROLLBACK_STRIDE) {
+      saveChanges();
+      store.commitIfLarge();
+    }
   }
 
   /** Returns whether an entry has changed since the last call. If so, the caller must commit. */
   public boolean save() {
-    if (saved.size() > entries.size() + MAX_SURPLUS) {
-      addCut("no snapshot " + newestCut);
-    }
-    unsaved.forEach(
-        (cut, old) -> store.put(cutKey(OLD, cut) + " " + old.getEntries(0).getKey(), old.build()));
-    unsaved.clear();
+    cuts.limitSurplus(entries.size());
+    return saveChanges();
+  }
+
+  /** Called after each commit. */
+  public void committed() throws Store.StoreException {
+    cuts.mergeReleased(entries.size());
+  }
+
+  private boolean saveChanges() {
+    cuts.save();
     if (changed.isEmpty()) {
       return false;
     }
@@ -360,19 +366,5 @@ public final class KeyedState {
     return true;
   }
 
-  private static String cutKey(String prefix, long cut) {
-    return prefix + BufferedStore.padded(cut, 19);
-  }
-
-  public KeyedState load() throws Store.StoreException {
-    store.scan(ENTRY, (key, value) -> put(key.substring(ENTRY.length()), value.clone()));
-    store.scan(
-        CUT,
-        (key, id) -> {
-          newestCut = Long.parseLong(key.substring(CUT.length()));
-          cuts.put(new String(id, StandardCharsets.UTF_8), newestCut);
-        });
-    readOld(newestCut, entry -> saved.add(entry.getKey()));
-    return this;
-  }
+  
 }

@@ -36,16 +36,16 @@ final class Inboxes {
   private final Deque<Inbox> turns = new ArrayDeque<>();
 
   private int budget;
-  private BooleanSupplier isOutOfTime = () -> false;
+  private StepTimer timer = StepTimer.NONE;
 
   Inboxes(UndeliveredMessages<?> undelivered, BiConsumer<Peer, Mail.Numbered> handler) {
     this.undelivered = undelivered;
     this.handler = handler;
   }
 
-  void beginStep(boolean waitsForDisk, BooleanSupplier isOutOfTime) {
-    this.isOutOfTime = isOutOfTime;
-    budget = waitsForDisk ? Mailbox.BATCH : BATCH_IN_MEMORY;
+  void beginStep(boolean rests, boolean waitsForDisk, StepTimer timer) {
+ this.timer = timer;
+ budget = rests ? 0 : waitsForDisk ? Mailbox.BATCH : BATCH_IN_MEMORY;
   }
 
   void add(Peer peer, Session session, Mail.Numbered entry) {
@@ -75,7 +75,7 @@ final class Inboxes {
   void work() {
     while (budget > 0 && handleNext()) {
       budget--;
-      if (budget % STRIDE == 0 && isOutOfTime.getAsBoolean()) {
+      if (budget % STRIDE == 0 ? timer.isOutOfTime() : timer.isOverdue()) {
         budget = 0;
       }
     }

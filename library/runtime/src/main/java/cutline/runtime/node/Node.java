@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import java.util.function.IntPredicate;
+
 import static cutline.runtime.Invariant.check;
 
 import cutline.runtime.Application;
@@ -34,6 +36,9 @@ public final class Node<S, M> {
 
   /** Delay before the next {@link Application#tick} after a call that has thrown an exception. */
   private static final long TICK_RETRY_DELAY = Duration.ofSeconds(1).toNanos();
+
+  /** Tasks yield to other work after a multiple of this many. */
+  private static final int TASK_STRIDE = 256;
 
   private final NodeAccess<S, M> access = new NodeAccess<>(this::currentState);
   private final NodeContext<S, M> context;
@@ -75,7 +80,7 @@ public final class Node<S, M> {
     this.transport = transport;
     this.now = time;
     this.nonce = config.random().getAsLong();
-    this.state = new NodeState<>(context, this::halt, nonce, true, now);
+    this.state = new NodeState<>(context, this::halt, nonce, null, now);
   }
 
   /**
@@ -140,14 +145,14 @@ public final class Node<S, M> {
    * @param time the current monotonic time in nanoseconds; must never decrease
    */
   public void step(long time) {
-    step(time, () -> false);
+    step(time, StepTimer.NONE);
   }
 
-  /** Once {@code isOutOfTime} returns true, leaves the remaining work to later steps. */
-  void step(long time, BooleanSupplier isOutOfTime) {
+  /** Leaves the remaining work to later steps when {@code timer} says so.  */
+  void step(long time, StepTimer timer) {
     // A flood of tasks must leave time for the entries that are waiting.
-    BooleanSupplier mustYield = () -> isOutOfTime.getAsBoolean() || state.hasWaitingEntries();
-    step(time, () -> mailbox.drain(mustYield, item -> state.handle(item, now)), isOutOfTime);
+    IntPredicate mustYield = tasks -> tasks % TASK_STRIDE == 0 ? timer.isOutOfTime() || state.hasWaitingEntries() : timer.isOverdue();
+    step(time, () -> mailbox.drain(mustYield, item -> state.handle(item, now)), timer);
   }
 
   /** For tests: handles this mail instead of the mailbox's. */
@@ -156,16 +161,16 @@ public final class Node<S, M> {
         time,
         () ->
             mail.stream().takeWhile(unused -> !isHalted()).forEach(item -> state.handle(item, now)),
-        () -> false);
+        StepTimer.NONE);
   }
 
-  private void step(long time, Runnable applyMail, BooleanSupplier isOutOfTime) {
+  private void step(long time, Runnable applyMail, StepTimer timer) {
     if (isHalted()) {
       return;
     }
     now = time;
     thread = Thread.currentThread();
-    state.begin(now, isOutOfTime);
+    state.begin(now, timer);
     applyMail.run();
     if (isHalted()) {
       return;
@@ -175,7 +180,7 @@ public final class Node<S, M> {
       tick();
     }
     access.rethrowBrokenInvariant();
-    state.end(now);
+    state.end(now, timer);
     try {
       if (!state.commit(now)) {
         return;
@@ -187,14 +192,13 @@ public final class Node<S, M> {
     release();
     RestoreProtocol.State.Decided decision = state.decidedRestore();
     if (decision != null) {
-      startEpoch(decision, isOutOfTime);
+      startEpoch(decision, timer);
     }
   }
 
   private long nextTick() {
-    return state.mayTick()
-        ? Math.max(context.application().nextTick(), tickRetryAt)
-        : Long.MAX_VALUE;
+    long earliest = Math.max(tickRetryAt, state.earliestTick());
+ return earliest == Long.MAX_VALUE ? earliest : Math.max(context.application().nextTick(), earliest);
   }
 
   private void tick() {
@@ -220,7 +224,7 @@ public final class Node<S, M> {
   }
 
   /** Restores this process to its part of a snapshot, with empty logs. */
-  private void startEpoch(RestoreProtocol.State.Decided decision, BooleanSupplier isOutOfTime) {
+  private void startEpoch(RestoreProtocol.State.Decided decision, StepTimer timer) {
     RestoreProtocol.Attempt attempt = decision.attempt();
     NodeState<S, M> before = state;
     try {
@@ -231,7 +235,7 @@ public final class Node<S, M> {
           attempt.id(),
           0,
           decision.request());
-      state = new NodeState<>(context, this::halt, nonce, false, now);
+      state = new NodeState<>(context, this::halt, nonce, before, now);
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "a restore could not be made durable: " + e.getMessage());
       return;
@@ -239,7 +243,7 @@ public final class Node<S, M> {
     state.takeOver(before, decision);
     context.afterCommit(() -> context.listener().restored(attempt.snapshot()));
     // Delivers the messages that were in flight, commits the result, and dials the peers.
-    step(now, () -> {}, isOutOfTime);
+    step(now, () -> {}, timer);
   }
 
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */

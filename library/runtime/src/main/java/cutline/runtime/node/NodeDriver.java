@@ -24,10 +24,7 @@ public final class NodeDriver implements AutoCloseable {
    */
   private static final long MAX_WAIT = Duration.ofSeconds(5).toNanos();
 
-  /**
-   * After this time, a step commits what it has done, so that slow handlers don't hold up calls.
-   */
-  private static final long STEP_TIME = Duration.ofMillis(10).toNanos();
+  
 
   private final Node<?, ?> node;
   private final ScheduledExecutorService executor;
@@ -86,7 +83,7 @@ public final class NodeDriver implements AutoCloseable {
     }
     try {
       long start = ticker.nanos();
-      node.step(start, () -> ticker.nanos() - start > STEP_TIME);
+      node.step(start, new StepTimer(() -> ticker.nanos() - start));
       planNextTurn();
     } catch (Throwable e) {
       halt(e);

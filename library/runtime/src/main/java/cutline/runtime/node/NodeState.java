@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import cutline.runtime.channel.Link;
+
 import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
@@ -55,10 +57,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeState<S, M> {
 
+  /**
+   * A handshake takes several steps, and times out if a slow handler fills each of them. So after a
+   * very slow step, the application rests for this many nanoseconds while a peer is disconnected.
+   */
+  private static final long REST_TIME = 2 * Link.MAX_REDIAL_DELAY;
+
   private final NodeContext<S, M> context;
   private final LocalProcess local;
   private final PeerSet peers;
   private final CommittedEventReporter<S, M> events;
+  private final KeyedState keyed;
   private final ApplicationInvoker<S, M> invoker;
   private final UndeliveredMessages<M> undelivered;
   private final SnapshotParticipant<S, M> snapshots;
@@ -70,19 +79,24 @@ final class NodeState<S, M> {
   private final Inboxes inboxes;
   private boolean begun;
 
-  /** If {@code isFirst} is true, the process has just started, and its state may be outdated. */
+  /** Until then, no message is delivered, and no tick runs; see {@link #REST_TIME}. */
+  private long restsUntil = Long.MIN_VALUE;
+
+  /** {@code earlier} is the state before a restore; {@code null} if the process has just started. */
   NodeState(
       NodeContext<S, M> context,
       BiConsumer<HaltCause, String> halt,
       long nonce,
-      boolean isFirst,
+      @Nullable NodeState<S, M> earlier,
       long now)
       throws Store.StoreException {
     this.context = context;
     local = LocalProcess.load(context);
     peers = new PeerSet(context);
     events = new CommittedEventReporter<>(context, local);
-    KeyedState keyed = new KeyedState(context.store());
+    // The entries may fill most of the heap, so a restore changes them in place.
+    keyed = earlier == null ? new KeyedState(context.store()) : earlier.keyed;
+    keyed.finishRestore();
     invoker = new ApplicationInvoker<>(context, peers, this::machine, events, keyed);
     undelivered = new UndeliveredMessages<>(context, invoker, events);
     snapshots =
@@ -90,7 +104,7 @@ final class NodeState<S, M> {
     initiator = new Initiator<>(context, local, peers, snapshots, nonce);
     restores = new RestoreProtocol(context, local, peers, snapshots, initiator);
     fetcher = new KeyedStateFetcher(context, peers, snapshots::piece);
-    handshakes = new Handshakes(context, local, nonce, peers, restores, halt, !isFirst);
+    handshakes = new Handshakes(context, local, nonce, peers, restores, halt, earlier != null);
     inboxes = new Inboxes(undelivered, this::handleEntry);
     events.load();
     peers.load(now);
@@ -118,12 +132,12 @@ final class NodeState<S, M> {
 
   // The phases of a step, in their order.
 
-  void begin(long now, BooleanSupplier isOutOfTime) {
-    inboxes.beginStep(context.store().waitsForDisk(), isOutOfTime);
+  void begin(long now, StepTimer timer) {
+    inboxes.beginStep(now < restsUntil, context.store().waitsForDisk(), timer);
     invoker.at(now);
     if (!begun) {
       begun = true;
-      undelivered.replay(isOutOfTime);
+      undelivered.replay(timer::isOutOfTime);
       events.reportStart();
     }
   }
@@ -157,11 +171,15 @@ final class NodeState<S, M> {
     inboxes.work();
   }
 
-  boolean mayTick() {
-    return peers.restoring() == null && handshakes.trustsState();
+  /** Returns the earliest time for a tick; {@code Long.MAX_VALUE} if none may run for now. */
+  long earliestTick() {
+    return peers.restoring() == null && handshakes.trustsState() ? restsUntil : Long.MAX_VALUE;
   }
 
-  void end(long now) {
+  void end(long now, StepTimer timer) {
+    if (timer.isVerySlow() && !peers.list().stream().allMatch(Peer::isConnected)) {
+      restsUntil = now + timer.elapsed() + REST_TIME;
+    }
     initiator.expire(now);
     snapshots.expire(now);
     restores.at(now);
@@ -170,9 +188,11 @@ final class NodeState<S, M> {
   }
 
   long nextStep(long now) {
-    if (inboxes.hasWork()) {
-      return now;
-    }
+    long work = inboxes.hasWork() ? Math.max(now, restsUntil) : Long.MAX_VALUE;
+    return work == now ? now : Math.min(work, nextDeadline(now));
+  }
+
+  private long nextDeadline(long now) {
     return Math.min(
         Math.min(
             Math.min(initiator.nextAction(), events.dueAt()),
@@ -197,6 +217,7 @@ final class NodeState<S, M> {
       peers.save(store, machine());
       store.commit();
       peers.committed();
+      keyed.committed();
     }
     return true;
   }

@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import cutline.runtime.keyed.Cuts;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.ChannelOrder;
@@ -114,7 +116,7 @@ public record StoredProcess(
     BufferedStore buffered = new BufferedStore(store);
     return buffered.contains(PartRecorder.key(snapshot, PartRecorder.RESULT))
         && (!buffered.contains(PartRecorder.key(snapshot, PartRecorder.KEYED))
-            || new KeyedState(buffered).load().hasCut(snapshot));
+            || new Cuts(buffered).has(snapshot));
   }
 
   /** Returns the tag of a snapshot that this store {@link #canRestore}. */
@@ -212,16 +214,20 @@ public record StoredProcess(
       long incarnation,
       String request)
       throws Store.StoreException {
-    // Deletes the recordings of undecided snapshots, because these snapshots will never be decided.
+    SavedProcess process = process(buffered);
+    // Another initiator's snapshot may be COMPLETE although its decision hasn't arrived, so a
+    // finished part stays. All other undecided snapshots have failed.
+    List<SnapshotId> undecided = new ArrayList<>();
     buffered.scan(
         SnapshotMachineStore.RECORDING,
-        (key, value) -> {
-          SnapshotId id = SnapshotId.parse(key.substring(SnapshotMachineStore.RECORDING.length()));
-          if (!id.equals(snapshot)) {
-            buffered.deletePrefix(PartRecorder.key(id, ""));
-            Initiator.delete(buffered, id);
-          }
-        });
+        (key, value) -> undecided.add(SnapshotId.parse(key.substring(SnapshotMachineStore.RECORDING.length()))));
+    for (SnapshotId id : undecided) {
+      boolean mayBeComplete = !id.initiator().equals(process.getName()) && buffered.contains(PartRecorder.key(id, PartRecorder.UNDECIDED));
+      if (!id.equals(snapshot) && !mayBeComplete) {
+        buffered.deletePrefix(PartRecorder.key(id, ""));
+        Initiator.delete(buffered, id);
+      }
+    }
     DELETED_BY_RESTORE.forEach(buffered::deletePrefix);
     // Keeps the newest incarnation of each peer, so that earlier incarnations can't connect again.
     buffered.scan(
@@ -240,12 +246,12 @@ public record StoredProcess(
         (key, value) -> {
           switch (key.substring(part.length())) {
             case PartRecorder.STATE -> buffered.put(ApplicationInvoker.STATE, value);
+            case PartRecorder.UNDECIDED -> buffered.delete(key);
             case PartRecorder.RESULT, PartRecorder.KEYED -> {}
             case String chunk -> buffered.put(UndeliveredMessages.REPLAY + " " + chunk, value);
           }
         });
-    new KeyedState(buffered).load().restore(snapshot, buffered.contains(part + PartRecorder.KEYED));
-    SavedProcess process = process(buffered);
+    KeyedState.beginRestore(buffered, snapshot, buffered.contains(part + PartRecorder.KEYED));
     List<String> requests = new ArrayList<>(process.getRestoreRequestsList());
     if (!request.isEmpty()) {
       requests.add(LocalProcess.storedRequest(request, snapshot));

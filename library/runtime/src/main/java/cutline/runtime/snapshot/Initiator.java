@@ -65,7 +65,8 @@ public final class Initiator<S, M> {
   private long saveAt;
   private final LinkedHashMap<String, Past<S, M>> past = new LinkedHashMap<>();
 
-  private record Past<S, M>(SnapshotId id, DecidedSnapshot<S, M> decided) {}
+  /** A result can be large, so {@code decided} is {@code null} once it is in the store. */
+  private record Past<S, M>(SnapshotId id, SavedInitiation saved, @Nullable DecidedSnapshot<S, M> decided) {}
 
   /** {@code startedAt} is adjusted after a restart, so that downtime doesn't use up the timeout. */
   private record Undecided<S, M>(
@@ -106,8 +107,7 @@ public final class Initiator<S, M> {
     }
     Past<S, M> earlier = past.get(request);
     if (earlier != null) {
-      context.afterCommit(() -> context.listener().decided(request, earlier.decided()));
-      return new Initiation.Started(earlier.id());
+      return repeat(request, earlier);
     }
     if (peers.restoring() != null) {
       return new Initiation.Busy(PeerSet.inProgress(peers.restoring()));
@@ -124,6 +124,17 @@ public final class Initiator<S, M> {
       save(now);
     }
     return initiation;
+  }
+
+  private Initiation repeat(String request, Past<S, M> earlier) {
+    try {
+      DecidedSnapshot<S, M> inMemory = earlier.decided();
+      DecidedSnapshot<S, M> decided = inMemory == null ? read(earlier.id(), earlier.saved()) : inMemory;
+      context.afterCommit(() -> context.listener().decided(request, decided));
+      return new Initiation.Started(earlier.id());
+    } catch (Store.StoreException e) {
+      return new Initiation.Busy("snapshot %s can't be read: %s".formatted(earlier.id(), e.getMessage()));
+    }
   }
 
   /** Ends an undecided snapshot at the end of this step. */
@@ -279,21 +290,22 @@ public final class Initiator<S, M> {
         new DecidedSnapshot<>(result, Duration.ofNanos(now - snapshot.startedAt()), tag);
     Decision wired = WireMessages.decision(id, result).toBuilder().setTag(tag).build();
     for (Peer peer : peers) {
-      if (peer.isLagging()) {
+      // A COMPLETE snapshot needed this peer's report, so only a few such decisions can pile up.
+      if (peer.isLagging() && !result.isComplete()) {
         peer.missesDecision(Math.max(peer.missedDecision(), id.number()));
       } else {
         peer.append(Entry.newBuilder().setDecision(wired));
       }
     }
-    store.put(
-        INITIATION + id,
-        SavedInitiation.newBuilder()
+    SavedInitiation saved = SavedInitiation.newBuilder()
             .setSnapshot(WireMessages.id(id))
             .setRequest(request)
             .setDecision(wired)
             .setTookNanos(decision.took().toNanos())
-            .build());
-    past.put(request, new Past<>(id, decision));
+            .build();
+    store.put(INITIATION + id, saved);
+    past.put(request, new Past<>(id, saved, decision));
+    context.afterCommit(() -> past.replace(request, new Past<>(id, saved, null)));
     if (past.size() > KEPT) {
       delete(store, past.pollFirstEntry().getValue().id());
     }
@@ -337,34 +349,36 @@ public final class Initiator<S, M> {
           }
           all.put(WireMessages.id(saved.getSnapshot()), saved);
         });
-    all.forEach((id, saved) -> {
-      Duration timeout = Duration.ofNanos(saved.getTimeoutNanos());
-      long startedAt = now - saved.getWaitedNanos();
-      undecided.put(id, undecided(id, saved.getRequest(), timeout, startedAt));
-    });
-    store.scan(
-        REPORT,
-        SavedReport.parser(),
-        (key, saved) -> {
-          SnapshotId id = WireMessages.id(saved.getFragment().getSnapshot());
-          Undecided<S, M> snapshot = undecided.get(id);
-          Report<S, M> report =
-              snapshot == null ? null : join(id, snapshot, saved.getProcess(), saved.getFragment());
-          if (snapshot != null && report != null) {
-            snapshot.assembly().report(report);
-          }
-        });
-    all.forEach((id, saved) -> {
+    store.scan(REPORT, SavedReport.parser(), (key, saved) -> {}); // Finds damage at the start.
+    for (Map.Entry<SnapshotId, SavedInitiation> each : all.entrySet()) {
+      SavedInitiation saved = each.getValue();
       if (saved.hasDecision()) {
-        Undecided<S, M> snapshot = Objects.requireNonNull(undecided.remove(id));
-        past.put(saved.getRequest(), new Past<>(id, decided(saved, snapshot.assembly())));
+        past.put(saved.getRequest(), new Past<>(each.getKey(), saved, null));
+      } else {
+        undecided.put(each.getKey(), readReports(each.getKey(), saved, now));
       }
-    });
+    }
     save(now);
   }
 
-  private static <S, M> DecidedSnapshot<S, M> decided(
-      SavedInitiation saved, Assembly<S, M> assembly) {
+  private Undecided<S, M> readReports(SnapshotId id, SavedInitiation saved, long now)
+      throws Store.StoreException {
+    Duration timeout = Duration.ofNanos(saved.getTimeoutNanos());
+    Undecided<S, M> snapshot = undecided(id, saved.getRequest(), timeout, now - saved.getWaitedNanos());
+    store.scan(
+        REPORT + id + " ",
+        SavedReport.parser(),
+        (key, stored) -> {
+          Report<S, M> report = join(id, snapshot, stored.getProcess(), stored.getFragment());
+          if (report != null) {
+            snapshot.assembly().report(report);
+          }
+        });
+    return snapshot;
+  }
+
+  private DecidedSnapshot<S, M> read(SnapshotId id, SavedInitiation saved) throws Store.StoreException {
+    Assembly<S, M> assembly = readReports(id, saved, 0).assembly();
     SnapshotStatus status = SnapshotStatus.valueOf(saved.getDecision().getStatus().name());
     String reason = status == SnapshotStatus.COMPLETE ? null : saved.getDecision().getReason();
     return new DecidedSnapshot<>(

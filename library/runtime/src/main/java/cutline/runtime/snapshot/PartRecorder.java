@@ -1,5 +1,11 @@
 package cutline.runtime.snapshot;
 
+import java.util.SortedSet;
+
+import cutline.runtime.keyed.Cuts;
+
+import java.util.TreeSet;
+
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
@@ -32,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores this process's parts of undecided and recently decided snapshots. Each part consists of
- * the state, the messages in flight, and the tag if the snapshot is COMPLETE.
+ * the state, the messages in flight, and the tag if the snapshot is COMPLETE. Once a part is finished
+ * and committed, its content is only in the store.
  */
 public final class PartRecorder<S, M> {
 
@@ -42,6 +49,9 @@ public final class PartRecorder<S, M> {
 
   /** Marks a part whose cut had entries in {@link KeyedState}. */
   public static final String KEYED = "keyed";
+
+  /** Marks a finished part whose snapshot may be COMPLETE, so that a restore keeps it. */
+  public static final String UNDECIDED = "undecided";
 
   /**
    * For each initiator, the parts of this many COMPLETE snapshots are kept, and at most as many
@@ -62,10 +72,14 @@ public final class PartRecorder<S, M> {
   private final LinkedHashMap<SnapshotId, Part<S, M>> parts = new LinkedHashMap<>();
 
   private final Map<SnapshotId, SavedInFlight.Builder> unsaved = new LinkedHashMap<>();
+  /** The parts that have been finished since the last commit. */
+  private final List<Part<S, M>> finished = new ArrayList<>();
+
   private @Nullable SnapshotId pinned;
 
   private static final class Part<S, M> {
-    final LocalSnapshot<S, M> local;
+    /** The decoded content; {@code null} if it is only in the store. */
+    @Nullable LocalSnapshot<S, M> local;
 
     /** The encoded messages in flight, by sender. Empty once they have been reported. */
     final SortedMap<String, ChannelState.Builder> encoded = new TreeMap<>();
@@ -98,6 +112,10 @@ public final class PartRecorder<S, M> {
       encoded.clear();
     }
 
+    LocalSnapshot<S, M> local() {
+      return Objects.requireNonNull(local);
+    }
+
     private ChannelState.Builder channel(String from) {
       return encoded.computeIfAbsent(from, unused -> ChannelState.newBuilder());
     }
@@ -108,7 +126,7 @@ public final class PartRecorder<S, M> {
       if (message == null) {
         hasUnreadable = true;
       } else {
-        local.channels().computeIfAbsent(from, unused -> new ArrayList<>()).add(message);
+        local().channels().computeIfAbsent(from, unused -> new ArrayList<>()).add(message);
       }
       channel(from).setFrom(from).addMessages(bytes);
     }
@@ -177,7 +195,7 @@ public final class PartRecorder<S, M> {
 
   /** Returns what has been recorded so far for an undecided snapshot. */
   LocalSnapshot<S, M> recorded(SnapshotId id) {
-    return Objects.requireNonNull(parts.get(id)).local;
+    return Objects.requireNonNull(parts.get(id)).local();
   }
 
   private Part<S, M> recording(SnapshotId id) {
@@ -189,6 +207,8 @@ public final class PartRecorder<S, M> {
   public Report complete(SnapshotId id) {
     Part<S, M> part = recording(id);
     part.isComplete = true;
+    store.put(key(id, UNDECIDED), new byte[0]);
+    finished.add(part);
 
     cutline.runtime.wire.LocalSnapshot.Builder local =
         cutline.runtime.wire.LocalSnapshot.newBuilder()
@@ -215,6 +235,7 @@ public final class PartRecorder<S, M> {
       drop(id);
       return;
     }
+    store.delete(key(id, UNDECIDED));
     dropOld(id.initiator());
   }
 
@@ -262,10 +283,24 @@ public final class PartRecorder<S, M> {
     return part != null && part.isComplete;
   }
 
-  /** Returns whether a decided snapshot's part is still stored, even from an earlier epoch. */
-  boolean isDecided(SnapshotId id) {
+  /** Returns whether a part is stored, even from an earlier epoch. */
+  boolean has(SnapshotId id) {
+    return parts.containsKey(id);
+  }
+
+  /** Returns whether this process has finished its part, but doesn't know the decision yet. */
+  boolean isUndecided(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    return part != null && part.isDecided;
+    return part != null && part.isComplete && !part.isDecided;
+  }
+
+  /** Returns what a snapshot's cut of the keyed state is still needed for. */
+  Cuts.Use useOfCut(SnapshotId id) {
+    Part<S, M> part = parts.get(id);
+    if (part != null && part.isResult) {
+      return Cuts.Use.COMPLETE;
+    }
+    return part == null || part.isDecided ? Cuts.Use.RELEASED : Cuts.Use.UNDECIDED;
   }
 
   boolean isResult(SnapshotId id) {
@@ -282,12 +317,19 @@ public final class PartRecorder<S, M> {
     pinned = id;
   }
 
-  /** Returns this process's part of a snapshot if it is finished, still stored and readable. */
-  public Optional<LocalSnapshot<S, M>> find(SnapshotId id) {
+  /** Returns whether this process's part of a snapshot is finished, still stored and decodable. */
+  boolean isReadable(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    return part == null || !part.isComplete || part.hasUnreadable
-        ? Optional.empty()
-        : Optional.of(part.local);
+    return part != null && part.isComplete && !part.hasUnreadable;
+  }
+
+  /** Returns this process's part of a snapshot if it {@link #isReadable}. */
+  Optional<LocalSnapshot<S, M>> find(SnapshotId id) throws Store.StoreException {
+    if (!isReadable(id)) {
+      return Optional.empty();
+    }
+    LocalSnapshot<S, M> inMemory = Objects.requireNonNull(parts.get(id)).local;
+    return Optional.of(inMemory == null ? read(id).local() : inMemory);
   }
 
   public void save() {
@@ -296,48 +338,61 @@ public final class PartRecorder<S, M> {
       store.put(key(id, BufferedStore.padded(part.chunks++, 9)), messages.build());
     });
     unsaved.clear();
+    finished.forEach(part -> part.local = null);
+    finished.clear();
   }
 
   /** Loads all parts. Load {@code machine} first, because it knows which parts are undecided. */
   public void load(SnapshotMachine<?> machine) throws Store.StoreException {
-    SortedMap<SnapshotId, Part<S, M>> found = new TreeMap<>();
+    SortedSet<SnapshotId> ids = new TreeSet<>();
     store.scan(
         PART,
         (key, value) -> {
           if (key.endsWith(" " + STATE)) {
-            found.put(id(key), stored(id(key), value));
+            ids.add(id(key));
           }
         });
-    store.scan(
-        PART,
-        (key, value) -> {
-          Part<S, M> part = found.get(id(key));
-          if (part == null || key.endsWith(" " + STATE)) {
-            return;
-          }
-          if (key.endsWith(" " + RESULT)) {
-            part.isResult = true;
-            part.tag = Untrusted.parse(SavedResult.parser(), value).getTag();
-            return;
-          }
-          if (key.endsWith(" " + KEYED)) {
-            part.hasEntries = true;
-            return;
-          }
-          part.chunks++;
-          for (SavedMessage saved :
-              Untrusted.parse(SavedInFlight.parser(), value).getMessagesList()) {
-            part.add(saved.getFrom(), decoded(saved.getMessage()), saved.getMessage());
-          }
-        });
-    found.forEach((id, part) -> {
-      part.isDecided = machine.recording(id) == null;
-      part.isComplete = part.isDecided || machine.isComplete(id);
+    for (SnapshotId id : ids) {
+      Part<S, M> part = read(id);
+      boolean isRecording = machine.recording(id) != null;
+      part.isDecided &= !isRecording;
+      part.isComplete = !isRecording || machine.isComplete(id);
       if (part.isComplete) {
         part.reported();
+        part.local = null;
       }
-    });
-    parts.putAll(found);
+      parts.put(id, part);
+    }
+  }
+
+  private Part<S, M> read(SnapshotId id) throws Store.StoreException {
+    List<byte[]> state = new ArrayList<>();
+    store.scan(key(id, STATE), (key, value) -> state.add(value));
+    Part<S, M> part = stored(id, state.getFirst());
+    part.isDecided = true;
+    String prefix = key(id, "");
+    store.scan(
+        prefix,
+        (key, value) -> {
+          switch (key.substring(prefix.length())) {
+            case STATE -> {}
+            case UNDECIDED -> part.isDecided = false;
+            case KEYED -> part.hasEntries = true;
+            case RESULT -> {
+              part.isResult = true;
+              part.tag = Untrusted.parse(SavedResult.parser(), value).getTag();
+            }
+            default -> addChunk(part, Untrusted.parse(SavedInFlight.parser(), value));
+          }
+        });
+    return part;
+  }
+
+  private void addChunk(Part<S, M> part, SavedInFlight chunk) {
+    part.chunks++;
+    for (SavedMessage saved : chunk.getMessagesList()) {
+      part.add(saved.getFrom(), decoded(saved.getMessage()), saved.getMessage());
+    }
   }
 
   /** A part that a newer version of the application has written must not prevent the start. */
@@ -379,9 +434,12 @@ public final class PartRecorder<S, M> {
       }
     }
     parts.forEach((id, part) -> {
-      check(
-          part.isDecided != machine.undecided().contains(id),
-          "a part has a recording until it is decided");
+      boolean isRecording = machine.undecided().contains(id);
+      // Only another initiator's snapshot can stay undecided through a restore.
+      boolean isForeign = !id.initiator().equals(context.name());
+      check(isRecording ? !part.isDecided : part.isDecided || isForeign, "a part has a recording until it is decided");
+      check(part.isComplete || isRecording, "only finished parts outlast their recordings");
+      check(!part.isComplete || part.local == null || finished.contains(part), "a committed part is only in the store");
       check(
           part.isComplete || !(part.isDecided || part.isResult),
           "only finished parts outlast their decision");

@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import cutline.runtime.wire.CompleteSnapshot;
+
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.SnapshotId;
@@ -194,6 +196,11 @@ public final class RestoreProtocol implements Handshakes.Restores {
   }
 
   @Override
+  public List<CompleteSnapshot> completeSnapshots() {
+    return local.epoch() == 0 ? List.of() : snapshots.ownResults();
+  }
+
+  @Override
   public boolean isDecided() {
     return state instanceof State.Decided;
   }
@@ -264,7 +271,8 @@ public final class RestoreProtocol implements Handshakes.Restores {
 
   /** Repeats what an earlier connection may have lost. */
   @Override
-  public void connected(Peer peer) {
+  public void connected(Peer peer, Hello hello) {
+    snapshots.decideEarlierEpochs(peer.name(), hello.getCompleteList());
     if (aborted != null) {
       peer.signal(abortOf(aborted.id()));
     }
@@ -444,7 +452,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
   }
 
   private @Nullable String refusalReason(SnapshotId snapshot, boolean isComplete) {
-    if (snapshots.part(snapshot).isEmpty()) {
+    if (!snapshots.isReadable(snapshot)) {
       return "%s has not finished its part of snapshot %s, no longer has it, or can't decode it"
           .formatted(context.name(), snapshot);
     }

@@ -1,5 +1,11 @@
 package cutline.runtime.snapshot;
 
+import cutline.runtime.keyed.Cuts;
+
+import java.time.Duration;
+
+import cutline.runtime.wire.CompleteSnapshot;
+
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.Channel;
@@ -53,11 +59,15 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
    */
   private static final long MAX_REPORT_BYTES = Fragments.MAX_TOTAL;
 
+  /** A reading of keyed state counts as abandoned after one or two such intervals. */
+  private static final long READING_CHECK_INTERVAL = Duration.ofSeconds(5).toNanos();
+
   private final NodeContext<S, M> context;
   private final SnapshotMachineStore saved;
   private final PeerSet peers;
   private final CommittedEventReporter<S, M> events;
   private final KeyedState keyed;
+  private final Cuts cuts;
   private final SnapshotMachine<ArrivedMessage<M>> machine;
   private final ApplicationInvoker<S, M> invoker;
   private final PartRecorder<S, M> recorder;
@@ -66,6 +76,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   /** When to give up on each unfinished snapshot that another process initiated, earliest first. */
   private final SequencedMap<SnapshotId, Long> givesUpAt = new LinkedHashMap<>();
+
+  private long checkReadingsAt = Long.MIN_VALUE;
 
   public SnapshotParticipant(
       NodeContext<S, M> context,
@@ -81,6 +93,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     this.peers = peers;
     this.events = events;
     this.keyed = keyed;
+    this.cuts = keyed.cuts();
     this.machine =
         new SnapshotMachine<>(
             context.topology(),
@@ -131,7 +144,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
    * machine would record it again, over the stored part or the cut of the keyed state.
    */
   private boolean isPast(SnapshotId id) {
-    return !machine.undecided().contains(id) && (recorder.isDecided(id) || keyed.hasCut(id));
+    return !machine.undecided().contains(id) && (recorder.has(id) || cuts.wasMade(id));
   }
 
   public void markerArrived(Peer peer, long number, Marker marker) {
@@ -233,6 +246,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             "%s has given up on snapshot %s: %s".formatted(context.name(), id, reason),
             id));
     recorder.drop(id);
+    cuts.update(recorder::useOfCut);
     saved.recordingEnded(id);
     report(id, WireMessages.failed(reason));
     events.reportAfterReceipt(new ProcessEvent.SnapshotFailed<>(id, reason));
@@ -275,6 +289,29 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     over.forEach(this::forget);
   }
 
+  /** Returns the snapshots that this process has initiated and still knows to be COMPLETE. */
+  List<CompleteSnapshot> ownResults() {
+    return recorder.ids().stream()
+        .filter(id -> id.initiator().equals(context.name()) && isResult(id))
+        .map(id -> CompleteSnapshot.newBuilder().setSnapshot(WireMessages.id(id)).setTag(tag(id)).build())
+        .toList();
+  }
+
+  /**
+   * A restore discards the logs, and with them the decisions in flight. So a part from an earlier
+   * epoch stays undecided until its initiator connects, and lists its {@link #ownResults}.
+   */
+  void decideEarlierEpochs(String initiator, List<CompleteSnapshot> results) {
+    for (SnapshotId id : recorder.ids()) {
+      if (id.initiator().equals(initiator) && isUndecided(id) && machine.recording(id) == null) {
+        results.stream()
+            .filter(result -> result.getSnapshot().equals(WireMessages.id(id)))
+            .forEach(result -> markResult(id, result.getTag()));
+        forget(id);
+      }
+    }
+  }
+
   private void expectDecision(SnapshotId id) {
     if (!id.initiator().equals(context.name())) {
       givesUpAt.put(id, invoker.now() + context.totalTimeout(NodeContext.MAX_TIMEOUT).toNanos());
@@ -287,6 +324,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   /** Gives up on unfinished parts if their initiators can no longer be waiting for them. */
   public void expire(long now) {
+    if (now >= checkReadingsAt) {
+      checkReadingsAt = now + READING_CHECK_INTERVAL;
+      keyed.closeIdleReadings();
+    }
     while (nextAction() <= now) {
       SnapshotId id = givesUpAt.pollFirstEntry().getKey();
       RecordingState recording = machine.recording(id);
@@ -304,10 +345,20 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     givesUpAt.remove(id);
     saved.recordingEnded(id);
     recorder.decided(id);
+    cuts.update(recorder::useOfCut);
   }
 
   public Optional<LocalSnapshot<S, M>> part(SnapshotId id) {
-    return recorder.find(id);
+    try {
+      return recorder.find(id);
+    } catch (Store.StoreException e) {
+      context.listener().failed("the part of snapshot " + id + " can't be read", e);
+      return Optional.empty();
+    }
+  }
+
+  boolean isReadable(SnapshotId id) {
+    return recorder.isReadable(id);
   }
 
   /**
@@ -329,11 +380,11 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   /** Returns whether this process has finished its part but doesn't know the decision yet. */
   boolean isUndecided(SnapshotId id) {
-    return machine.isComplete(id);
+    return recorder.isUndecided(id);
   }
 
   public boolean isKept(SnapshotId id) {
-    return keyed.hasCut(id) || recorder.hadNoEntries(id);
+    return cuts.has(id) || recorder.hadNoEntries(id);
   }
 
   /** Returns whether the store has everything that a restore of this snapshot reads. */
@@ -343,7 +394,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   public List<TaggedId> restorable() {
     return recorder.ids().stream()
-        .filter(id -> isResult(id) && isKept(id) && part(id).isPresent())
+        .filter(id -> isResult(id) && isKept(id) && isReadable(id))
         .map(id -> new TaggedId(tag(id), id))
         .toList();
   }
@@ -353,14 +404,14 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     if (piece != null) {
       return piece;
     }
-    boolean wasEmpty = !keyed.wasEverCut() || recorder.hadNoEntries(id);
+    boolean wasEmpty = cuts.isEmpty() || recorder.hadNoEntries(id);
     return KeyedPiece.newBuilder()
         .setFailed(wasEmpty ? "" : "too many later snapshots have been taken");
   }
 
   void pin(@Nullable SnapshotId id) {
     recorder.pin(id);
-    keyed.pin(id);
+    cuts.pin(id);
   }
 
   List<ReportFragment> takeOwnReports() {
@@ -379,6 +430,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .filter(id -> !machine.isComplete(id))
         .forEach(this::expectDecision);
     recorder.load(machine);
+    cuts.update(recorder::useOfCut);
   }
 
   public void checkInvariants() {

@@ -1,5 +1,23 @@
 package cutline.runtime.keyed;
 
+import java.util.function.BiConsumer;
+
+import cutline.runtime.Store.StoreException;
+
+import cutline.runtime.Batch;
+
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.junit.jupiter.params.ParameterizedTest;
+
+import java.util.Arrays;
+
+import java.util.HashMap;
+
+import java.util.Map;
+
+import cutline.runtime.Store;
+
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,18 +38,164 @@ class KeyedCutsTest {
 
   private static final SnapshotId FIRST = new SnapshotId("A", 1, 1);
 
-  private final BufferedStore buffered = new BufferedStore(new MemoryStore());
-  private final KeyedState keyed = new KeyedState(buffered);
+  private final CrashingStore store = new CrashingStore();
+  private final BufferedStore buffered = new BufferedStore(store);
+  private final Map<SnapshotId, Cuts.Use> uses = new HashMap<>();
+  private KeyedState keyed = new KeyedState(buffered);
   private int cuts;
+
+  KeyedCutsTest() throws Exception {}
 
   private void set(int key, int value) {
     keyed.set("book " + key, new byte[] {(byte) value});
   }
 
   private void cut(int times) {
+    cut(times, Cuts.Use.COMPLETE);
+  }
+
+  private void cut(int times, Cuts.Use use) {
     for (int i = 0; i < times; i++) {
-      assertThat(keyed.cut(new SnapshotId("A", 1, ++cuts))).isTrue();
+      SnapshotId id = new SnapshotId("A", 1, ++cuts);
+      assertThat(keyed.cut(id)).isTrue();
+      uses.put(id, use);
+      keyed.cuts().update(uses::get);
     }
+  }
+
+  private void commit() throws Exception {
+    keyed.save();
+    buffered.commit();
+    keyed.committed();
+  }
+
+  private void restore(SnapshotId id, boolean hadEntries) throws Exception {
+    commit();
+    KeyedState.beginRestore(buffered, id, hadEntries);
+    buffered.commit();
+    keyed.finishRestore();
+  }
+
+  private void restart() throws Exception {
+    store.commitsLeft = Integer.MAX_VALUE;
+    keyed = new KeyedState(buffered);
+    keyed.finishRestore();
+    keyed.cuts().update(uses::get);
+  }
+
+  private static final class CrashingStore implements Store {
+    private final MemoryStore durable = new MemoryStore();
+    int commitsLeft = Integer.MAX_VALUE;
+    long largestCommit;
+
+    @Override
+    public void commit(Batch batch) throws StoreException {
+      if (commitsLeft-- == 0) {
+        throw new StoreException("crash");
+      }
+      long bytes = batch.changes().values().stream().mapToLong(each -> each == null ? 0 : each.length).sum();
+      largestCommit = Math.max(largestCommit, bytes);
+      durable.commit(batch);
+    }
+
+    @Override
+    public void scan(String prefix, BiConsumer<String, byte[]> visitor) {
+      durable.scan(prefix, visitor);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /** Gives 1,000 entries a value of 10 KB each, in many commits. */
+  private void overwriteAll(int value) throws Exception {
+    byte[] large = new byte[10_000];
+    Arrays.fill(large, (byte) value);
+    for (int key = 0; key < 1_000; key++) {
+      keyed.set("book " + key, large);
+      if (key % 50 == 49) {
+        commit();
+      }
+    }
+  }
+
+  private void assertAllAre(int value) {
+    assertThat(keyed.size("book")).isEqualTo(1_000);
+    IntStream.range(0, 1_000).forEach(key -> assertThat(requireNonNull(keyed.get("book " + key))[0]).isEqualTo((byte) value));
+  }
+
+  /** Every entry has changed, so one commit would need the whole state in memory twice more. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aLargeRestoreUsesSmallCommitsAndSurvivesACrash(int commits) throws Exception {
+    overwriteAll(1);
+    cut(1);
+    overwriteAll(2);
+    set(5_000, 2);
+    cut(1);
+    commit();
+    store.commitsLeft = 1 + commits;
+
+    assertThatThrownBy(() -> restore(FIRST, true)).hasMessage("crash");
+    restart();
+
+    assertAllAre(1);
+    restore(new SnapshotId("A", 1, 2), true);
+    keyed.set("book 5000", null);
+    assertAllAre(2);
+    assertThat(store.largestCommit).isLessThan(6_000_000);
+  }
+
+  @Test
+  void onlyCompleteSnapshotsPushOutACut() throws Exception {
+    set(1, 1);
+    cut(1, Cuts.Use.UNDECIDED);
+    cut(20, Cuts.Use.RELEASED);
+    cut(20, Cuts.Use.UNDECIDED);
+    cut(15);
+    assertThat(keyed.cuts().has(FIRST)).isTrue();
+    cut(1);
+    assertThat(keyed.cuts().has(FIRST)).isFalse();
+  }
+
+  @Test
+  void failedSnapshotsLeaveFewOldValues() throws Exception {
+    set(0, 0);
+    cut(1);
+    for (int failure = 1; failure <= 200; failure++) {
+      cut(1, Cuts.Use.RELEASED);
+      set(0, failure);
+      set(failure, failure);
+      commit();
+    }
+    List<KeyedEntry> old = new ArrayList<>();
+    buffered.scan("old ", KeyedEntries.parser(), (_, chunk) -> old.addAll(chunk.getEntriesList()));
+    assertThat(old).hasSizeLessThanOrEqualTo(201 + 17);
+
+    restore(FIRST, true);
+    assertThat(keyed.size("book")).isEqualTo(1);
+    assertThat(keyed.get("book 0")).containsExactly(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aCrashWhileCutsAreMergedChangesNoOtherCut(int commits) throws Exception {
+    overwriteAll(1);
+    cut(1);
+    cut(1, Cuts.Use.RELEASED);
+    overwriteAll(2);
+    cut(1);
+    overwriteAll(3);
+    cut(16, Cuts.Use.RELEASED);
+    store.commitsLeft = commits;
+
+    assertThatThrownBy(this::commit).hasMessage("crash");
+    restart();
+
+    restore(new SnapshotId("A", 1, 3), true);
+    assertAllAre(2);
+    restore(FIRST, true);
+    assertAllAre(1);
   }
 
   /** Reads the first cut from {@code after} to its end. */
@@ -71,7 +235,7 @@ class KeyedCutsTest {
     String after = startReading(1);
     cut(15);
 
-    assertThat(keyed.hasCut(FIRST)).isFalse();
+    assertThat(keyed.cuts().has(FIRST)).isFalse();
     assertThat(read(after)).hasSize(2);
     assertThat(keyed.piece(FIRST, "")).isNull();
   }
@@ -79,7 +243,9 @@ class KeyedCutsTest {
   @Test
   void anAbandonedReadingIsDropped() throws Exception {
     String after = startReading(0);
-    cut(16);
+ cut(16);
+ keyed.closeIdleReadings();
+ keyed.closeIdleReadings();
 
     assertThat(keyed.piece(FIRST, after)).isNull();
   }
@@ -88,24 +254,24 @@ class KeyedCutsTest {
   void aPinnedCutOutlastsLaterOnes() throws Exception {
     set(1, 1);
     cut(1);
-    keyed.pin(FIRST);
+    keyed.cuts().pin(FIRST);
     set(1, 2);
     cut(20);
-    keyed.restore(FIRST, true);
+    restore(FIRST, true);
     assertThat(keyed.get("book 1")).containsExactly(1);
 
-    keyed.pin(null);
+    keyed.cuts().pin(null);
     cut(1);
-    assertThatThrownBy(() -> keyed.restore(FIRST, true)).hasMessageEndingWith("is no longer kept");
+    assertThatThrownBy(() -> restore(FIRST, true)).hasMessageEndingWith("is no longer kept");
   }
 
   @Test
   void nothingIsKeptForACutWithoutEntries() throws Exception {
     assertThat(keyed.cut(FIRST)).isFalse();
-    assertThat(keyed.wasEverCut()).isFalse();
+    assertThat(keyed.cuts().isEmpty()).isTrue();
     set(1, 1);
     assertThat(keyed.save()).isTrue();
-    keyed.restore(FIRST, false);
+    restore(FIRST, false);
     buffered.commit();
 
     assertThat(keyed.contains("book 1")).isFalse();
@@ -134,7 +300,7 @@ class KeyedCutsTest {
     new KeyedState(other).addAll(KeyedEntries.newBuilder().addAllEntries(read("")).build());
     other.commit();
 
-    KeyedState loaded = new KeyedState(other).load();
+    KeyedState loaded = new KeyedState(other);
     assertThat(loaded.get("book 1")).containsExactly(7);
     assertThat(loaded.get(largest)).hasSize(KeyedState.MAX_BYTES);
   }

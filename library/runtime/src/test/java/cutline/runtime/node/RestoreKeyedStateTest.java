@@ -1,5 +1,17 @@
 package cutline.runtime.node;
 
+import cutline.runtime.channel.WireMessages;
+
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.junit.jupiter.params.ParameterizedTest;
+
+import java.time.Duration;
+
+import static cutline.runtime.node.PlayedPeer.hello;
+
+import cutline.runtime.wire.CompleteSnapshot;
+
 import static cutline.runtime.node.PlayedPeer.decision;
 import static cutline.runtime.node.PlayedPeer.marker;
 import static cutline.runtime.node.PlayedPeer.vote;
@@ -11,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Even snapshots that never complete use up the 16 cuts of keyed state that a process keeps. */
+/** A process keeps the cuts of its keyed state for the last 16 complete snapshots. */
 class RestoreKeyedStateTest extends RestoreScene {
 
   private static final SnapshotId WITH_ENTRY = new SnapshotId("B", 1, 1);
@@ -30,8 +42,12 @@ class RestoreKeyedStateTest extends RestoreScene {
 
   private void useUpCuts() {
     for (int number = 1; number <= 16; number++) {
-      c.says(marker(4 + number, new SnapshotId("C", 1, number), 1));
+      SnapshotId id = new SnapshotId("C", 1, number);
+      c.says(marker(3 + 2 * number, id, 1));
+      b.says(marker(4 + number, id, 0));
+      c.says(decision(4 + 2 * number, id));
     }
+    a.soon();
   }
 
   @Test
@@ -41,10 +57,49 @@ class RestoreKeyedStateTest extends RestoreScene {
 
     assertThat(StoredProcess.canRestore(a.store, WITH_ENTRY)).isFalse();
     for (NodeUnderTest node : List.of(a, a.restarted(NodeUnderTest.config("A", 2)))) {
-      assertThat(node.access().restorable()).map(TaggedId::id).containsExactly(FIRST);
+      assertThat(node.access().restorable()).map(TaggedId::id).hasSize(17).contains(FIRST).doesNotContain(WITH_ENTRY);
       assertThat(node.restore("back", WITH_ENTRY, TIMEOUT).orElseThrow())
           .startsWith("A no longer has its full state for snapshot B.1.1");
     }
+  }
+
+  @Test
+  void failedSnapshotsUseUpNoCuts() {
+    for (int number = 0; number < 40; number++) {
+      a.initiate("in vain " + number, Duration.ZERO);
+      a.act(() -> book().put("key", "at " + a.told.decisions.size()));
+    }
+    assertThat(a.told.decisions).hasSize(41);
+
+    restore(WITH_ENTRY);
+    a.act(() -> assertThat(book()).containsEntry("key", "at the cut"));
+  }
+
+  private void restore(SnapshotId id) {
+    assertThat(a.restore("back", id, TIMEOUT)).isEmpty();
+    b.says(vote(0, ATTEMPT, ""));
+    c.says(vote(0, ATTEMPT, ""));
+  }
+
+  /** B's decisions are still in its log when the restore discards that log. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUndecidedSnapshotOutlastsARestoreUntilItsInitiatorDecidesIt(boolean restarts) {
+    SnapshotId complete = new SnapshotId("B", 1, 2);
+    SnapshotId failed = new SnapshotId("B", 1, 3);
+    b.says(marker(5, complete, 0), marker(6, failed, 0));
+    c.says(marker(5, complete, 1), marker(6, failed, 1));
+    restore(WITH_ENTRY);
+    NodeUnderTest node = restarts ? a.restarted(NodeUnderTest.config("A", 2)) : a;
+    assertThat(node.access().restorable()).map(TaggedId::id).containsExactly(FIRST, WITH_ENTRY);
+
+    b = PlayedPeer.accepts(node.step().soon(), "B");
+    CompleteSnapshot result = CompleteSnapshot.newBuilder().setSnapshot(WireMessages.id(complete)).setTag(7).build();
+    b.says(hello(b.greeting().setEpoch(1).setEpochAttempt(ATTEMPT).addComplete(result)));
+
+    assertThat(node.access().restorable()).hasSize(3).contains(new TaggedId(7, complete));
+    assertThat(node.restore("failed", failed, TIMEOUT).orElseThrow()).contains("is not complete");
+    assertThat(node.restore("safety", complete, TIMEOUT)).isEmpty();
   }
 
   @Test

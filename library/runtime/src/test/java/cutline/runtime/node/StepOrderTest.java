@@ -130,9 +130,9 @@ class StepOrderTest {
     for (int i = 0; i < 2 * Mailbox.BATCH; i++) {
       a.node.post(_ -> done.incrementAndGet());
     }
-    a.node.step(a.now, () -> true);
+    a.node.step(a.now, new StepTimer(() -> StepTimer.TARGET + 1));
     assertThat(done.getAndSet(0)).isEqualTo(256);
-    a.node.step(a.now, () -> false);
+    a.node.step(a.now, StepTimer.NONE);
     assertThat(done).hasValue(Mailbox.BATCH);
   }
 

@@ -1,0 +1,300 @@
+package cutline.runtime.keyed;
+
+import java.util.Objects;
+
+import java.util.HashSet;
+
+import java.util.function.Function;
+
+import java.util.Set;
+
+import java.util.TreeMap;
+
+import com.google.protobuf.ByteString;
+
+import cutline.runtime.channel.BufferedStore;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+
+import java.util.NavigableMap;
+
+import java.util.function.Consumer;
+
+import java.util.List;
+
+import java.nio.charset.StandardCharsets;
+
+import java.util.ArrayList;
+
+import static cutline.runtime.Invariant.check;
+
+import cutline.core.SnapshotId;
+import cutline.runtime.Store;
+import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedEntry;
+
+/**
+ * The earlier versions of {@link KeyedState}, one for each cut. A cut is the moment at which a
+ * snapshot records this process's state.
+ *
+ * <p>A cut copies nothing. Instead, when an entry first changes after a cut, its old value is
+ * stored under that cut's number. An entry's value at a cut is therefore the first old value stored
+ * under this cut or a later one, or the current value if there is none.
+ *
+ * <p>So a cut depends on all later ones, even if their snapshots have failed. A cut that is
+ * released stays until it is the oldest, or until it is merged into the cut before it.
+ */
+public final class Cuts {
+
+  /** What a cut is still needed for. */
+  public enum Use {
+    /** Its snapshot may turn out to be complete. */
+    UNDECIDED,
+    /** Its snapshot can be restored. */
+    COMPLETE,
+    /** It belongs to no snapshot, but counts like a complete one; see {@link #MAX_SURPLUS}. */
+    DIVIDER,
+    /** Only earlier cuts need its old values. */
+    RELEASED
+  }
+
+  /** Receives old values. It may commit, because the store isn't being scanned meanwhile. */
+  interface ChunkHandler {
+    void handle(String key, List<KeyedEntry> old) throws Store.StoreException;
+  }
+
+  private record Cut(String id, Use use) {}
+
+  private static final String CUT = "cut ";
+  private static final String OLD = "old ";
+  private static final String NO_SNAPSHOT = "no snapshot ";
+  private static final String RELEASED = "released ";
+
+  /** A cut is dropped once this many later ones are complete. */
+  private static final int KEPT = 16;
+
+  /** Merging reads many old values, so it waits until more than this many cuts are released. */
+  private static final int MAX_RELEASED = 16;
+
+  /**
+   * Keys that come and go leave old values without limit. So if a cut has this many more old values
+   * than there are entries, a divider follows it, which brings the oldest cut closer to its end.
+   */
+  private static final int MAX_SURPLUS = 100_000;
+
+  private final BufferedStore store;
+
+  /** The cuts by number. The newest is never dropped, so that no number is used twice. */
+  private final NavigableMap<Long, Cut> cuts = new TreeMap<>();
+
+  private @Nullable SnapshotId pinned;
+
+  /** The keys whose old values have already been kept for the newest cut. */
+  private Set<String> kept = new HashSet<>();
+
+  /** Old values that aren't in the store yet, by cut. Storing them as one chunk is faster. */
+  private final NavigableMap<Long, KeyedEntries.Builder> unsaved = new TreeMap<>();
+
+  /** Reads which cuts exist. Until {@link #update} is called, all snapshots count as undecided. */
+  public Cuts(BufferedStore store) throws Store.StoreException {
+    this.store = store;
+    store.scan(
+        CUT,
+        (key, value) -> {
+          String label = new String(value, StandardCharsets.UTF_8);
+          cuts.put(
+              Long.parseLong(key.substring(CUT.length())),
+              label.startsWith(RELEASED)
+                  ? new Cut(label.substring(RELEASED.length()), Use.RELEASED)
+                  : new Cut(label, label.startsWith(NO_SNAPSHOT) ? Use.DIVIDER : Use.UNDECIDED));
+        });
+  }
+
+  /** Must be called before the first {@link #keep}. */
+  void resume() throws Store.StoreException {
+    if (!cuts.isEmpty()) {
+      read(cuts.lastKey(), entry -> kept.add(entry.getKey()));
+    }
+  }
+
+  void add(SnapshotId id) {
+    check(!wasMade(id), "a cut is never replaced");
+    add(new Cut(id.toString(), Use.UNDECIDED));
+  }
+
+  private void add(Cut cut) {
+    put(cuts.isEmpty() ? 1 : cuts.lastKey() + 1, cut);
+    kept = new HashSet<>();
+  }
+
+  private void put(long number, Cut cut) {
+    cuts.put(number, cut);
+    String label = cut.use() == Use.RELEASED ? RELEASED + cut.id() : cut.id();
+    store.put(key(CUT, number), label.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public boolean isEmpty() {
+    return cuts.isEmpty();
+  }
+
+  /** Returns whether a snapshot's cut exists, even if it has been released. */
+  public boolean wasMade(SnapshotId id) {
+    String wanted = id.toString();
+    return cuts.values().stream().anyMatch(cut -> cut.id().equals(wanted));
+  }
+
+  /** Returns whether the entries at a snapshot's cut can be read. */
+  public boolean has(SnapshotId id) {
+    return !since(id.toString()).isEmpty();
+  }
+
+  /** Returns the numbers of a snapshot's cut and of all later ones; empty if its cut is gone. */
+  List<Long> since(String id) {
+    for (Map.Entry<Long, Cut> each : cuts.entrySet()) {
+      if (each.getValue().id().equals(id) && each.getValue().use() != Use.RELEASED) {
+        return List.copyOf(cuts.tailMap(each.getKey()).keySet());
+      }
+    }
+    return List.of();
+  }
+
+  /** Keeps this cut while its snapshot might be restored. {@code null} ends that. */
+  public void pin(@Nullable SnapshotId id) {
+    pinned = id;
+  }
+
+  /** Called before an entry changes. {@code old} is {@code null} if the entry doesn't exist. */
+  void keep(String key, byte @Nullable [] old) {
+    if (!cuts.isEmpty() && kept.add(key)) {
+      KeyedEntry.Builder entry = KeyedEntry.newBuilder().setKey(key);
+      unsaved
+          .computeIfAbsent(cuts.lastKey(), unused -> KeyedEntries.newBuilder())
+          .addEntries(old == null ? entry : entry.setValue(ByteString.copyFrom(old)));
+    }
+  }
+
+  /** Passes on the old values of one cut. */
+  void read(long cut, Consumer<KeyedEntry> reader) throws Store.StoreException {
+    store.scan(
+        key(OLD, cut), KeyedEntries.parser(), (key, old) -> old.getEntriesList().forEach(reader));
+    unsaved.getOrDefault(cut, KeyedEntries.newBuilder()).getEntriesList().forEach(reader);
+  }
+
+  /** Passes on the committed old values of one cut, a chunk at a time. */
+  void forEachChunk(long cut, ChunkHandler handler) throws Store.StoreException {
+    List<String> keys = new ArrayList<>();
+    store.scan(key(OLD, cut), (key, value) -> keys.add(key));
+    for (String key : keys) {
+      List<KeyedEntry> old = new ArrayList<>();
+      store.read(key, KeyedEntries.parser(), (same, chunk) -> old.addAll(chunk.getEntriesList()));
+      handler.handle(key, old);
+    }
+  }
+
+  /** Adds the new old values to the next commit. */
+  void save() {
+    unsaved.forEach((cut, old) -> saveChunk(cut, old.build()));
+    unsaved.clear();
+  }
+
+  private void saveChunk(long cut, KeyedEntries old) {
+    store.put(key(OLD, cut) + " " + old.getEntries(0).getKey(), old);
+  }
+
+  /** Adds a divider if one is due. {@code entries} is the current number of entries. */
+  void limitSurplus(int entries) {
+    if (kept.size() > entries + MAX_SURPLUS) {
+      add(new Cut(NO_SNAPSHOT + cuts.lastKey(), Use.DIVIDER));
+      dropOldest();
+    }
+  }
+
+  /** Asks what each snapshot's cut is still needed for, and drops those that nothing needs. */
+  public void update(Function<SnapshotId, Use> uses) {
+    for (long number : List.copyOf(cuts.keySet())) {
+      Cut cut = Objects.requireNonNull(cuts.get(number));
+      if (cut.use() == Use.UNDECIDED || cut.use() == Use.COMPLETE) {
+        Cut now = new Cut(cut.id(), uses.apply(SnapshotId.parse(cut.id())));
+        if (now.use() == Use.RELEASED) {
+          put(number, now);
+        } else {
+          cuts.put(number, now);
+        }
+      }
+    }
+    dropOldest();
+  }
+
+  private void dropOldest() {
+    while (cuts.size() > 1 && canDrop(cuts.firstKey(), cuts.firstEntry().getValue())) {
+      long oldest = cuts.pollFirstEntry().getKey();
+      store.delete(key(CUT, oldest));
+      store.deletePrefix(key(OLD, oldest));
+      unsaved.remove(oldest);
+    }
+  }
+
+  private boolean canDrop(long number, Cut oldest) {
+    long later =
+        cuts.tailMap(number, false).values().stream()
+            .filter(cut -> cut.use() == Use.COMPLETE || cut.use() == Use.DIVIDER)
+            .count();
+    return oldest.use() == Use.RELEASED || (later >= KEPT && !oldest.id().equals("" + pinned));
+  }
+
+  /**
+   * During an outage, every failed snapshot leaves old values of the same keys again. So once many
+   * cuts are released, this merges each into the cut before it, which needs one value per key.
+   *
+   * <p>It commits several times, so nothing else may be uncommitted. Each of these commits leaves
+   * the values at the other cuts unchanged, so a crash does no harm.
+   */
+  void mergeReleased(int entries) throws Store.StoreException {
+    if (cuts.values().stream().filter(cut -> cut.use() == Use.RELEASED).count() <= MAX_RELEASED) {
+      return;
+    }
+    check(store.isEmpty() && unsaved.isEmpty(), "cuts are merged between two commits");
+    Set<String> keys = new HashSet<>();
+    long target = cuts.firstKey();
+    for (long number : List.copyOf(cuts.subMap(target, false, cuts.lastKey(), false).keySet())) {
+      boolean isReleased = Objects.requireNonNull(cuts.get(number)).use() == Use.RELEASED;
+      if (isReleased && keys.isEmpty()) {
+        read(target, entry -> keys.add(entry.getKey()));
+      }
+      if (isReleased && keys.size() <= entries + MAX_SURPLUS) {
+        merge(number, target, keys);
+      } else {
+        if (isReleased) {
+          put(number, new Cut(NO_SNAPSHOT + number, Use.DIVIDER));
+        }
+        target = number;
+        keys.clear();
+      }
+    }
+    dropOldest();
+    store.commit();
+  }
+
+  /** {@code keys} are those for which {@code target} has old values. */
+  private void merge(long released, long target, Set<String> keys) throws Store.StoreException {
+    forEachChunk(
+        released,
+        (key, old) -> {
+          KeyedEntries.Builder moved = KeyedEntries.newBuilder();
+          old.stream().filter(entry -> keys.add(entry.getKey())).forEach(moved::addEntries);
+          if (moved.getEntriesCount() > 0) {
+            saveChunk(target, moved.build());
+          }
+          store.delete(key);
+          store.commitIfLarge();
+        });
+    cuts.remove(released);
+    store.delete(key(CUT, released));
+  }
+
+  private static String key(String prefix, long cut) {
+    return prefix + BufferedStore.padded(cut, 19);
+  }
+}

@@ -1,0 +1,57 @@
+package cutline.runtime.node;
+
+import static cutline.runtime.node.PlayedPeer.coins;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.runtime.channel.Link;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** However slow the application is, the node must find time for its connections. */
+class SlowApplicationTest {
+
+  private static final long SLOW = StepTimer.VERY_SLOW + 1;
+
+  private final NodeUnderTest b = NodeUnderTest.named("B");
+
+  private long received() {
+    return b.purse.capture().balance() - NodeUnderTest.SHARE;
+  }
+
+  private void slowStep() {
+    b.node.step(b.now, new StepTimer(() -> SLOW));
+    b.now += SLOW;
+  }
+
+  @Test
+  void anOverdueStepEndsAfterOneMessageAndOneTask() {
+    PlayedPeer a = PlayedPeer.connected(b, "A");
+    PlayedPeer.connected(b, "C");
+    AtomicInteger tasks = new AtomicInteger();
+    a.arrive(coins(1, 1, 1), coins(2, 2, 1), coins(3, 3, 1));
+    b.node.post(_ -> tasks.incrementAndGet());
+    b.node.post(_ -> tasks.incrementAndGet());
+
+    slowStep();
+    assertThat(received()).isEqualTo(1);
+    assertThat(tasks).hasValue(1);
+
+    slowStep();
+    assertThat(received()).as("with all peers connected, there is no rest").isEqualTo(2);
+  }
+
+  @Test
+  void afterAVerySlowStepADisconnectedPeerGetsTimeToConnect() {
+    PlayedPeer c = PlayedPeer.connected(b, "C");
+    c.arrive(coins(1, 1, 1), coins(2, 2, 1));
+    slowStep();
+
+    PlayedPeer.connected(b, "A");
+    assertThat(b.access().isConnected("A")).isTrue();
+    assertThat(received()).isEqualTo(1);
+    assertThat(b.node.nextStep()).isEqualTo(b.now + 2 * Link.MAX_REDIAL_DELAY);
+
+    b.after(2 * Link.MAX_REDIAL_DELAY);
+    assertThat(received()).isEqualTo(2);
+  }
+}
