@@ -20,6 +20,11 @@ public interface Store extends AutoCloseable {
     return true;
   }
 
+  /** Returns after roughly how many bytes to commit during work that needn't be atomic. */
+  default int largeBatch() {
+    return 4 * 1024 * 1024;
+  }
+
   @Override
   void close();
 

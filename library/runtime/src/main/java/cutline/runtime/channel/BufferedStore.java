@@ -14,7 +14,6 @@ import cutline.runtime.Untrusted;
  */
 public final class BufferedStore {
 
-  private static final int LARGE_BATCH = 4 * 1024 * 1024;
   private static final int CHANGE_OVERHEAD = 100;
 
   private final Store store;
@@ -53,6 +52,10 @@ public final class BufferedStore {
     return store.waitsForDisk();
   }
 
+  public int largeBatch() {
+    return store.largeBatch();
+  }
+
   public boolean isEmpty() {
     return batch.isEmpty();
   }
@@ -66,7 +69,7 @@ public final class BufferedStore {
 
   /** Keeps the batch small during work that needn't be atomic. */
   public void commitIfLarge() throws Store.StoreException {
-    if (bytes > LARGE_BATCH) {
+    if (bytes > largeBatch()) {
       commit();
     }
   }

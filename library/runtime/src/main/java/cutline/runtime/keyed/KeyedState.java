@@ -43,9 +43,6 @@ public final class KeyedState {
   /** Maximum size of a value, and of a piece with several entries. A piece must fit in a frame. */
   static final int MAX_BYTES = 56 * 1024;
 
-  /** A restore saves its changes in groups of this many. Even the largest values fit into 4 MiB. */
-  private static final int ROLLBACK_STRIDE = 64;
-
   private static final int MAX_NAME_LENGTH = 64;
   static final int MAX_KEY_LENGTH = 512;
 
@@ -332,7 +329,7 @@ public final class KeyedState {
 
   private void rollBack(String key, byte @Nullable [] value) throws Store.StoreException {
     set(key, value);
-    if (changed.size() >= ROLLBACK_STRIDE) {
+    if (changed.size() > store.largeBatch() / MAX_BYTES) {
       saveChanges();
       store.commitIfLarge();
     }
