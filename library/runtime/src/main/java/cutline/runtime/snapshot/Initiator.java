@@ -333,7 +333,8 @@ public final class Initiator<S, M> {
                       .setSnapshot(WireMessages.id(last))
                       .setStatus(Decision.Status.INCOMPLETE)
                       .setReason(peer.name() + " was offline")
-                      .setDecidedUpTo(missed)));
+                      .setDecidedUpTo(missed)
+                      .addAllComplete(snapshots.ownResults())));
     }
   }
 

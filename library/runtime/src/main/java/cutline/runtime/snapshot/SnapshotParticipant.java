@@ -273,7 +273,9 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     }
     decided(id, WireMessages.status(decision.getStatus()), decision);
     if (decision.getDecidedUpTo() > 0) {
-      machine.decidedUpTo(peer.index(), decision.getDecidedUpTo()).forEach(this::forget);
+      for (SnapshotId over : machine.decidedUpTo(peer.index(), decision.getDecidedUpTo())) {
+        decideFromList(over, decision.getCompleteList());
+      }
     }
   }
 
@@ -304,12 +306,17 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   void decideEarlierEpochs(String initiator, List<CompleteSnapshot> results) {
     for (SnapshotId id : recorder.ids()) {
       if (id.initiator().equals(initiator) && isUndecided(id) && machine.recording(id) == null) {
-        results.stream()
-            .filter(result -> result.getSnapshot().equals(WireMessages.id(id)))
-            .forEach(result -> markResult(id, result.getTag()));
-        forget(id);
+        decideFromList(id, results);
       }
     }
+  }
+
+  /** The snapshot is COMPLETE if its initiator has listed it in {@code results}. */
+  private void decideFromList(SnapshotId id, List<CompleteSnapshot> results) {
+    results.stream()
+        .filter(result -> result.getSnapshot().equals(WireMessages.id(id)))
+        .forEach(result -> markResult(id, result.getTag()));
+    forget(id);
   }
 
   private void expectDecision(SnapshotId id) {
