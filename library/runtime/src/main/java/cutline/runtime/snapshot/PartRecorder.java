@@ -66,8 +66,8 @@ public final class PartRecorder<S, M> {
   private final BufferedStore store;
 
   /**
-   * All stored parts. When a snapshot is decided, its part moves to the end, so that {@link
-   * #dropOld} drops the parts that were decided first.
+   * All stored parts, in the order in which {@link #dropOld} drops them. When a snapshot fails, its
+   * part moves to the end. Other parts stay in place, because decisions may arrive out of order.
    */
   private final LinkedHashMap<SnapshotId, Part<S, M>> parts = new LinkedHashMap<>();
 
@@ -225,11 +225,13 @@ public final class PartRecorder<S, M> {
 
   /** Called when a snapshot has been decided. Drops this process's part if it isn't finished. */
   public void decided(SnapshotId id) {
-    Part<S, M> part = parts.remove(id);
+    Part<S, M> part = parts.get(id);
     if (part == null) {
       return;
     }
-    parts.put(id, part);
+    if (!part.isResult) {
+      parts.putLast(id, part);
+    }
     part.isDecided = true;
     if (!part.isComplete) {
       drop(id);
