@@ -56,6 +56,11 @@ public interface BugInjector {
     return real;
   }
 
+  /** Whether the branches may have keyed state. */
+  default boolean allowsKeyedState() {
+    return true;
+  }
+
   /** Whether the store keeps the first half of a commit if the process dies during the write. */
   default boolean keepsTornWrites() {
     return false;

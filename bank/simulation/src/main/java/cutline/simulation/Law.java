@@ -24,6 +24,10 @@ public enum Law {
   DURABLE_BEFORE_SENT,
   /** Processes restore only complete snapshots for which a restore was requested. */
   RESTORE_EXACT,
+  /** A complete snapshot can be restored until 16 later or concurrent snapshots are complete. */
+  SNAPSHOT_RESTORABLE,
+  /** Keyed state matches the rest of the state: in snapshots, and after restores and failures. */
+  KEYED_STATE_EXACT,
   /** A running initiator decides each snapshot once, at most a second after the deadline. */
   SNAPSHOT_ENDS,
   /** A snapshot completes if nothing goes wrong in the six seconds before its deadline. */

@@ -37,6 +37,7 @@ final class Oracle {
   final List<SnapshotResult<TracedState, TracedTransfer>> complete;
   private final Set<SnapshotId> toBeRestored;
   boolean areFailuresOver;
+  boolean hasKeyedState = true;
 
   Oracle(Topology topology, List<Long> openingBalances) {
     this.topology = topology;
@@ -68,6 +69,7 @@ final class Oracle {
     this.durable = other.durable.clone();
     this.epochStart = other.epochStart.clone();
     this.areFailuresOver = true;
+    this.hasKeyedState = other.hasKeyedState;
   }
 
   TracedState first(int process) {
@@ -105,7 +107,7 @@ final class Oracle {
   }
 
   TracedState noted(int process) {
-    enter(current[process].noted(states.size()));
+    enter(current[process].noted(states.size(), hasKeyedState ? states.size() : 0));
     return current[process];
   }
 

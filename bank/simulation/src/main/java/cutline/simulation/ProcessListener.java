@@ -11,6 +11,7 @@ import cutline.runtime.NodeListener;
 import cutline.runtime.ProcessObserver;
 import cutline.runtime.Warning;
 import cutline.trace.EventDetails;
+import org.jspecify.annotations.Nullable;
 
 /** Reports a broken law if a node raises a false alarm. */
 final class ProcessListener implements NodeListener<TracedState, TracedTransfer> {
@@ -67,6 +68,13 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   }
 
   @Override
+  public void restoreEnded(String request, @Nullable String failure) {
+    if (failure != null) {
+      process.user.restoreFailed(request, failure);
+    }
+  }
+
+  @Override
   public void connected(String peer) {
     process.log(new EventDetails.Connect(peer));
   }
@@ -116,6 +124,9 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
   @Override
   public void halted(HaltCause cause, String reason) {
     if (!process.isCopy) {
+      if (cause == HaltCause.STORE) {
+        process.access().restoring().ifPresent(world.restorePoints::requireStored);
+      }
       throw Law.NO_FALSE_ALARM.broken(reason);
     }
   }

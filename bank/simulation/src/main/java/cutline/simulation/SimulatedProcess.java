@@ -192,7 +192,8 @@ final class SimulatedProcess implements BugInjector.Site {
     switch (crash.where()) {
       case BETWEEN_STEPS -> die(crash.where());
       case WHILE_SENDING -> sendsUntilDeath = crash.skipped();
-      case BEFORE_SYNC, TORN_WRITE, AFTER_COMMIT -> store.trap(crash.where(), crash.skipped());
+      case BEFORE_SYNC, TORN_WRITE, AFTER_COMMIT, WHILE_ROLLING_BACK, WHILE_MERGING ->
+          store.trap(crash.where(), crash.skipped());
     }
   }
 
@@ -269,6 +270,9 @@ final class SimulatedProcess implements BugInjector.Site {
     stepAt = Long.MAX_VALUE;
     world.countEvent();
     world.network.addToDigest(process);
+    if (branch != null && branch.isUnchecked) {
+      current.post(branch::checkKeyedState);
+    }
     try {
       current.step(localTime());
     } catch (SimulatedCrash death) {
@@ -359,7 +363,7 @@ final class SimulatedProcess implements BugInjector.Site {
   public void deliver(int from, byte[] encoded) {
     try {
       TracedTransfer message = world.codec.decodeMessage(encoded);
-      Objects.requireNonNull(branch).deliver(world.oracle.name(from), message, access());
+      Objects.requireNonNull(branch).accept(world.oracle.name(from), message, access());
     } catch (MalformedException e) {
       throw new AssertionError("an encoded message cannot be decoded", e);
     }

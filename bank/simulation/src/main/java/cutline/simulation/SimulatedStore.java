@@ -1,11 +1,14 @@
 package cutline.simulation;
 
+import cutline.core.SnapshotId;
 import cutline.runtime.Batch;
 import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
 import cutline.simulation.plan.Operation;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +23,17 @@ final class SimulatedStore implements Store {
   /** A commit that deletes all keys with this prefix starts a new epoch. */
   private static final String LOGS = "peer ";
 
+  /** This key exists while a restore is changing the keyed state. */
+  private static final String ROLLBACK = "rollback";
+
   private static final String OBSERVED = "observed";
   private static final int MAX_DECIDED = 16;
 
   /** No process in a simulated world has more keys than this for its part of a snapshot. */
   private static final int MAX_KEYS_PER_PART = 64;
+
+  /** At rest, a process has the cuts of at most 16 complete and 16 failed snapshots. */
+  private static final int MAX_CUTS = 32;
 
   private final MemoryStore disk = new MemoryStore();
   private final int process;
@@ -67,7 +76,7 @@ final class SimulatedStore implements Store {
   @Override
   public void commit(Batch batch) {
     Operation.CrashPoint where = trap;
-    if (where != null && skip-- > 0) {
+    if (where != null && (!canStrike(where, batch) || skip-- > 0)) {
       where = null;
     }
     if (where == Operation.CrashPoint.TORN_WRITE) {
@@ -87,6 +96,22 @@ final class SimulatedStore implements Store {
       trap = null;
       throw new SimulatedCrash(where);
     }
+  }
+
+  private boolean canStrike(Operation.CrashPoint where, Batch batch) {
+    Set<String> changed = batch.changes().keySet();
+    return switch (where) {
+      case WHILE_ROLLING_BACK -> changed.contains(ROLLBACK) || !keys(ROLLBACK).isEmpty();
+      case WHILE_MERGING ->
+          changed.stream().allMatch(key -> key.startsWith("old ") || key.startsWith("cut "));
+      default -> true;
+    };
+  }
+
+  /** Makes a rollback or a merge commit as often as it may, so that a crash can interrupt it. */
+  @Override
+  public int largeBatch() {
+    return 0;
   }
 
   /** Returns the first half of a batch's changes, but at least one change. */
@@ -126,8 +151,23 @@ final class SimulatedStore implements Store {
           "everything is acknowledged, but %s still keeps %s", name, keys("entries ").getFirst());
     }
     if (keys("initiation ").size() > MAX_DECIDED
+        || keys("cut ").size() > MAX_CUTS
         || keys("part ").size() > MAX_DECIDED * processes * MAX_KEYS_PER_PART) {
       throw Law.MEMORY_BOUNDED.broken("%s keeps too much data about decided snapshots", name);
+    }
+  }
+
+  /** Checks that the store has what a restore of this complete snapshot reads. */
+  void requirePart(String name, SnapshotId id) {
+    if (keys("part " + id + " state").isEmpty()) {
+      throw Law.SNAPSHOT_RESTORABLE.broken(
+          "snapshot %s is complete, but %s has erased its part", id, name);
+    }
+    List<String> cuts = new ArrayList<>();
+    disk.scan("cut ", (_, label) -> cuts.add(new String(label, StandardCharsets.UTF_8)));
+    if (!keys("part " + id + " keyed").isEmpty() && !cuts.contains(id.toString())) {
+      throw Law.SNAPSHOT_RESTORABLE.broken(
+          "snapshot %s is complete, but %s has erased its cut of the keyed state", id, name);
     }
   }
 

@@ -5,9 +5,11 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.runtime.RefusedException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates a user who repeats each request until the process answers. */
@@ -27,6 +29,9 @@ final class SimulatedUser {
 
   /** If a snapshot is aborted by a restore, the reason starts with this text. */
   private static final String BY_RESTORE = "a restore of snapshot ";
+
+  /** Matches the reasons of restores that fail for lack of a part, a cut or a decision. */
+  private static final Pattern NOT_FOUND = Pattern.compile("no longer has|is not complete");
 
   private static final class Request {
     final String name;
@@ -50,6 +55,9 @@ final class SimulatedUser {
   private final SimulatedProcess process;
   private final Map<String, Request> requests = new LinkedHashMap<>();
   private int restores;
+
+  /** The snapshot of each restore request, if it was a restore point when it was requested. */
+  private final Map<String, SnapshotId> promised = new HashMap<>();
 
   SimulatedUser(SimulatedWorld world, SimulatedProcess process) {
     this.world = world;
@@ -99,7 +107,10 @@ final class SimulatedUser {
     request.askedAt = process.localTime();
     process.post(access -> {
       switch (access.initiate(request.name, request.timeout)) {
-        case Initiation.Started started -> access.afterCommit(() -> started(request, started.id()));
+        case Initiation.Started started -> {
+          world.restorePoints.began(started.id());
+          access.afterCommit(() -> started(request, started.id()));
+        }
         case Initiation.Busy busy -> {
           if (access.openSnapshots().isEmpty()
               && access.restoring().isEmpty()
@@ -137,6 +148,7 @@ final class SimulatedUser {
     }
     request.isAnswered = true;
     world.decided(snapshot.id());
+    world.restorePoints.answered(snapshot.id());
     long took = request.waited + process.localTime() - request.askedAt;
     long deadline = process.access().totalTimeout(request.timeout).toNanos();
     if (took > deadline + GRACE + request.deaths * FORGOTTEN_PER_DEATH) {
@@ -182,12 +194,26 @@ final class SimulatedUser {
     String request = "restore " + ++restores + " of " + process.name();
     process.post(access -> {
       world.oracle.mayBeRestored(id);
+      world.restorePoints.requireStored(id);
+      if (world.restorePoints.contains(id)) {
+        promised.put(request, id);
+      }
       try {
         access.restore(request, id, Duration.ofNanos(timeout));
       } catch (RefusedException e) {
-        // A plan may ask for a restore at any time, so a refusal breaks no law.
+        // A plan may ask for a restore at any time, so the process may be busy.
+        if (e.kind() == RefusedException.Kind.NOT_FOUND) {
+          world.restorePoints.notFound(id, e.getMessage());
+        }
       }
     });
+  }
+
+  void restoreFailed(String request, String reason) {
+    SnapshotId id = promised.get(request);
+    if (id != null && NOT_FOUND.matcher(reason).find()) {
+      world.restorePoints.notFound(id, reason);
+    }
   }
 
   void atRest() {

@@ -39,6 +39,7 @@ public final class SimulatedWorld {
   final SimulatedNetwork network;
   final List<SimulatedProcess> processes = new ArrayList<>();
   final Set<SnapshotId> started = new LinkedHashSet<>();
+  final RestorePoints restorePoints = new RestorePoints(this);
 
   /** The snapshots that a process has declined while it was overloaded. */
   final Set<@Nullable SnapshotId> declined = new HashSet<>();
@@ -75,6 +76,7 @@ public final class SimulatedWorld {
     this.checksInvariants = injector.equals(BugInjector.NONE);
     this.trace = trace;
     this.oracle = new Oracle(plan.topology(), plan.openingBalances());
+    oracle.hasKeyedState = injector.allowsKeyedState();
     this.bank = new Bank(Bank.Mode.CONTROLLER, plan.opening(), 1);
     this.codec = new TracedCodec(oracle.total, oracle);
     this.network = new SimulatedNetwork(eventQueue, plan, injector);
@@ -160,6 +162,7 @@ public final class SimulatedWorld {
     }
     oracle.atRest();
     processes.forEach(process -> process.store.requireForgotten(process.name(), processes.size()));
+    restorePoints.atRest();
     if (lastEventAt > plan.end() + SETTLE_TIMEOUT) {
       throw neverSettles();
     }
@@ -169,7 +172,7 @@ public final class SimulatedWorld {
     }
   }
 
-  private void settle() {
+  void settle() {
     until(plan.end() + WATCH_TIME);
   }
 

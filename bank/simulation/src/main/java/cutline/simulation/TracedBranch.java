@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the bank's {@code BankApplication}, and reports every message and state to the {@link
  * Oracle}. The branch makes only the transfers in the plan, so that the {@link PlanMinimizer} can
- * leave out any of them.
+ * leave out any of them. Every call also changes the {@link KeyedDigits}.
  */
 final class TracedBranch implements Application<TracedState, TracedTransfer> {
 
@@ -45,6 +45,9 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
   boolean isRunning;
 
   boolean isRecovered;
+
+  /** Whether the runtime has replaced the state since {@link #checkKeyedState} last ran. */
+  boolean isUnchecked;
 
   TracedBranch(int process, Bank bank, Oracle oracle) {
     this.process = process;
@@ -71,9 +74,10 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
 
   void pay(Operation.Pay pay, Sender<TracedTransfer> sender) {
     TracedState before = oracle.current(process);
+    KeyedDigits.advance(oracle, process, sender);
     Operation.Manner manner = pay.manner();
     if (manner == Operation.Manner.NOTED) {
-      TracedState noted = oracle.noted(process);
+      TracedState noted = oracle.current(process);
       sender.afterCommit(() -> oracle.requireDurable(noted));
       return;
     }
@@ -120,6 +124,15 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
   @Override
   public void deliver(String from, TracedTransfer message, Sender<TracedTransfer> sender) {
     TracedState before = oracle.current(process);
+    KeyedDigits.advance(oracle, process, sender);
+    accept(from, message, sender);
+    if (message.manner() == Operation.Manner.DELIVERY_THROWS && !oracle.areFailuresOver) {
+      fail(before);
+    }
+  }
+
+  /** Doesn't use keyed state, so a planted bug may call this while the runtime isn't in a call. */
+  void accept(String from, TracedTransfer message, Sender<TracedTransfer> sender) {
     oracle.received(process, oracle.topology.index(from), message);
     branch.deliver(from, message.transfer(), new TracedSender(sender, Operation.Manner.PLAIN));
     oracle.requireBalance(process, branch.balance());
@@ -128,9 +141,6 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
     } else if (message.manner() == Operation.Manner.SPLIT && message.amount() > 1) {
       answer(message, message.amount() / 2, Operation.Manner.SPLIT, sender);
       answer(message, (message.amount() + 1) / 2, Operation.Manner.SPLIT, sender);
-    } else if (message.manner() == Operation.Manner.DELIVERY_THROWS && !oracle.areFailuresOver) {
-
-      fail(before);
     }
   }
 
@@ -174,6 +184,12 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
       oracle.started(process, state);
     }
     branch.restore(new BranchState(state.balance));
+    isUnchecked = true;
+  }
+
+  void checkKeyedState(Sender<TracedTransfer> sender) {
+    KeyedDigits.check(oracle, process, sender);
+    isUnchecked = false;
   }
 
   private final class TracedSender implements Sender<Transfer> {

@@ -5,6 +5,7 @@ import cutline.bank.protocol.BankCodec;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.simulation.plan.Operation;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -56,6 +57,16 @@ final class TracedCodec implements MessageCodec<TracedState, TracedTransfer> {
       throw new MalformedException("the state was changed after it was saved");
     }
     return state;
+  }
+
+  @Override
+  public <V> byte[] encodeValue(V value, Class<V> type) {
+    return ((String) value).getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public <V> V decodeValue(byte[] bytes, Class<V> type) {
+    return type.cast(new String(bytes, StandardCharsets.UTF_8));
   }
 
   private static byte[] tagged(byte[] bytes, int tag) {

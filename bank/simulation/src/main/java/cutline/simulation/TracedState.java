@@ -33,36 +33,46 @@ public final class TracedState {
   final int id;
   final int process;
   final long balance;
+
+  /** Determines the keyed state; see {@link KeyedDigits}. */
+  final int version;
+
   private final @Nullable History[] sent;
   private final @Nullable History[] received;
 
   private TracedState(
-      int id, int process, long balance, @Nullable History[] sent, @Nullable History[] received) {
+      int id,
+      int process,
+      long balance,
+      int version,
+      @Nullable History[] sent,
+      @Nullable History[] received) {
     this.id = id;
     this.process = process;
     this.balance = balance;
+    this.version = version;
     this.sent = sent;
     this.received = received;
   }
 
   static TracedState first(int id, int process, int processes, long balance) {
-    return new TracedState(id, process, balance, new History[processes], new History[processes]);
+    return new TracedState(id, process, balance, 0, new History[processes], new History[processes]);
   }
 
-  TracedState noted(int nextId) {
-    return new TracedState(nextId, process, balance, sent, received);
+  TracedState noted(int nextId, int nextVersion) {
+    return new TracedState(nextId, process, balance, nextVersion, sent, received);
   }
 
   TracedState sent(int nextId, TracedTransfer transfer) {
     @Nullable History[] next = sent.clone();
     next[transfer.to()] = History.of(transfer, sent[transfer.to()]);
-    return new TracedState(nextId, process, balance - transfer.amount(), next, received);
+    return new TracedState(nextId, process, balance - transfer.amount(), version, next, received);
   }
 
   TracedState received(int nextId, TracedTransfer transfer) {
     @Nullable History[] next = received.clone();
     next[transfer.from()] = History.of(transfer, received[transfer.from()]);
-    return new TracedState(nextId, process, balance + transfer.amount(), sent, next);
+    return new TracedState(nextId, process, balance + transfer.amount(), version, sent, next);
   }
 
   int countSentTo(int to) {

@@ -99,22 +99,28 @@ class CleanSeedsTest {
   @EnumSource
   void everyCrashPointIsReached(Operation.CrashPoint where) {
     boolean died = false;
-    for (long seed = 1; seed <= 100 && !died; seed++) {
+    boolean needsAbsence = where == Operation.CrashPoint.WHILE_MERGING;
+    for (long seed = 1; seed <= 5_000 && !died; seed++) {
       Plan all = Planner.plan(seed, Fault.parse("all"), ChannelMode.FIFO);
       Plan plan =
           all.with(
               all.operations().stream()
-                  .filter(each -> !(each instanceof Operation.Absence))
+                  .filter(each -> needsAbsence || !(each instanceof Operation.Absence))
                   .filter(each -> !(each instanceof Operation.Copy))
                   .filter(
                       each -> !(each instanceof Operation.Crash crash) || crash.where() == where)
                   .toList());
+      if (plan.operations().stream().noneMatch(Operation.Crash.class::isInstance)) {
+        continue;
+      }
       EventTrace trace = new EventTrace(null, plan);
       SimulatedWorld.run(plan, BugInjector.NONE, trace);
-      died =
+      long kills =
           trace.log().events().stream()
-              .anyMatch(event ->
-                  event.details() instanceof EventDetails.Kill && event.at() * 1_000 < plan.end());
+              .filter(event -> event.details() instanceof EventDetails.Kill)
+              .filter(event -> event.at() * 1_000 < plan.end())
+              .count();
+      died = kills > plan.operations().stream().filter(Operation.Absence.class::isInstance).count();
     }
     assertThat(died).isTrue();
   }

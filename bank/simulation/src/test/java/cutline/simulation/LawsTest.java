@@ -54,6 +54,8 @@ class LawsTest {
       case CHANNEL_COMPLETE -> find(law, Bug.FIFO_BROKEN);
       case DURABLE_BEFORE_SENT -> find(law, Bug.EMIT_BEFORE_COMMIT);
       case RESTORE_EXACT -> breakWithRestoreOfUnknownState();
+      case SNAPSHOT_RESTORABLE -> find(law, Bug.RESTORE_ERASES_UNDECIDED);
+      case KEYED_STATE_EXACT -> breakWithKeyedStateThatIsNotUndone();
       case SNAPSHOT_ENDS -> find(law, Bug.EMIT_BEFORE_COMMIT);
       case SNAPSHOT_COMPLETES -> find(law, Bug.BALANCE_APART_FROM_CURSOR);
       case ID_UNIQUE -> find(law, Bug.ID_REUSED);
@@ -97,7 +99,10 @@ class LawsTest {
             found -> assertThat(found.what).isEqualTo(new BrokenLaw(law, sentence)));
   }
 
+  /** Sends nothing, and never undoes a change to its keyed state. */
   private static final class SilentSender implements Sender<TracedTransfer> {
+
+    private final Map<String, Object> entries = new TreeMap<>();
 
     @Override
     public void send(String to, TracedTransfer message) {}
@@ -113,8 +118,9 @@ class LawsTest {
     }
 
     @Override
+    @SuppressWarnings("unchecked")
     public <V> Map<String, V> keyedState(String name, Class<V> type) {
-      throw new AssertionError("there is no keyed state");
+      return (Map<String, V>) entries;
     }
 
     @Override
@@ -148,20 +154,32 @@ class LawsTest {
     }
   }
 
+  private void breakWithKeyedStateThatIsNotUndone() {
+    TracedBranch branch = branchWith(100);
+    TracedState before = branch.capture();
+    SilentSender sender = new SilentSender();
+    assertThatThrownBy(() -> branch.pay(transfer(Operation.Manner.ACTION_THROWS), sender))
+        .isInstanceOf(TracedBranch.Thrown.class);
+    branch.restore(before);
+    assertBroken(
+        Law.KEYED_STATE_EXACT,
+        "A has the keyed state {0=two} instead of {}",
+        () -> branch.checkKeyedState(sender));
+  }
+
   private void breakWithUnexplainedMoney() {
     TracedBranch branch = branchWith(101);
+    SilentSender sender = new SilentSender();
     String wrong = "A has $%d, but its transfers add up to $%d";
     assertBroken(Law.MONEY_CONSERVED, wrong.formatted(101, 100), branch::capture);
     assertBroken(
         Law.MONEY_CONSERVED,
         wrong.formatted(91, 90),
-        () -> branch.pay(transfer(Operation.Manner.PLAIN), new SilentSender()));
+        () -> branch.pay(transfer(Operation.Manner.PLAIN), sender));
     TracedTransfer message = oracle.sending(1, 0, new Transfer(5), Operation.Manner.PLAIN);
     oracle.sent(message);
     assertBroken(
-        Law.MONEY_CONSERVED,
-        wrong.formatted(96, 95),
-        () -> branch.deliver("B", message, new SilentSender()));
+        Law.MONEY_CONSERVED, wrong.formatted(96, 95), () -> branch.deliver("B", message, sender));
   }
 
   private void breakWithRestoreOfUnknownState() {

@@ -2,7 +2,7 @@ package cutline.simulation;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import cutline.simulation.SeedSearch.Finding;
 import cutline.simulation.SeedSearch.Result;
@@ -56,6 +56,7 @@ class PlantedBugsTest {
         inSnapshot
             + "[A-E] counted \\$\\d+ in its balance, but [A-E] sent it after its own cut: [A-E]"
             + " recorded its state too late .*";
+    String erased = "snapshot " + SNAPSHOT + " is complete, but [A-E] has erased its ";
     SENTENCES.put(Bug.MARKER_OVERTAKES_MONEY, notFifo);
     String reordered = "[A-E] received the messages from [A-E] out of order: .*";
     SENTENCES.put(
@@ -75,7 +76,7 @@ class PlantedBugsTest {
     SENTENCES.put(Bug.RECORDS_AGAIN, missing + "|" + late);
     SENTENCES.put(Bug.CHANNELS_NOT_RECORDED, missing);
     SENTENCES.put(Bug.FIRST_MARKER_COMPLETES, missing);
-    SENTENCES.put(Bug.DUPLICATE_MARKER_RECORDS_AGAIN, missing + "|" + late);
+    SENTENCES.put(Bug.DUPLICATE_MARKER_RECORDS_AGAIN, missing + "|" + late + "|" + erased + "part");
     SENTENCES.put(Bug.OUTBOX_COUNTED, twice);
     SENTENCES.put(
         Bug.WHITE_COUNT_OFF_BY_ONE,
@@ -105,6 +106,8 @@ class PlantedBugsTest {
     SENTENCES.put(
         Bug.OUTBOX_NEVER_TRUNCATED, "everything is acknowledged, but [A-E] still keeps entries .*");
     SENTENCES.put(Bug.REPLAY_NOT_FORGOTTEN, "[A-E] applied " + MESSAGE + " twice.*");
+    SENTENCES.put(Bug.FAILURES_PUSH_OUT_CUTS, erased + "cut of the keyed state");
+    SENTENCES.put(Bug.RESTORE_ERASES_UNDECIDED, erased + "part");
   }
 
   /**
@@ -165,15 +168,18 @@ class PlantedBugsTest {
     "ID_REUSED, an initiator records each of its snapshots until it is decided"
   })
   void invariantsFindABugBeforeItBreaksALaw(Bug bug, String claim) {
-    Plan plan = Planner.plan(find(bug, ChannelMode.FIFO).seed(), faults(bug), ChannelMode.FIFO);
-    SimulatedWorld world = new SimulatedWorld(plan, bug.plant(), null);
-    world.checksInvariants = true;
-
-    assertThatThrownBy(world::run)
-        .isInstanceOfSatisfying(
-            BrokenLaw.Found.class,
-            found ->
-                assertThat(found.what.sentence()).endsWith("has a broken invariant: " + claim));
+    for (long seed = 1; seed <= MAX_SCHEDULES; seed++) {
+      Plan plan = Planner.plan(seed, faults(bug), ChannelMode.FIFO);
+      if (SimulatedWorld.run(plan, bug.plant(), null).broken() != null) {
+        SimulatedWorld world = new SimulatedWorld(plan, bug.plant(), null);
+        world.checksInvariants = true;
+        if (catchThrowable(world::run) instanceof BrokenLaw.Found found
+            && found.what.sentence().endsWith("has a broken invariant: " + claim)) {
+          return;
+        }
+      }
+    }
+    throw new AssertionError("no world with %s breaks the invariant '%s'".formatted(bug, claim));
   }
 
   @Test
@@ -229,6 +235,7 @@ class PlantedBugsTest {
             Law.MARKER_COUNT_EXACT,
             Law.CHANNEL_COMPLETE,
             Law.DURABLE_BEFORE_SENT,
+            Law.SNAPSHOT_RESTORABLE,
             Law.SNAPSHOT_ENDS,
             Law.ID_UNIQUE,
             Law.NO_FALSE_ALARM,

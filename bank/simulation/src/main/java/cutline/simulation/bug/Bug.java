@@ -44,7 +44,11 @@ public enum Bug {
   /** A process accepts no messages while one of its own channels is full, so cycles deadlock. */
   FULL_CHANNEL_STOPS_RECEIVING,
   /** Later messages overtake a message that is set aside. */
-  SET_ASIDE_OVERTAKEN;
+  SET_ASIDE_OVERTAKEN,
+  /** A process keeps only its last 16 cuts of keyed state, even if their snapshots have failed. */
+  FAILURES_PUSH_OUT_CUTS,
+  /** A restore erases a finished part whose decision hasn't arrived yet. */
+  RESTORE_ERASES_UNDECIDED;
 
   public static Bug parse(String name) {
     return EnumNames.find(Bug.class, "a bug", name);

@@ -52,8 +52,10 @@ public final class EffectsBugs {
 
             @Override
             public void closeChannel(SnapshotId id, int from) {
-              real.closeChannel(id, from);
-              complete(id);
+              if (!complete.contains(id)) {
+                real.closeChannel(id, from);
+                complete(id);
+              }
             }
 
             @Override

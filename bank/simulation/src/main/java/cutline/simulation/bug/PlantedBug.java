@@ -5,6 +5,7 @@ import com.google.protobuf.UnknownFieldSet;
 import cutline.core.Effects;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
+import cutline.runtime.Batch;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.wire.Decision;
@@ -24,6 +25,8 @@ import java.util.function.BiConsumer;
 
 /** Plants one {@link Bug} in a simulated world, by tampering with its effects, stores or frames. */
 final class PlantedBug implements BugInjector {
+
+  private static final int KEPT_CUTS = 16;
 
   private final Bug bug;
 
@@ -85,9 +88,10 @@ final class PlantedBug implements BugInjector {
     return switch (bug) {
       case EMIT_BEFORE_COMMIT -> new LateStore(real);
       case RECORDING_NOT_DURABLE ->
-          new ForgetfulStore(
-              real,
-              (key, value) -> value != null && key.startsWith("part ") && !key.endsWith(" state"));
+          new ForgetfulStore(real, (key, value) -> value != null && key.matches("part .* \\d+"));
+      case RESTORE_ERASES_UNDECIDED ->
+          new ForgetfulStore(real, (key, _) -> key.endsWith(" undecided"));
+      case FAILURES_PUSH_OUT_CUTS -> lastCutsOnly(real);
       case OUTBOX_NEVER_TRUNCATED ->
           new ForgetfulStore(
               real,
@@ -110,6 +114,22 @@ final class PlantedBug implements BugInjector {
     };
   }
 
+  private static Store lastCutsOnly(Store real) {
+    return new ForwardingStore(real) {
+      @Override
+      public void commit(Batch batch) throws StoreException {
+        real.commit(batch);
+        List<String> cuts = new ArrayList<>();
+        real.scan("cut ", (key, _) -> cuts.add(key));
+        if (cuts.size() > KEPT_CUTS) {
+          Batch oldest = new Batch();
+          cuts.subList(0, cuts.size() - KEPT_CUTS).forEach(oldest::delete);
+          real.commit(oldest);
+        }
+      }
+    };
+  }
+
   /** Removes the incarnation and the last snapshot's number from a {@code SavedProcess}. */
   private static byte[] withoutIds(byte[] saved) {
     try {
@@ -126,6 +146,14 @@ final class PlantedBug implements BugInjector {
   @Override
   public long nonce(Site site, long drawn) {
     return bug == Bug.ID_REUSED ? site.process() : drawn;
+  }
+
+  /** The runtime refuses to cut keyed state twice, which would stop these bugs before any harm. */
+  @Override
+  public boolean allowsKeyedState() {
+    return bug != Bug.RECORDS_AGAIN
+        && bug != Bug.DUPLICATE_MARKER_RECORDS_AGAIN
+        && bug != Bug.ID_REUSED;
   }
 
   @Override

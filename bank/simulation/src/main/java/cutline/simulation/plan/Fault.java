@@ -25,7 +25,7 @@ public enum Fault {
   CLOCK,
   /** An initiator dies soon after starting a snapshot. */
   INITIATOR_CRASH,
-  /** Many processes start snapshots at the same time. */
+  /** Many processes start snapshots at the same time, or in quick succession. */
   CONCURRENT,
   /** Deadlines are so short that some reports may arrive too late. */
   ABORT,
@@ -37,7 +37,7 @@ public enum Fault {
    */
   APPLICATION,
   LATE_JOIN,
-  /** A process is down while another process takes hundreds of snapshots. */
+  /** A process is down while another process takes dozens or hundreds of snapshots. */
   ABSENCE,
   /** An old copy of a process's directory is started, perhaps while the original is running. */
   COPY,

@@ -81,7 +81,11 @@ public sealed interface Operation {
     TORN_WRITE,
     /** The process dies after a commit, before it sends any frames. */
     AFTER_COMMIT,
-    WHILE_SENDING
+    WHILE_SENDING,
+    /** The process dies after one of the commits in which a restore changes its keyed state. */
+    WHILE_ROLLING_BACK,
+    /** The process dies after one of the commits that merge the cuts of failed snapshots. */
+    WHILE_MERGING
   }
 
   /**

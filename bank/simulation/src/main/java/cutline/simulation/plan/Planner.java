@@ -22,6 +22,7 @@ public final class Planner {
 
   private static final List<String> NAMES = List.of("A", "B", "C", "D", "E");
   private static final long MILLISECOND = Duration.ofMillis(1).toNanos();
+  private static final long LONG_TIMEOUT = 10_000 * MILLISECOND;
   private static final long AVERAGE_BALANCE = 1_000;
   private static final long MAX_AMOUNT = 100;
   private static final double FAULT_PROBABILITY = 0.4;
@@ -31,6 +32,13 @@ public final class Planner {
           Operation.CrashPoint.BEFORE_SYNC,
           Operation.CrashPoint.AFTER_COMMIT,
           Operation.CrashPoint.WHILE_SENDING);
+
+  private static final List<Operation.CrashPoint> AT_ANY_TIME =
+      List.copyOf(
+          EnumSet.range(Operation.CrashPoint.BETWEEN_STEPS, Operation.CrashPoint.WHILE_SENDING));
+
+  /** A process keeps this many complete snapshots, and merges cuts after this many failed ones. */
+  private static final int KEPT = 16;
 
   /**
    * Other processes keep at most 1,000 markers and decisions for a process that is down. Each
@@ -78,6 +86,10 @@ public final class Planner {
       opening.add(random.nextInt(8) == 0 ? 0 : 1 + random.nextLong(2 * AVERAGE_BALANCE));
     }
     planBacklog();
+    planOutage();
+    planSnapshotSeries();
+    planSafetySnapshot(networkFaults.moneyDelay());
+    planRollbackCrashes();
     operations.removeIf(operation -> operation.at() >= end);
     operations.sort(Comparator.comparingLong(Operation::at));
     return new Plan(seed, topology, opening, networkFaults, operations, end);
@@ -137,7 +149,7 @@ public final class Planner {
     long timeout =
         isChosen(Fault.ABORT) && random.nextBoolean()
             ? random.nextLong(3 * MILLISECOND)
-            : 10_000 * MILLISECOND;
+            : LONG_TIMEOUT;
     Operation.Initiate initiate = new Operation.Initiate(at, process, timeout);
     snapshots.add(initiate);
     operations.add(initiate);
@@ -198,9 +210,7 @@ public final class Planner {
     if (isChosen(Fault.INITIATOR_CRASH)) {
       Operation.Initiate snapshot = anyOf(snapshots);
       crash(
-          snapshot.at() + random.nextLong(2 * MILLISECOND),
-          snapshot.process(),
-          anyOf(List.of(Operation.CrashPoint.values())));
+          snapshot.at() + random.nextLong(2 * MILLISECOND), snapshot.process(), anyOf(AT_ANY_TIME));
     }
   }
 
@@ -293,14 +303,13 @@ public final class Planner {
               end / 3 + random.nextLong(end / 2),
               anyName(),
               random.nextInt(3),
-              random.nextInt(4) == 0 ? 30 * MILLISECOND : 10_000 * MILLISECOND));
+              random.nextInt(4) == 0 ? 30 * MILLISECOND : LONG_TIMEOUT));
     }
   }
 
   private void planBacklog() {
     // Markers are acknowledged late, so hundreds of them would take minutes to pass a tiny window.
-    boolean hasAbsence = operations.stream().anyMatch(Operation.Absence.class::isInstance);
-    if (hasAbsence || !isChosen(Fault.BACKLOG) || random.nextBoolean()) {
+    if (has(Operation.Absence.class) || !isChosen(Fault.BACKLOG) || random.nextBoolean()) {
       return;
     }
     long at = Math.max(0, anyBusyTime() - random.nextLong(3 * MILLISECOND));
@@ -315,6 +324,10 @@ public final class Planner {
             new Operation.Pay(anyBusyTime(), from, to, 1, Operation.Manner.DELIVERY_THROWS));
       }
     }
+  }
+
+  private boolean has(Class<? extends Operation> kind) {
+    return operations.stream().anyMatch(kind::isInstance);
   }
 
   private void planLateJoins() {
@@ -341,9 +354,86 @@ public final class Planner {
     if (isChosen(Fault.ABSENCE) && random.nextInt(40) == 0) {
       int process = anyone();
       int initiator = (process + 1 + random.nextInt(size - 1)) % size;
-      operations.add(
-          new Operation.Absence(
-              random.nextLong(end / 4), name(process), name(initiator), MISSED_SNAPSHOTS));
+      long at = random.nextLong(end / 4);
+      operations.add(new Operation.Absence(at, name(process), name(initiator), MISSED_SNAPSHOTS));
+      // This snapshot can complete only while the process is catching up.
+      operations.add(new Operation.Initiate(at, name(initiator), LONG_TIMEOUT));
     }
+  }
+
+  /** Plans enough failed snapshots for a merge of their cuts, and a restore of an earlier one. */
+  private void planOutage() {
+    if (has(Operation.Absence.class) || !isChosen(Fault.ABSENCE) || random.nextInt(6) > 0) {
+      return;
+    }
+    int absent = anyone();
+    String initiator = name((absent + 1 + random.nextInt(size - 1)) % size);
+    long at = anyOf(snapshots).at() + random.nextLong(end / 4);
+    int failures = KEPT + 2 + random.nextInt(8);
+    operations.add(new Operation.Absence(at, name(absent), initiator, failures));
+    for (int i = 0; i < 6; i++) {
+      changeState(at + random.nextLong(2 * MILLISECOND), i % 2 == 0 ? initiator : anyName());
+    }
+    if (faults.contains(Fault.COMMIT_CRASH) && random.nextBoolean()) {
+      crash(at, random.nextBoolean() ? initiator : anyName(), Operation.CrashPoint.WHILE_MERGING);
+    }
+    if (isChosen(Fault.RESTORE)) {
+      restore(at + random.nextLong(end / 4), anyName(), failures + random.nextInt(2));
+    }
+  }
+
+  /**
+   * Plans about as many snapshots as are kept. This takes as long as three worlds, so it's rare.
+   */
+  private void planSnapshotSeries() {
+    if (!isChosen(Fault.CONCURRENT) || random.nextInt(40) > 0) {
+      return;
+    }
+    long at = anyTime();
+    String usual = anyName();
+    boolean isShared = random.nextBoolean();
+    for (int i = KEPT + random.nextInt(3); i > 0; i--) {
+      at += random.nextLong(4 * MILLISECOND);
+      operations.add(new Operation.Initiate(at, isShared ? anyName() : usual, LONG_TIMEOUT));
+      changeState(at, anyName());
+    }
+    if (isChosen(Fault.RESTORE)) {
+      restore(at + random.nextLong(end / 8), anyName(), KEPT - random.nextInt(3));
+    }
+  }
+
+  /**
+   * A user takes a snapshot to be safe, restores an earlier one, and then regrets it. A delayed
+   * transfer holds the snapshot's decision back in a log, so the first restore can overtake it.
+   */
+  private void planSafetySnapshot(long moneyDelay) {
+    if (moneyDelay < 20 * MILLISECOND || !isChosen(Fault.RESTORE) || random.nextBoolean()) {
+      return;
+    }
+    int process = anyone();
+    String user = name(process);
+    long at = end * 3 / 5 + random.nextLong(end / 10);
+    operations.add(new Operation.Initiate(at, user, LONG_TIMEOUT));
+    String to = name(topology.outgoing(process)[0]);
+    operations.add(new Operation.Pay(at + MILLISECOND / 20, user, to, 1, Operation.Manner.PLAIN));
+    restore(at + MILLISECOND + random.nextLong(2 * MILLISECOND), user, 1 + random.nextInt(2));
+    restore(at + 50 * MILLISECOND + random.nextLong(end / 8), anyName(), 0);
+  }
+
+  private void planRollbackCrashes() {
+    for (Operation operation : List.copyOf(operations)) {
+      if (operation instanceof Operation.Restore && isChosen(Fault.COMMIT_CRASH)) {
+        crash(operation.at(), anyName(), Operation.CrashPoint.WHILE_ROLLING_BACK);
+      }
+    }
+  }
+
+  private void changeState(long at, String process) {
+    String to = name(topology.outgoing(topology.index(process))[0]);
+    operations.add(new Operation.Pay(at, process, to, 1, Operation.Manner.NOTED));
+  }
+
+  private void restore(long at, String process, int back) {
+    operations.add(new Operation.Restore(at, process, back, LONG_TIMEOUT));
   }
 }

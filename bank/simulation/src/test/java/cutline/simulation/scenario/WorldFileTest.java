@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WorldFileTest {
 
@@ -53,7 +54,9 @@ class WorldFileTest {
     assertThat(path).hasFileName(requireNonNull(file.bug()) + ".json");
     assertThat(broken(file, file.plan())).isNotNull().isEqualTo(file.broken());
     assertThat(SimulatedWorld.run(file.plan(), BugInjector.NONE, null).broken()).isNull();
-    boolean hasCrash = file.operations().stream().anyMatch(Operation.Crash.class::isInstance);
+    boolean hasCrash =
+        file.operations().stream()
+            .anyMatch(each -> each instanceof Operation.Crash || each instanceof Operation.Absence);
     assertThat(file.eventLines().stream().anyMatch(line -> line.endsWith(" was killed.")))
         .isEqualTo(hasCrash);
   }
@@ -70,6 +73,13 @@ class WorldFileTest {
   @Test
   void decisionCountsEvenIfItsProcessDiesWhileSendingIt() throws Exception {
     WorldFile file = WorldFile.read(Path.of("src/test/resources/decided.json"));
+    assertThat(broken(file, file.plan())).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"overtaken.json", "late-decision.json"})
+  void snapshotStaysRestorableIfDecisionsAreReordered(String name) throws Exception {
+    WorldFile file = WorldFile.read(Path.of("src/test/resources", name));
     assertThat(broken(file, file.plan())).isNull();
   }
 
