@@ -22,11 +22,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-quic</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>dev.cutline</groupId>
       <artifactId>cutline-rocksdb</artifactId>
     </dependency>
     <dependency>

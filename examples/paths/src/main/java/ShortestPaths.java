@@ -1,9 +1,10 @@
 import cutline.api.Application;
 import cutline.api.Codec;
+import cutline.api.Context;
 import cutline.api.Cutline;
 import cutline.api.GlobalSnapshot;
+import cutline.api.Node;
 import cutline.api.RefusedException;
-import cutline.api.Sender;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -38,20 +39,20 @@ public final class ShortestPaths implements Application<Boolean, ShortestPaths.R
     this.name = name;
   }
 
-  void start(Sender<Route> sender) {
+  void start(Context<Route> context) {
     hasStarted = true;
-    deliver(name, new Route(0, 0), sender); // After a restart, this changes nothing.
+    deliver(name, new Route(0, 0), context); // After a restart, this changes nothing.
   }
 
   @Override
-  public void deliver(String from, Route first, Sender<Route> sender) {
-    Map<String, Long> distances = sender.keyedState("distances", Long.class);
+  public void deliver(String from, Route first, Context<Route> context) {
+    Map<String, Long> distances = context.keyedState("distances", Long.class);
     Queue<Route> routes = new ArrayDeque<>(List.of(first));
     while (!routes.isEmpty()) {
       Route route = routes.remove();
       String owner = PROCESSES.get(route.town() % PROCESSES.size());
       if (!owner.equals(name)) {
-        sender.send(owner, route);
+        context.send(owner, route);
       } else if (route.length() < distances.getOrDefault("" + route.town(), Long.MAX_VALUE)) {
         distances.put("" + route.town(), route.length());
         Random roads = new Random(route.town()); // The map is made up, but always the same.
@@ -73,7 +74,7 @@ public final class ShortestPaths implements Application<Boolean, ShortestPaths.R
   }
 
   /** Takes snapshots until one shows that the computation has terminated. */
-  static GlobalSnapshot<Boolean, Route> awaitTermination(Cutline<Boolean, Route, ?> node)
+  static GlobalSnapshot<Boolean, Route> awaitTermination(Node<Boolean, Route, ?> node)
       throws InterruptedException {
     while (true) {
       try {

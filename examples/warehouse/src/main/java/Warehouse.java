@@ -1,9 +1,9 @@
 import cutline.api.Application;
 import cutline.api.Codec;
+import cutline.api.Context;
 import cutline.api.Cutline;
 import cutline.api.GlobalSnapshot;
 import cutline.api.NodeBuilder;
-import cutline.api.Sender;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,27 +26,27 @@ public final class Warehouse implements Application<Warehouse.Status, Warehouse.
 
   private boolean isStocked;
 
-  private static Map<String, Integer> stock(Sender<Parcel> sender) {
-    return sender.keyedState("stock", Integer.class);
+  private static Map<String, Integer> stock(Context<Parcel> context) {
+    return context.keyedState("stock", Integer.class);
   }
 
-  void stockOnce(Sender<Parcel> sender) {
+  void stockOnce(Context<Parcel> context) {
     if (!isStocked) {
       isStocked = true;
-      stock(sender).merge("tea", 300, Integer::sum);
+      stock(context).merge("tea", 300, Integer::sum);
     }
   }
 
-  void ship(String to, Parcel parcel, Sender<Parcel> sender) {
-    if (stock(sender).getOrDefault(parcel.article(), 0) >= parcel.crates()) {
-      stock(sender).merge(parcel.article(), -parcel.crates(), Integer::sum);
-      sender.send(to, parcel);
+  void ship(String to, Parcel parcel, Context<Parcel> context) {
+    if (stock(context).getOrDefault(parcel.article(), 0) >= parcel.crates()) {
+      stock(context).merge(parcel.article(), -parcel.crates(), Integer::sum);
+      context.send(to, parcel);
     }
   }
 
   @Override
-  public void deliver(String from, Parcel parcel, Sender<Parcel> sender) {
-    stock(sender).merge(parcel.article(), parcel.crates(), Integer::sum);
+  public void deliver(String from, Parcel parcel, Context<Parcel> context) {
+    stock(context).merge(parcel.article(), parcel.crates(), Integer::sum);
   }
 
   @Override
@@ -81,7 +81,7 @@ public final class Warehouse implements Application<Warehouse.Status, Warehouse.
     List<String> members = List.of(arguments[1].split(","));
     var builder = node(name, members).store(Path.of("data", name));
     if (arguments.length > 2) {
-      builder.from(Path.of(arguments[2]));
+      builder.startFrom(Path.of(arguments[2]));
     }
     try (var node = builder.start()) {
       if (name.equals("Basel")) {
@@ -92,7 +92,7 @@ public final class Warehouse implements Application<Warehouse.Status, Warehouse.
           node.awaitPeers(Duration.ofSeconds(10)).join();
           for (String to : members) {
             if (!to.equals(name)) {
-              node.run((warehouse, sender) -> warehouse.ship(to, new Parcel("tea", 1), sender));
+              node.run((warehouse, context) -> warehouse.ship(to, new Parcel("tea", 1), context));
             }
           }
           var snapshot = node.snapshot(Duration.ofSeconds(5)).join();

@@ -1,7 +1,7 @@
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.api.GlobalSnapshot;
-import cutline.api.Cutline;
+import cutline.api.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ class WarehouseTest {
 
   @TempDir private Path data;
 
-  private final Map<String, Cutline<Warehouse.Status, Warehouse.Parcel, Warehouse>> nodes =
+  private final Map<String, Node<Warehouse.Status, Warehouse.Parcel, Warehouse>> nodes =
       new HashMap<>();
 
   private void start(String name) throws Exception {
@@ -32,7 +32,7 @@ class WarehouseTest {
 
   @AfterEach
   void stop() {
-    nodes.values().forEach(Cutline::close);
+    nodes.values().forEach(Node::close);
     nodes.clear();
   }
 
@@ -45,7 +45,7 @@ class WarehouseTest {
   private void ship(String from, String to) {
     nodes
         .get(from)
-        .run((warehouse, sender) -> warehouse.ship(to, new Warehouse.Parcel("tea", 1), sender));
+        .run((warehouse, context) -> warehouse.ship(to, new Warehouse.Parcel("tea", 1), context));
   }
 
   @Test
@@ -76,7 +76,7 @@ class WarehouseTest {
     stop();
     List<String> four = List.of("Basel", "Genoa", "Lyon", "Porto");
     for (String name : four) {
-      nodes.put(name, Warehouse.node(name, four).inMemory().from(saved).start());
+      nodes.put(name, Warehouse.node(name, four).inMemory().startFrom(saved).start());
     }
     assertThat(snapshot("Porto").states()).containsOnlyKeys(four);
   }

@@ -1,7 +1,6 @@
 /** Runs your own program as a node that takes part in snapshots of the whole system. */
 module cutline.api {
   requires com.fasterxml.jackson.annotation;
-  requires static cutline.quic;
   requires cutline.rocksdb;
   requires cutline.runtime;
   requires cutline.tcp;

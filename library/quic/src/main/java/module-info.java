@@ -11,6 +11,5 @@ module cutline.quic {
   requires static org.jspecify;
 
   exports cutline.quic to
-      cutline.api,
       cutline.operations;
 }

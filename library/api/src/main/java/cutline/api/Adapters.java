@@ -101,8 +101,8 @@ final class Adapters {
     }
   }
 
-  static <M> Sender<M> toApi(cutline.runtime.Sender<M> sender) {
-    return new Sender<>() {
+  static <M> Context<M> toApi(cutline.runtime.Sender<M> sender) {
+    return new Context<>() {
       @Override
       public void send(String to, M message) {
         try {
@@ -118,7 +118,7 @@ final class Adapters {
       }
 
       @Override
-      public int unacknowledged(String to) {
+      public int backlog(String to) {
         return sender.unacknowledged(to);
       }
 
@@ -134,8 +134,8 @@ final class Adapters {
     };
   }
 
-  static <M> SetAsideMessage<M> toApi(cutline.runtime.SetAsideMessage<M> aside) {
-    return new SetAsideMessage<>(aside.id(), aside.from(), aside.message(), aside.reason());
+  static <M> BlockedChannel<M> toApi(cutline.runtime.SetAsideMessage<M> aside) {
+    return new BlockedChannel<>(aside.from(), aside.id(), aside.message(), aside.reason());
   }
 
   static RefusedException toApi(cutline.runtime.RefusedException refused) {

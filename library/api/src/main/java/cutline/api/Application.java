@@ -11,11 +11,11 @@ public interface Application<S, M> {
 
   /**
    * Handles a message. All changes made in this call are committed together with the message's
-   * receipt. If this method throws an exception, its changes are undone and the message is set
-   * aside: snapshots record the message as in flight, and it is delivered again when you retry it
+   * receipt. If this method throws an exception, its changes are undone and the channel is
+   * {@linkplain BlockedChannel blocked}: snapshots record the message as in flight, and it is delivered again when you retry it
    * or the node next starts. Later messages from the same sender wait for it.
    */
-  void deliver(String from, M message, Sender<M> sender);
+  void deliver(String from, M message, Context<M> context);
 
   /**
    * Called when the time returned by {@link #nextTick} has come, so that the application can act
@@ -23,7 +23,7 @@ public interface Application<S, M> {
    *
    * @param now the current time in nanoseconds since 1970; never decreases
    */
-  default void tick(long now, Sender<M> sender) {}
+  default void tick(long now, Context<M> context) {}
 
   /** Returns when {@link #tick} must be called next; {@code Long.MAX_VALUE} for never. */
   default long nextTick() {
@@ -31,7 +31,7 @@ public interface Application<S, M> {
   }
 
   /**
-   * Returns the application's current state, except for its {@linkplain Sender#keyedState keyed
+   * Returns the application's current state, except for its {@linkplain Context#keyedState keyed
    * state}. This method must be fast, because it is called for every message.
    */
   S capture();

@@ -54,7 +54,7 @@ public interface Codec<S, M> {
   S decodeState(byte[] bytes) throws IOException;
 
   /**
-   * Encodes a value of {@linkplain Sender#keyedState keyed state}. The default throws an {@link
+   * Encodes a value of {@linkplain Context#keyedState keyed state}. The default throws an {@link
    * UnsupportedOperationException}, which is enough for an application without keyed state.
    */
   default <V> byte[] encodeValue(V value, Class<V> type) {

@@ -13,16 +13,16 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@code cutline.snapshot.age}: the seconds since the node last took a complete snapshot
  *   <li>{@code cutline.channel.backlog}: for each {@code peer}, the messages that it hasn't
  *       acknowledged
- *   <li>{@code cutline.channel.blocked}: for each {@code peer}, 1 if a message from it is set
- *       aside, otherwise 0
+ *   <li>{@code cutline.channel.blocked}: for each {@code peer}, 1 if the channel from it is
+ *       blocked, otherwise 0
  * </ul>
  */
 public final class CutlineMetrics implements MeterBinder {
 
-  private final Cutline<?, ?, ?> node;
+  private final Node<?, ?, ?> node;
 
   /** Creates the metrics for a node. They replace those of an earlier node with the same name. */
-  public CutlineMetrics(Cutline<?, ?, ?> node) {
+  public CutlineMetrics(Node<?, ?, ?> node) {
     this.node = node;
   }
 
@@ -53,7 +53,7 @@ public final class CutlineMetrics implements MeterBinder {
     gauge.register(registry);
   }
 
-  private static double age(Cutline<?, ?, ?> node) {
+  private static double age(Node<?, ?, ?> node) {
     Long last = node.lastSnapshot;
     return last == null
         ? Double.NaN

@@ -30,7 +30,7 @@ final class Dependencies {
     }
   }
 
-  static boolean has(String className) {
+  private static boolean has(String className) {
     try {
       Class.forName(className);
       return true;

@@ -28,7 +28,7 @@ import java.util.function.Function;
 /**
  * A consistent snapshot of a whole system: the state and keyed state of every process, and the
  * messages in flight. A snapshot is immutable. To start a new system from it, {@link #save} it and
- * pass the file to {@link NodeBuilder#from}.
+ * pass the file to {@link NodeBuilder#startFrom}.
  *
  * @param <S> the type of the application's state
  * @param <M> the type of the application's messages
@@ -65,7 +65,7 @@ public final class GlobalSnapshot<S, M> {
   }
 
   /**
-   * Returns the id that {@link Cutline#restore} needs, such as {@code 5f3a9c01-Basel.1.28}. Its
+   * Returns the id that {@link Node#restore} needs, such as {@code 5f3a9c01-Basel.1.28}. Its
    * first part is random, so that it never names a snapshot of another system.
    */
   public String id() {

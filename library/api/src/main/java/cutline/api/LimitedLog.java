@@ -24,7 +24,7 @@ final class LimitedLog {
     if (count <= MAX_PER_KIND) {
       String rest =
           count < MAX_PER_KIND ? "" : " (similar problems aren't logged for up to a minute)";
-      Cutline.LOG.log(level, sentence + rest, cause);
+      Node.LOG.log(level, sentence + rest, cause);
     }
   }
 }

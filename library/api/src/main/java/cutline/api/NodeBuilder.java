@@ -5,7 +5,6 @@ import cutline.core.Topology;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
 import cutline.netty.NettyNetwork;
-import cutline.quic.QuicNetwork;
 import cutline.rocksdb.WaitingStore;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
@@ -34,7 +33,6 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   private final Map<String, InetSocketAddress> peers = new TreeMap<>();
   private String system = "cutline";
   private int port = -1;
-  private ChannelOrder order = ChannelOrder.FIFO;
   private @Nullable String host;
   private @Nullable Path directory;
   private boolean isInMemory;
@@ -75,7 +73,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   /**
    * Sets the names and addresses ({@code host:port}) of all nodes in the system. To change the set
-   * of names, start a new system {@link #from} a snapshot. If you include this node, you can leave
+   * of names, start a new system {@link #startFrom} a snapshot. If you include this node, you can leave
    * out {@link #listen(int)}.
    *
    * @throws IllegalArgumentException if an address doesn't have the form {@code host:port}
@@ -127,7 +125,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * <p>The snapshot is applied only at the first start. Later starts resume from the directory,
    * with or without this setting.
    */
-  public NodeBuilder<S, M, A> from(Path savedSnapshot) {
+  public NodeBuilder<S, M, A> startFrom(Path savedSnapshot) {
     snapshot = savedSnapshot;
     return this;
   }
@@ -141,23 +139,6 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    */
   public NodeBuilder<S, M, A> tls(Path certificates) {
     credentials = new Credentials(certificates);
-    return this;
-  }
-
-  /**
-   * Connects the nodes over UDP (QUIC) instead of TCP. Messages still arrive exactly once, but may
-   * overtake each other, so a lost packet doesn't hold up later messages. All nodes in the system
-   * need this setting. To change it later, start a new system {@link #from} a snapshot.
-   *
-   * <p>UDP needs the dependency {@code cutline-quic}. It is available on Linux, and on macOS with
-   * Apple processors. Elsewhere, {@link #start} fails.
-   */
-  public NodeBuilder<S, M, A> udp() {
-    if (!Dependencies.has("cutline.quic.QuicNetwork")) {
-      throw new IllegalStateException(
-          "UDP needs the dependency dev.cutline:cutline-quic (the module cutline.quic)");
-    }
-    order = ChannelOrder.NON_FIFO;
     return this;
   }
 
@@ -181,7 +162,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    *     the message says why
    * @throws IllegalStateException if a required setting is missing; the message says which
    */
-  public Cutline<S, M, A> start() throws IOException {
+  public Node<S, M, A> start() throws IOException {
     Codec<S, M> chosen = codec;
     InetSocketAddress own = peers.get(name);
     if (port < 0 && own != null) {
@@ -203,7 +184,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     }
     TreeSet<String> names = new TreeSet<>(peers.keySet());
     names.add(name);
-    Topology topology = Topology.complete(names, order);
+    Topology topology = Topology.complete(names, ChannelOrder.FIFO);
     Origin origin = snapshot == null ? null : Origin.read(snapshot, chosen, system, name, names);
     InetSocketAddress address = address();
     NettyNetwork network = network();
@@ -214,12 +195,12 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       Store store =
           directory == null
               ? new MemoryStore()
-              : new WaitingStore(directory, line -> Cutline.LOG.log(Level.WARNING, line));
+              : new WaitingStore(directory, line -> Node.LOG.log(Level.WARNING, line));
       try {
         String fullName =
-            origin == null ? Origin.resume(store, system) : origin.applyOnce(store, order);
+            origin == null ? Origin.resume(store, system) : origin.applyOnce(store);
         NodeConfig config = NodeConfig.of(fullName, name, topology);
-        return new Cutline<>(config, application, chosen, store, network, peers, address);
+        return new Node<>(config, application, chosen, store, network, peers, address);
       } catch (Store.StoreException e) {
         store.close();
         throw new IOException("%s can't use %s: %s".formatted(name, directory, e.getMessage()), e);
@@ -238,18 +219,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   private NettyNetwork network() throws IOException {
     try {
-      return order == ChannelOrder.FIFO
-          ? new TcpNetwork(1, ConnectionLimits.DEFAULT, credentials)
-          : Quic.network(credentials);
-    } catch (UncheckedIOException | UnsupportedOperationException e) {
+      return new TcpNetwork(1, ConnectionLimits.DEFAULT, credentials);
+    } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
-    }
-  }
-
-  /** A separate class, so that Java looks for the optional dependency only if it is used. */
-  private static final class Quic {
-    static NettyNetwork network(@Nullable Credentials credentials) {
-      return new QuicNetwork(1, ConnectionLimits.DEFAULT, credentials);
     }
   }
 

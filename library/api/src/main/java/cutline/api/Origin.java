@@ -51,10 +51,10 @@ record Origin(Path file, String system, ProcessPart part) {
   }
 
   /** Fills the store if it is new, and returns the full name of the system. */
-  String applyOnce(Store store, ChannelOrder order) throws Store.StoreException {
+  String applyOnce(Store store) throws Store.StoreException {
     String stored = StoredProcess.systemOf(store).orElse(null);
     if (stored == null) {
-      StoredProcess.create(store, system, order, part);
+      StoredProcess.create(store, system, ChannelOrder.FIFO, part);
     } else if (!stored.equals(system)) {
       throw new Store.StoreException(
           ("it belongs to the system '%s', but with %s and these peers, the system is '%s': use a"

@@ -17,23 +17,23 @@ public final class RefusedException extends RuntimeException {
     CHANNEL_FULL,
     /** This node's disk is full. The node continues by itself once there is room. */
     STORE_FULL,
-    /** The request needs all nodes, but some aren't connected. See {@link Cutline#awaitPeers}. */
+    /** The request needs all nodes, but some aren't connected. See {@link Node#awaitPeers}. */
     PEER_OFFLINE,
     /** Some nodes didn't deliver their part of a snapshot in time. */
     TIMED_OUT,
-    /** No restorable snapshot, or no message that is set aside, has this id. */
+    /** No restorable snapshot, or no message that blocks a channel, has this id. */
     NOT_FOUND,
     /** The snapshot, restore or delivery started, but had to be abandoned. */
     FAILED,
     /** This node was started from an old copy of its directory. Start it from the current one. */
     OUTDATED_STATE,
-    /** This node has stopped. See {@link Cutline#ended}. */
+    /** This node has stopped. See {@link Node#ended}. */
     STOPPED
   }
 
   private final Reason reason;
 
-  /** Creates an exception, for example for a {@link Sender} in your tests. */
+  /** Creates an exception, for example for a {@link Context} in your tests. */
   public RefusedException(Reason reason, String message) {
     // Omits the stack trace, because creating one is slow and channels may often be full.
     super(message, null, false, false);

@@ -47,7 +47,7 @@ final class Requests {
       Supplier<CompletableFuture<T>> request, Function<String, RuntimeException> ifStopped) {
     if (isNodeThread.getAsBoolean()) {
       throw new IllegalStateException(
-          "an application must not call its own node: use the sender instead, and never block");
+          "an application must not call its own node: use the context instead, and never block");
     }
     String earlier = end.get();
     if (earlier != null) {

@@ -34,9 +34,9 @@ class AddedFieldTest {
     }
 
     @Override
-    public void deliver(String from, T parcel, Sender<T> sender) {
+    public void deliver(String from, T parcel, Context<T> context) {
       last = parcel;
-      sender.keyedState("shelf", type).put("last", parcel);
+      context.keyedState("shelf", type).put("last", parcel);
     }
 
     @Override
@@ -62,18 +62,18 @@ class AddedFieldTest {
     nodes.close();
   }
 
-  private Cutline<Old, Old, Shelf<Old>> oldVersion(String name) throws IOException {
+  private Node<Old, Old, Shelf<Old>> oldVersion(String name) throws IOException {
     return nodes.start(name, new Shelf<>(Old.class, new Old(0)), Codec.json(Old.class, Old.class));
   }
 
-  private Cutline<New, New, Shelf<New>> newVersion(String name) throws IOException {
+  private Node<New, New, Shelf<New>> newVersion(String name) throws IOException {
     return nodes.start(
         name, new Shelf<>(New.class, new New(0, null)), Codec.json(New.class, New.class));
   }
 
   /** Sends a message from A to B, and returns a snapshot from after its arrival. */
-  private static <T> GlobalSnapshot<T, T> ship(Cutline<T, T, ?> a, T parcel) {
-    a.run((_, sender) -> sender.send("B", parcel)).join();
+  private static <T> GlobalSnapshot<T, T> ship(Node<T, T, ?> a, T parcel) {
+    a.run((_, context) -> context.send("B", parcel)).join();
     return a.snapshot(TIMEOUT).join();
   }
 

@@ -33,11 +33,11 @@ class BacklogTest {
   /** Counts the messages that its handler has accepted. */
   private static final class Worker implements Application<Integer, Integer> {
     final AtomicInteger count = new AtomicInteger();
-    volatile BiConsumer<Integer, Sender<Integer>> handler = (_, _) -> {};
+    volatile BiConsumer<Integer, Context<Integer>> handler = (_, _) -> {};
 
     @Override
-    public void deliver(String from, Integer message, Sender<Integer> sender) {
-      handler.accept(message, sender);
+    public void deliver(String from, Integer message, Context<Integer> context) {
+      handler.accept(message, context);
       count.incrementAndGet();
     }
 
@@ -56,8 +56,8 @@ class BacklogTest {
   private final Worker atB = new Worker();
   private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
   private Nodes nodes;
-  private Cutline<Integer, Integer, Worker> a;
-  private Cutline<Integer, Integer, Worker> b;
+  private Node<Integer, Integer, Worker> a;
+  private Node<Integer, Integer, Worker> b;
   private String beginning;
 
   @BeforeEach
@@ -76,7 +76,7 @@ class BacklogTest {
   }
 
   private void send(int count) {
-    a.run((_, sender) -> IntStream.range(0, count).forEach(i -> sender.send("B", i))).join();
+    a.run((_, context) -> IntStream.range(0, count).forEach(i -> context.send("B", i))).join();
   }
 
   private void awaitGauge(String name, String process, double value) {
@@ -98,16 +98,16 @@ class BacklogTest {
   }
 
   @Test
-  void laterMessagesWaitForOneThatIsSetAside() {
+  void laterMessagesWaitForOneThatBlocksTheChannel() {
     block(3_000);
     List<Integer> order = new CopyOnWriteArrayList<>();
     atB.handler = (message, _) -> order.add(message);
-    b.run((_, sender) -> sender.send("A", 1)).join();
+    b.run((_, context) -> context.send("A", 1)).join();
     await().atMost(TIMEOUT).until(() -> atA.count.get() == 1);
     assertRefused(a.snapshot(Duration.ofMillis(100)), Reason.TIMED_OUT, "not today");
     assertRefused(b.snapshot(TIMEOUT), Reason.BUSY, "channel A→B is blocked");
     assertThat(order).isEmpty();
-    assertThat(b.setAside().join()).hasSize(1).allSatisfy(first -> b.retry(first.id()).join());
+    assertThat(b.blockedChannels().join()).hasSize(1).allSatisfy(first -> b.retry(first.messageId()).join());
     awaitGauge("backlog", "A", 0);
     awaitGauge("blocked", "B", 0);
     assertThat(order).isEqualTo(IntStream.range(0, 3_000).boxed().toList());
@@ -136,7 +136,7 @@ class BacklogTest {
     send(40_000);
     await().atMost(TIMEOUT).until(() -> atB.count.get() > 0);
     AtomicInteger atAnswer = new AtomicInteger();
-    var call = b.run((_, sender) -> sender.afterCommit(() -> atAnswer.set(atB.count.get())));
+    var call = b.run((_, context) -> context.afterCommit(() -> atAnswer.set(atB.count.get())));
     int atCall = atB.count.get();
     call.join();
     assertThat(atAnswer.get() - atCall).isLessThanOrEqualTo(50);
@@ -152,9 +152,9 @@ class BacklogTest {
     String id = a.snapshot(TIMEOUT).join().id();
     AtomicInteger atFirstCommit = new AtomicInteger();
     atB.handler =
-        (_, sender) -> {
+        (_, context) -> {
           LockSupport.parkNanos(1_000_000);
-          sender.afterCommit(() -> atFirstCommit.compareAndSet(0, atB.count.get()));
+          context.afterCommit(() -> atFirstCommit.compareAndSet(0, atB.count.get()));
         };
     a.restore(id).join();
     await().atMost(TIMEOUT).until(() -> atB.count.get() == 900);
@@ -166,7 +166,7 @@ class BacklogTest {
     b.close();
     await().atMost(TIMEOUT).until(() -> a.connectedPeers().isEmpty());
     send(1_000);
-    assertThat(a.call((_, sender) -> sender.unacknowledged("B")).join()).isEqualTo(1_000);
+    assertThat(a.call((_, context) -> context.backlog("B")).join()).isEqualTo(1_000);
   }
 
   @Test
@@ -176,8 +176,8 @@ class BacklogTest {
     logger.setFilter(_ -> lines.incrementAndGet() > 0);
     try {
       atB.handler =
-          (_, sender) ->
-              sender.afterCommit(() -> {
+          (_, context) ->
+              context.afterCommit(() -> {
                 throw new IllegalStateException("nobody answers");
               });
       send(500);
@@ -195,8 +195,8 @@ class BacklogTest {
     int depth = 18;
     atA.handler = doubling("B");
     atB.handler = doubling("A");
-    a.run((_, sender) -> sender.send("B", depth)).join();
-    b.run((_, sender) -> sender.send("A", depth)).join();
+    a.run((_, context) -> context.send("B", depth)).join();
+    b.run((_, context) -> context.send("A", depth)).join();
     await().atMost(TIMEOUT.multipliedBy(4)).until(() -> atB.count.get() > 150_000);
     b = nodes.start("B", atB, CODEC);
     await()
@@ -205,10 +205,10 @@ class BacklogTest {
     assertThat(a.snapshot(TIMEOUT).join().states().values()).containsOnly((2 << depth) - 1);
   }
 
-  private static BiConsumer<Integer, Sender<Integer>> doubling(String to) {
-    return (depth, sender) -> {
+  private static BiConsumer<Integer, Context<Integer>> doubling(String to) {
+    return (depth, context) -> {
       for (int i = 0; i < 2 && depth > 0; i++) {
-        sender.send(to, depth - 1);
+        context.send(to, depth - 1);
       }
     };
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@link Cutline} with one process. {@link NewSystemTest} has several. */
+/** Tests {@link Node} with one process. {@link NewSystemTest} has several. */
 @ExtendWith(QuietLog.class)
 class CutlineTest {
 
@@ -50,14 +50,14 @@ class CutlineTest {
     }
 
     @Override
-    public void tick(long now, Sender<Integer> sender) {
+    public void tick(long now, Context<Integer> context) {
       if (now >= state.due()) {
         state = new State(state.count() + 1, Long.MAX_VALUE);
       }
     }
 
     @Override
-    public void deliver(String from, Integer more, Sender<Integer> sender) {
+    public void deliver(String from, Integer more, Context<Integer> context) {
       add(more);
     }
 
@@ -124,12 +124,12 @@ class CutlineTest {
     }
 
     @Override
-    public void tick(long now, Sender<Integer> sender) {
+    public void tick(long now, Context<Integer> context) {
       content.set(0);
     }
 
     @Override
-    public void deliver(String from, Integer more, Sender<Integer> sender) {
+    public void deliver(String from, Integer more, Context<Integer> context) {
       content.addAndGet(more);
     }
 
@@ -164,12 +164,12 @@ class CutlineTest {
     }
   }
 
-  private Cutline<Integer, Integer, Tank> tank(boolean drains) throws IOException {
+  private Node<Integer, Integer, Tank> tank(boolean drains) throws IOException {
     Tank tank = new Tank(new AtomicInteger(), new AtomicBoolean(drains));
     return Cutline.node("A", tank).listen(port).codec(tank).store(data).start();
   }
 
-  private static int add(Cutline<Integer, Integer, Tank> node, int more) {
+  private static int add(Node<Integer, Integer, Tank> node, int more) {
     return node.call((tank, _) -> tank.content().addAndGet(more)).join();
   }
 
@@ -243,9 +243,9 @@ class CutlineTest {
   }
 
   @Test
-  void misusedSendersAndNodesFailWithAReason() throws Exception {
+  void misusedContextsAndNodesFailWithAReason() throws Exception {
     try (var node = counter().start()) {
-      Sender<Integer> kept = node.call((_, sender) -> sender).join();
+      Context<Integer> kept = node.call((_, context) -> context).join();
       assertThatThrownBy(() -> kept.send("B", 1)).hasMessageContaining("another thread");
       CompletableFuture<Object> within =
           node.call((_, _) -> node.call((counter, _) -> counter.add(1)).join());
@@ -313,10 +313,10 @@ class CutlineTest {
   void anApplicationCanCatchTheRefusalOfAFullChannel() throws Exception {
     try (var node = counter().peers(Map.of("B", "localhost:1")).start()) {
       CompletableFuture<Reason> reason =
-          node.call((_, sender) -> {
+          node.call((_, context) -> {
             try {
               while (true) {
-                sender.send("B", 1);
+                context.send("B", 1);
               }
             } catch (RefusedException e) {
               return e.reason();

@@ -372,7 +372,7 @@ class JsonCodecTest {
     }
 
     @Override
-    public void deliver(String from, T message, Sender<T> sender) {}
+    public void deliver(String from, T message, Context<T> context) {}
 
     @Override
     public T capture() {

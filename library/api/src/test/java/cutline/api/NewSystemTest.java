@@ -8,10 +8,7 @@ import cutline.api.GlobalSnapshot.InFlight;
 import cutline.api.RefusedException.Reason;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +21,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,7 +37,7 @@ class NewSystemTest {
     boolean isClosed;
 
     @Override
-    public void deliver(String from, Long dollars, Sender<Long> sender) {
+    public void deliver(String from, Long dollars, Context<Long> context) {
       cash += dollars;
       if (isClosed) {
         throw new IllegalStateException("the till is closed");
@@ -62,9 +57,9 @@ class NewSystemTest {
 
   @TempDir private Path data;
   private final Map<String, String> addresses = new HashMap<>();
-  private final List<Cutline<Long, Long, Till>> running = new ArrayList<>();
-  private Cutline<Long, Long, Till> a;
-  private Cutline<Long, Long, Till> b;
+  private final List<Node<Long, Long, Till>> running = new ArrayList<>();
+  private Node<Long, Long, Till> a;
+  private Node<Long, Long, Till> b;
   private GlobalSnapshot<Long, Long> saved;
   private Path file;
 
@@ -78,7 +73,7 @@ class NewSystemTest {
     return builder(name, new Till(), members).store(data.resolve("new-" + name));
   }
 
-  private Cutline<Long, Long, Till> start(NodeBuilder<Long, Long, Till> node) throws IOException {
+  private Node<Long, Long, Till> start(NodeBuilder<Long, Long, Till> node) throws IOException {
     running.add(node.start());
     return running.getLast();
   }
@@ -95,17 +90,17 @@ class NewSystemTest {
     a = start(builder("A", new Till(), "AB"));
     a.awaitPeers(TIMEOUT).join();
     b.run(
-            (till, sender) -> {
+            (till, context) -> {
               till.isClosed = true;
               till.cash = 20;
-              sender.keyedState("savings", Long.class).putAll(Map.of("Ann", 1L, "Bob", 2L));
+              context.keyedState("savings", Long.class).putAll(Map.of("Ann", 1L, "Bob", 2L));
             })
         .join();
     a.run(
-            (till, sender) -> {
+            (till, context) -> {
               till.cash = 10;
-              sender.keyedState("savings", Long.class).put("Ann", 4L);
-              sender.send("B", 7L);
+              context.keyedState("savings", Long.class).put("Ann", 4L);
+              context.send("B", 7L);
             })
         .join();
     saved = b.snapshot(TIMEOUT).join();
@@ -116,19 +111,19 @@ class NewSystemTest {
 
   @AfterEach
   void stop() {
-    running.forEach(Cutline::close);
+    running.forEach(Node::close);
     running.clear();
   }
 
   @Test
   void aMemberJoinsAndRestartsDoNotApplyTheSnapshotAgain() throws IOException {
     stop();
-    start(fresh("C", "ABC").from(file));
-    start(fresh("B", "ABC").from(file));
-    start(fresh("A", "ABC").from(file)).run((till, _) -> till.cash += 100).join();
+    start(fresh("C", "ABC").startFrom(file));
+    start(fresh("B", "ABC").startFrom(file));
+    start(fresh("A", "ABC").startFrom(file)).run((till, _) -> till.cash += 100).join();
     stop();
-    start(fresh("C", "ABC").from(file));
-    start(fresh("B", "ABC").from(file));
+    start(fresh("C", "ABC").startFrom(file));
+    start(fresh("B", "ABC").startFrom(file));
     var now = start(fresh("A", "ABC")).snapshot(TIMEOUT).join();
     assertThat(now.states()).isEqualTo(Map.of("A", 110L, "B", 27L, "C", 0L));
     assertThat(now.inFlight()).isEmpty();
@@ -140,9 +135,9 @@ class NewSystemTest {
     stop();
     saved.withKeyedState("C", "savings", Long.class, Map.of("Cy", 3L)).save(file);
     GlobalSnapshot.load(file, CODEC).save(file);
-    assertThatThrownBy(() -> start(fresh("A", "AB").from(file))).hasMessageContaining("state of C");
-    var c = start(fresh("C", "ABC").from(file));
-    assertThat(c.call((_, sender) -> sender.keyedState("savings", Long.class).get("Cy")).join())
+    assertThatThrownBy(() -> start(fresh("A", "AB").startFrom(file))).hasMessageContaining("state of C");
+    var c = start(fresh("C", "ABC").startFrom(file));
+    assertThat(c.call((_, context) -> context.keyedState("savings", Long.class).get("Cy")).join())
         .isEqualTo(3);
   }
 
@@ -158,23 +153,9 @@ class NewSystemTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
-  void aNewSystemCanUseUdp() throws IOException {
-    stop();
-    start(fresh("B", "AB").udp().from(file));
-    var newA = start(fresh("A", "AB").udp().from(file));
-    newA.run((_, sender) -> sender.send("B", 100L)).join();
-    await().until(() -> newA.snapshot(TIMEOUT).join().states().equals(Map.of("A", 10L, "B", 127L)));
-    int port = URI.create("udp://" + addresses.get("A")).getPort();
-    assertThatThrownBy(() -> new DatagramSocket(port).close()).isInstanceOf(BindException.class);
-    stop();
-    assertThatThrownBy(() -> start(fresh("A", "AB"))).hasMessageContaining("non-FIFO");
-  }
-
-  @Test
   void aMemberLeavesOnlyIfAnHeirTakesEverything() throws IOException {
     stop();
-    assertThatThrownBy(() -> start(fresh("A", "A").from(file)))
+    assertThatThrownBy(() -> start(fresh("A", "A").startFrom(file)))
         .hasMessageContaining("contains the state of B, which would be lost");
     assertThatThrownBy(() -> saved.without("B", "B", Long::sum))
         .hasMessage("B can't be its own heir");
@@ -191,7 +172,7 @@ class NewSystemTest {
         .save(file);
     Till closed = new Till();
     closed.isClosed = true;
-    var heir = start(builder("A", closed, "A").from(file));
+    var heir = start(builder("A", closed, "A").startFrom(file));
     var now = heir.snapshot(TIMEOUT).join();
     assertThat(now.states()).isEqualTo(Map.of("A", 30L));
     assertThat(now.inFlight()).containsExactly(new InFlight<>("A", "A", 7L));
@@ -201,17 +182,17 @@ class NewSystemTest {
   @Test
   void processesWithDifferentOriginsStayApart() throws IOException {
     a.close();
-    var newA = start(fresh("A", "AB").from(file));
+    var newA = start(fresh("A", "AB").startFrom(file));
     Duration brief = Duration.ofMillis(300);
     assertThatThrownBy(newA.awaitPeers(brief)::join).hasRootCauseMessage("A is not connected to B");
     b.close();
     Path other = data.resolve("other");
     saved.withKeyedState("A", "savings", Long.class, Map.of()).save(other);
-    start(fresh("B", "AB").from(other));
+    start(fresh("B", "AB").startFrom(other));
     assertThatThrownBy(newA.awaitPeers(Duration.ofMillis(1_500))::join)
         .hasCauseInstanceOf(RefusedException.class);
     stop();
-    assertThatThrownBy(() -> start(fresh("B", "AB").from(file)))
+    assertThatThrownBy(() -> start(fresh("B", "AB").startFrom(file)))
         .hasMessageContaining("use a new directory");
   }
 
@@ -226,11 +207,11 @@ class NewSystemTest {
   @Test
   void readingAValueAsAnotherTypeDoesNotChangeIt() {
     List<BigDecimal> exact = List.of(new BigDecimal("12345678901234567890.123456789"));
-    a.run((_, sender) ->
-            sender.keyedState("p", BigDecimal[].class).put("k", exact.toArray(BigDecimal[]::new)))
+    a.run((_, context) ->
+            context.keyedState("p", BigDecimal[].class).put("k", exact.toArray(BigDecimal[]::new)))
         .join();
-    a.call((_, sender) -> sender.keyedState("p", Object.class).get("k")).join();
-    assertThat(a.call((_, sender) -> sender.keyedState("p", BigDecimal[].class).get("k")).join())
+    a.call((_, context) -> context.keyedState("p", Object.class).get("k")).join();
+    assertThat(a.call((_, context) -> context.keyedState("p", BigDecimal[].class).get("k")).join())
         .containsExactlyElementsOf(exact);
   }
 
@@ -255,17 +236,17 @@ class NewSystemTest {
   }
 
   @Test
-  void messagesThatAreSetAsideCanBeRetriedOrDropped() {
-    a.run((_, sender) -> sender.send("B", 9L)).join();
+  void messagesThatBlockAChannelCanBeRetriedOrDropped() {
+    a.run((_, context) -> context.send("B", 9L)).join();
     a.snapshot(TIMEOUT).join();
-    var aside = b.setAside().join();
-    assertThat(aside).extracting(each -> each.from() + each.message()).containsExactly("A7");
-    String first = aside.getFirst().id();
+    var blocked = b.blockedChannels().join();
+    assertThat(blocked).extracting(each -> each.from() + each.message()).containsExactly("A7");
+    String first = blocked.getFirst().messageId();
     CutlineTest.assertRefused(b.retry(first), Reason.FAILED, "the till is closed");
     b.drop(first).join();
     assertThatThrownBy(b.retry(first)::join).hasMessageContaining("no message with the id");
     b.run((till, _) -> till.isClosed = false).join();
-    b.retry(b.setAside().join().getFirst().id()).join();
+    b.retry(b.blockedChannels().join().getFirst().messageId()).join();
     var now = b.snapshot(TIMEOUT).join();
     assertThat(now.states()).containsEntry("B", 29L);
     assertThat(now.inFlight()).isEmpty();
@@ -274,7 +255,7 @@ class NewSystemTest {
 
   @Test
   void anotherSystemsSnapshotWithTheSameNumberIsNotRestored() throws IOException {
-    running.forEach(Cutline::close);
+    running.forEach(Node::close);
     b = start(fresh("B", "AB"));
     a = start(fresh("A", "AB"));
     String own = b.snapshot(TIMEOUT).join().id();

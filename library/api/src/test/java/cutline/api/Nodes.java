@@ -17,7 +17,7 @@ final class Nodes implements AutoCloseable {
 
   private final Path data;
   private final List<String> ports = freePorts(2);
-  private final Map<String, Cutline<?, ?, ?>> running = new HashMap<>();
+  private final Map<String, Node<?, ?, ?>> running = new HashMap<>();
 
   Nodes(Path data) {
     this.data = data;
@@ -46,9 +46,9 @@ final class Nodes implements AutoCloseable {
   }
 
   /** Starts a node, after stopping the earlier one with this name. */
-  <S, M, A extends Application<S, M>> Cutline<S, M, A> start(
+  <S, M, A extends Application<S, M>> Node<S, M, A> start(
       String name, A application, Codec<S, M> codec) throws IOException {
-    Optional.ofNullable(running.remove(name)).ifPresent(Cutline::close);
+    Optional.ofNullable(running.remove(name)).ifPresent(Node::close);
     var node =
         Cutline.node(name, application)
             .peers(Map.of("A", "localhost:" + ports.get(0), "B", "localhost:" + ports.get(1)))
@@ -61,6 +61,6 @@ final class Nodes implements AutoCloseable {
 
   @Override
   public void close() {
-    running.values().forEach(Cutline::close);
+    running.values().forEach(Node::close);
   }
 }

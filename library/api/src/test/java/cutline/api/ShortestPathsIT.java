@@ -38,7 +38,7 @@ class ShortestPathsIT {
   private static final int TOWNS = 20_000;
   private static final String LIBRARY =
       Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-          .filter(entry -> !entry.matches(".*(bouncycastle|micrometer|\\Wquic\\W).*"))
+          .filter(entry -> !entry.matches(".*(bouncycastle|micrometer).*"))
           .collect(Collectors.joining(File.pathSeparator));
 
   @TempDir private Path classes;

@@ -37,7 +37,7 @@ public interface Sender<M> {
     return unacknowledged(to);
   }
 
-  /** Returns a durable map that is part of snapshots. The API's {@code Sender} has the rules. */
+  /** Returns a durable map that is part of snapshots. The API's {@code Context} has the rules. */
   <V> Map<String, V> keyedState(String name, Class<V> type);
 
   /**

@@ -150,7 +150,7 @@ class ArchitectureTest {
         .whereLayer("quic")
         .mayOnlyAccessLayers("netty", "runtime", "core")
         .whereLayer("api")
-        .mayOnlyAccessLayers("tcp", "quic", "rocksdb", "netty", "runtime", "core")
+        .mayOnlyAccessLayers("tcp", "rocksdb", "netty", "runtime", "core")
         .whereLayer("trace")
         .mayOnlyAccessLayers("core")
         .whereLayer("bank")

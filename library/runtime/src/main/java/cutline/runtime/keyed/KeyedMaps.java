@@ -107,7 +107,7 @@ public final class KeyedMaps {
   private void requireCall() {
     if (!Thread.currentThread().equals(caller)) {
       throw new IllegalStateException(
-          "use keyed state only during the call whose sender it came from");
+          "use keyed state only during the call that it came from");
     }
   }
 

@@ -3,8 +3,9 @@ package cutline.bench;
 import cutline.api.Application;
 import cutline.api.Codec;
 import cutline.api.Cutline;
+import cutline.api.Node;
 import cutline.api.GlobalSnapshot;
-import cutline.api.Sender;
+import cutline.api.Context;
 import cutline.bench.KeyedBank.Deposit;
 import cutline.bench.KeyedBank.Totals;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class LibraryBank implements KeyedBank {
   private static final Codec<Ledger, Deposit> CODEC = Codec.json(Ledger.class, Deposit.class);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private final List<Cutline<Ledger, Deposit, Branch>> nodes = new ArrayList<>();
+  private final List<Node<Ledger, Deposit, Branch>> nodes = new ArrayList<>();
   private final Path file;
 
   record Ledger(long dollarsSent) {}
@@ -37,9 +38,9 @@ final class LibraryBank implements KeyedBank {
     private long dollarsSent;
 
     @Override
-    public void deliver(String from, Deposit deposit, Sender<Deposit> sender) {
+    public void deliver(String from, Deposit deposit, Context<Deposit> context) {
       if (deposit.dollars() > 0) {
-        Map<String, Account> accounts = sender.keyedState("accounts", Account.class);
+        Map<String, Account> accounts = context.keyedState("accounts", Account.class);
         accounts.put(deposit.account(), deposit.addTo(accounts.get(deposit.account())));
       }
       KeyedLoad.arrived(deposit);
@@ -77,7 +78,7 @@ final class LibraryBank implements KeyedBank {
     try {
       new KeyedLoad(bank, Integer.parseInt(arguments[0])).serve();
     } finally {
-      bank.nodes.forEach(Cutline::close);
+      bank.nodes.forEach(Node::close);
     }
   }
 
@@ -103,10 +104,10 @@ final class LibraryBank implements KeyedBank {
   public void send(int from, List<Deposit> deposits) {
     nodes
         .get(from)
-        .run((branch, sender) -> {
+        .run((branch, context) -> {
           for (Deposit deposit : deposits) {
             branch.dollarsSent += deposit.dollars();
-            sender.send(NAMES.get(branchOf(deposit.account())), deposit);
+            context.send(NAMES.get(branchOf(deposit.account())), deposit);
           }
         })
         .join();

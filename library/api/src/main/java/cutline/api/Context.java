@@ -3,10 +3,10 @@ package cutline.api;
 import java.util.Map;
 
 /**
- * Lets an application send messages and use its keyed state. Use a sender only during the call that
+ * Lets an application send messages and use its keyed state. Use a context only during the call that
  * it was passed to, and only on the same thread.
  */
-public interface Sender<M> {
+public interface Context<M> {
 
   /**
    * Sends a message, which arrives exactly once. The message leaves this node only after everything
@@ -27,7 +27,7 @@ public interface Sender<M> {
    * those that are waiting for a connection. Later messages and snapshots may have to wait for
    * them, so an application that sends at full speed should keep this number low.
    */
-  int unacknowledged(String to);
+  int backlog(String to);
 
   /**
    * Returns a durable map, which is empty until you put something into it. Only the entries that

@@ -1,0 +1,14 @@
+package cutline.api;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A channel whose next message the application hasn't accepted. Later messages from the same sender
+ * wait until this one is retried or dropped. Snapshots record all of them as in flight.
+ *
+ * @param from the name of the sender
+ * @param messageId identifies the message until the node restarts or is restored; never reused
+ * @param message {@code null} if the message can't be decoded
+ * @param reason why the last attempt to deliver the message failed
+ */
+public record BlockedChannel<M>(String from, String messageId, @Nullable M message, String reason) {}

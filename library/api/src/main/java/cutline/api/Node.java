@@ -1,0 +1,465 @@
+package cutline.api;
+
+import com.google.protobuf.ByteString;
+import cutline.api.RefusedException.Reason;
+import cutline.core.Initiation;
+import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
+import cutline.core.SnapshotStatus;
+import cutline.rocksdb.WaitingStore;
+import cutline.runtime.DecidedSnapshot;
+import cutline.runtime.HaltCause;
+import cutline.runtime.Network;
+import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeListener;
+import cutline.runtime.Store;
+import cutline.runtime.TaggedId;
+import cutline.runtime.Ticker;
+import cutline.runtime.Warning;
+import cutline.runtime.node.Endpoint;
+import cutline.runtime.node.NodeAccess;
+import cutline.runtime.node.NodeDriver;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node of a distributed system. The node runs an application whose state and messages survive
+ * crashes, and can take a consistent snapshot of all nodes without stopping any of them.
+ *
+ * <pre>{@code
+ * try (var node = Cutline.node("Basel", new Warehouse())
+ *     .system("warehouses").listen(7101).peers(Map.of("Genoa", "localhost:7102"))
+ *     .store(Path.of("basel")).codec(Codec.json(Stock.class, Parcel.class)).start()) {
+ *   node.run((warehouse, context) -> warehouse.ship("Genoa", parcel, context)).join();
+ *   GlobalSnapshot<Stock, Parcel> snapshot = node.snapshot(Duration.ofSeconds(30)).join();
+ * }
+ * }</pre>
+ *
+ * <p>All methods are thread-safe, but the application itself must not call them.
+ *
+ * <p>If a future fails with an {@link OutcomeUnknownException}, the request may or may not have
+ * taken effect. After any other failure, nothing has changed: either the node has thrown a {@link
+ * RefusedException}, or your own code has thrown an exception.
+ *
+ * @param <S> the type of the application's state
+ * @param <M> the type of the application's messages
+ * @param <A> the class of the application
+ */
+@SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
+public final class Node<S, M, A extends Application<S, M>> implements AutoCloseable {
+
+  static final System.Logger LOG = System.getLogger("cutline.api");
+
+  private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
+
+  final String name;
+  private final A application;
+  private final Store store;
+  private final Network network;
+  private final cutline.runtime.node.Node<S, M> node;
+  private final NodeDriver driver;
+  private final Codec<S, M> codec;
+  final Set<String> others;
+
+  private final Requests requests = new Requests(this::isNodeThread);
+
+  private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
+      ConcurrentHashMap.newKeySet();
+
+  private final Map<String, CompletableFuture<DecidedSnapshot<S, M>>> snapshots =
+      new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
+
+  final Map<String, Long> backlogs = new ConcurrentHashMap<>();
+  final Map<String, Boolean> blocked = new ConcurrentHashMap<>();
+  final Set<String> connected = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The {@link System#nanoTime} at which this node's last complete snapshot ended; {@code null} if
+   * none.
+   */
+  volatile @Nullable Long lastSnapshot;
+
+  Node(
+      NodeConfig config,
+      A application,
+      Codec<S, M> codec,
+      Store store,
+      Network network,
+      Map<String, InetSocketAddress> peers,
+      InetSocketAddress address)
+      throws IOException, Store.StoreException {
+    this.name = config.name();
+    this.application = application;
+    this.store = store;
+    this.codec = codec;
+    this.others = new TreeSet<>(config.topology().names());
+    others.remove(name);
+    this.network = network;
+    Ticker ticker = sinceEpoch();
+    node =
+        new cutline.runtime.node.Node<>(
+            config,
+            Adapters.toRuntime(application),
+            Adapters.toRuntime(codec),
+            store,
+            network.transport(peers),
+            new Listener(),
+            ticker.nanos());
+    network.listen(address, Endpoint.of(node));
+    driver = new NodeDriver(name, node, ticker);
+  }
+
+  /**
+   * Returns a ticker that counts nanoseconds since 1970, so that times planned by the application
+   * remain valid after a restart. Unlike the system clock, the ticker never goes backwards.
+   */
+  private static Ticker sinceEpoch() {
+    AtomicLong ahead = new AtomicLong(Long.MIN_VALUE);
+    return () -> {
+      long nanos = System.nanoTime();
+      long clock = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+      return nanos + ahead.accumulateAndGet(clock - nanos, Math::max);
+    };
+  }
+
+  /**
+   * Runs an action on the application while the application isn't handling a message.
+   *
+   * @param action may change the application and send messages, but must not block
+   * @return a future with the action's result, which completes once all effects of the action are
+   *     durable. If the action throws an exception, its changes are undone and the future fails
+   *     with the same exception. If the node stops first, the future fails with an {@link
+   *     OutcomeUnknownException}
+   */
+  public <T> CompletableFuture<T> call(BiFunction<A, Context<M>, T> action) {
+    return requests.change(
+        () -> onNode(access -> action.apply(application, Adapters.toApi(access))));
+  }
+
+  /** Like {@link #call}, for an action without a result. */
+  public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
+    return apply(access -> action.accept(application, Adapters.toApi(access)));
+  }
+
+  /**
+   * Waits until this node is connected to all other nodes. You don't have to wait before you send
+   * messages, but snapshots and restores need all nodes.
+   *
+   * @return a future that fails with a {@link RefusedException} naming the missing nodes if the
+   *     timeout expires
+   */
+  public CompletableFuture<@Nullable Void> awaitPeers(Duration timeout) {
+    return requests.query(() -> {
+      CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
+      awaitingPeers.add(ready);
+      peersChanged();
+      return ready
+          .orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
+          .whenComplete((result, failure) -> awaitingPeers.remove(ready))
+          .exceptionally(late -> {
+            List<String> missing =
+                others.stream().filter(peer -> !connected.contains(peer)).toList();
+            if (!missing.isEmpty()) {
+              throw new RefusedException(
+                  Reason.PEER_OFFLINE,
+                  "%s is not connected to %s".formatted(name, String.join(", ", missing)));
+            }
+            return null;
+          });
+    });
+  }
+
+  /** Returns the names of the nodes that this node is connected to now, sorted. */
+  public List<String> connectedPeers() {
+    return connected.stream().sorted().toList();
+  }
+
+  private void peersChanged() {
+    if (connected.containsAll(others)) {
+      awaitingPeers.forEach(ready -> ready.complete(null));
+    }
+  }
+
+  /**
+   * Takes a snapshot of all nodes in the system, including their keyed state and the messages in
+   * flight.
+   *
+   * @param timeout how long to wait for all nodes, from zero to one day. Once they have answered,
+   *     their keyed state may take as long again to arrive
+   * @return a future with the complete snapshot. If some nodes don't answer in time or the snapshot
+   *     fails, the future fails with a {@link RefusedException} that says why
+   */
+  public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
+    return requests.query(() -> {
+      String request = UUID.randomUUID().toString();
+      CompletableFuture<DecidedSnapshot<S, M>> taken = new CompletableFuture<>();
+      snapshots.put(request, taken);
+      start(
+          taken,
+          access -> {
+            if (access.initiate(request, timeout) instanceof Initiation.Busy busy) {
+              throw new RefusedException(Reason.BUSY, busy.reason());
+            }
+          });
+      return taken
+          .whenComplete((result, failure) -> snapshots.remove(request))
+          .thenCompose(result -> withKeyedState(result, timeout));
+    });
+  }
+
+  private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
+      DecidedSnapshot<S, M> decided, Duration timeout) {
+    SnapshotResult<S, M> result = decided.snapshot();
+    SnapshotId id = Objects.requireNonNull(result.id());
+    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
+    return fetched.thenApply(keyed -> {
+      lastSnapshot = System.nanoTime();
+      return new GlobalSnapshot<>(
+          new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), keyed);
+    });
+  }
+
+  /**
+   * Returns the ids of the snapshots that this node can {@link #restore}, sorted by initiator and
+   * then from oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If
+   * it has keyed state, it keeps only the complete ones among the last 16 snapshots of all
+   * initiators together.
+   */
+  public CompletableFuture<List<String>> restorable() {
+    return requests.query(
+        () -> onNode(access -> access.restorable().stream().map(TaggedId::toString).toList()));
+  }
+
+  /**
+   * Restores all nodes to a snapshot, including the messages that were in flight. All nodes must be
+   * online. While the nodes are preparing for the restore, for at most 30 seconds, applications can
+   * send messages only from {@link Application#deliver}. If this node stops in the meantime, the
+   * other nodes wait until it is running again.
+   *
+   * @param snapshot one of the ids that {@link #restorable} returns
+   * @return a future that completes after the restore. If the snapshot can't be restored, nothing
+   *     changes, and the future fails with a {@link RefusedException} that says why
+   */
+  public CompletableFuture<@Nullable Void> restore(String snapshot) {
+    return requests.change(() -> {
+      String request = UUID.randomUUID().toString();
+      CompletableFuture<@Nullable Void> restored = new CompletableFuture<>();
+      restores.put(request, restored);
+      start(
+          restored,
+          access -> {
+            for (String peer : others) {
+              if (!access.isConnected(peer)) {
+                throw new RefusedException(
+                    Reason.PEER_OFFLINE, peer + " is offline, but a restore needs all nodes");
+              }
+            }
+            if (!TaggedId.hasTag(snapshot)) {
+              throw new RefusedException(
+                  Reason.NOT_FOUND,
+                  "snapshot %s is not one of the ids that restorable() returns"
+                      .formatted(snapshot));
+            }
+            TaggedId wanted = TaggedId.parse(snapshot);
+            access.restore(request, wanted.id(), OptionalInt.of(wanted.tag()), RESTORE_TIMEOUT);
+          });
+      return restored.whenComplete((result, failure) -> restores.remove(request));
+    });
+  }
+
+  /** Returns the channels to this node that are blocked, sorted by sender. */
+  public CompletableFuture<List<BlockedChannel<M>>> blockedChannels() {
+    return requests.query(
+        () -> onNode(access -> access.setAside().stream().map(Adapters::toApi).toList()));
+  }
+
+  /**
+   * Delivers the message that blocks a channel. The messages that have waited for it follow.
+   *
+   * @param id the message's {@link BlockedChannel#messageId}
+   * @return a future that fails with a {@link RefusedException} if there is no such message, or if
+   *     the delivery fails again
+   */
+  public CompletableFuture<@Nullable Void> retry(String id) {
+    return apply(access -> access.retry(id));
+  }
+
+  /**
+   * Deletes the message that blocks a channel. It is never delivered, and later snapshots don't contain
+   * it.
+   *
+   * @param id the message's {@link BlockedChannel#messageId}
+   * @return a future that fails with a {@link RefusedException} if there is no such message
+   */
+  public CompletableFuture<@Nullable Void> drop(String id) {
+    return apply(access -> access.drop(id));
+  }
+
+  private CompletableFuture<@Nullable Void> apply(Consumer<NodeAccess<S, M>> action) {
+    return requests.change(() -> {
+      CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+      start(
+          done,
+          access -> {
+            action.accept(access);
+            access.afterCommit(() -> done.complete(null));
+          });
+      return done;
+    });
+  }
+
+  /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
+  private void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
+    var unused =
+        onNode(
+                access -> {
+                  action.accept(access);
+                  return true;
+                })
+            .exceptionally(result::completeExceptionally);
+  }
+
+  /**
+   * Every request passes through here, so none is confirmed by a node that can't keep its effects.
+   */
+  private <T> CompletableFuture<T> onNode(Function<NodeAccess<S, M>, T> action) {
+    String full = store instanceof WaitingStore disk ? disk.fullReason() : null;
+    if (full != null) {
+      return CompletableFuture.failedFuture(new RefusedException(Reason.STORE_FULL, full));
+    }
+    return node.call(access -> {
+      access.requireUpToDate();
+      return action.apply(access);
+    });
+  }
+
+  private boolean isNodeThread() {
+    return node.isNodeThread();
+  }
+
+  /**
+   * Returns a future that completes after {@link #close}. If the node stops by itself, for example
+   * after an {@link Error} in the application, the future fails with a {@link RefusedException}
+   * that says why.
+   */
+  public CompletableFuture<@Nullable Void> ended() {
+    return requests.ended();
+  }
+
+  private void end(String reason, boolean isFailure) {
+    connected.clear();
+    requests.end(reason, isFailure);
+  }
+
+  /**
+   * Stops the node. All pending futures fail. If the node has a directory (see {@link
+   * NodeBuilder#store}), the next start resumes from the stored state.
+   */
+  @Override
+  public void close() {
+    if (store instanceof WaitingStore disk) {
+      disk.stopWaiting();
+    }
+    driver.close();
+    network.close();
+    store.close();
+    end(name + " is closed", false);
+  }
+
+  private final class Listener implements NodeListener<S, M> {
+    private final LimitedLog problems = new LimitedLog();
+
+    @Override
+    public void measured(String peer, long backlog, boolean isBlocked) {
+      backlogs.put(peer, backlog);
+      blocked.put(peer, isBlocked);
+    }
+
+    @Override
+    public void decided(String request, DecidedSnapshot<S, M> decided) {
+      CompletableFuture<DecidedSnapshot<S, M>> future = snapshots.get(request);
+      SnapshotResult<S, M> snapshot = decided.snapshot();
+
+      if (future != null && snapshot.isComplete()) {
+        future.complete(decided);
+      } else if (future != null) {
+        Reason reason =
+            snapshot.status() == SnapshotStatus.INCOMPLETE ? Reason.TIMED_OUT : Reason.FAILED;
+        future.completeExceptionally(
+            new RefusedException(reason, "no snapshot: " + snapshot.reason()));
+      }
+    }
+
+    @Override
+    public void restoreEnded(String request, @Nullable String failure) {
+      CompletableFuture<@Nullable Void> future = restores.get(request);
+      if (future == null) {
+        return;
+      }
+      if (failure == null) {
+        future.complete(null);
+      } else {
+        future.completeExceptionally(new RefusedException(Reason.FAILED, failure));
+      }
+    }
+
+    @Override
+    public void failed(String what, Exception failure) {
+      problems.log(what, Level.ERROR, what, failure);
+    }
+
+    @Override
+    public void restored(SnapshotId snapshot) {
+      LOG.log(Level.INFO, "{0} has restored snapshot {1}", name, snapshot);
+    }
+
+    @Override
+    public void connected(String peer) {
+      connected.add(peer);
+      peersChanged();
+      LOG.log(Level.INFO, "{0} is connected to {1}", name, peer);
+    }
+
+    @Override
+    public void disconnected(String peer) {
+      connected.remove(peer);
+      LOG.log(
+          Level.INFO,
+          "{0} has lost the connection to {1}; new messages wait until {1} is back",
+          name,
+          peer);
+    }
+
+    @Override
+    public void warning(Warning warning) {
+      problems.log(warning.kind(), Level.WARNING, warning.sentence(), null);
+    }
+
+    @Override
+    public void halted(HaltCause cause, String reason) {
+      LOG.log(Level.ERROR, reason);
+      end(reason, true);
+    }
+  }
+}
