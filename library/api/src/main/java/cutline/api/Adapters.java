@@ -5,7 +5,6 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Converts between the API's types and the runtime's, so that users never depend on the runtime.
@@ -45,13 +44,6 @@ final class Adapters {
 
   static <S, M> MessageCodec<S, M> toRuntime(Codec<S, M> codec) {
     return new MessageCodec<>() {
-      @Override
-      public Optional<Object> unordered(byte[] encoded) {
-        return codec instanceof JsonCodec<S, M> json
-            ? Optional.of(json.unordered(encoded))
-            : Optional.empty();
-      }
-
       @Override
       public boolean isProven() {
         return codec.isProven();

@@ -4,21 +4,28 @@ import java.io.IOException;
 
 /**
  * Converts an application's messages and state to and from bytes. Unless {@link #isProven} returns
- * true, the node decodes every value right after encoding it. If the decoded value differs from the
- * original, the call to the application that produced the value is undone.
+ * true, the node decodes every value right after encoding it. If the copy differs from the
+ * original, the call to the application that produced the value is undone. The node compares
+ * records, arrays and collections by their content, and anything else with {@code equals}.
  */
 public interface Codec<S, M> {
 
   /**
-   * Returns a codec that uses Jackson to encode values as JSON. Records and plain classes need no
-   * annotations, but a sealed interface needs {@code @JsonTypeInfo(use = Id.NAME)}. If a value
-   * can't be read back from its JSON (for example, a map whose keys are records), the call that
-   * sends or saves the value fails. JSON with a field that the type lacks can't be decoded, unless
-   * the field is {@code null} or the type has a getter with this name.
+   * Returns a codec that encodes values as JSON. It accepts only these types, at any depth:
    *
-   * @throws IllegalArgumentException if {@code state} or {@code message} is an interface or an
-   *     abstract class without {@code @JsonTypeInfo}; collections and maps don't need this
-   *     annotation
+   * <ul>
+   *   <li>records, of which it stores the components;
+   *   <li>sealed interfaces with Jackson's {@code @JsonTypeInfo(use = Id.NAME)};
+   *   <li>arrays, {@code Optional}, and Java's collections and maps, whose keys must be plain
+   *       values;
+   *   <li>plain values: primitives and their wrappers, strings, enums, {@code BigInteger}, {@code
+   *       BigDecimal}, {@code UUID}, {@code URI} and the values of {@code java.time}.
+   * </ul>
+   *
+   * <p>JSON with a field that the record lacks can't be decoded, unless the field is {@code null}.
+   *
+   * @throws IllegalArgumentException if {@code state} or {@code message} is or contains any other
+   *     type. The type of a keyed value is checked when a call first reads or writes such a value
    */
   static <S, M> Codec<S, M> json(Class<S> state, Class<M> message) {
     Dependencies.require();

@@ -40,6 +40,10 @@ public interface Context<M> {
    * characters, and an encoded value up to 56 KiB. Otherwise, the call fails with an {@link
    * IllegalArgumentException}.
    *
+   * <p>Reading a value that the codec can't decode throws an {@link IllegalStateException}. You can
+   * still list, replace and remove such an entry. Then {@code put} and {@code remove} return {@code
+   * null}, and the node logs an error.
+   *
    * @param name distinguishes this map from the node's other maps; 1 to 64 ASCII characters without
    *     spaces
    * @param type the class of the values, as passed to {@link Codec#decodeValue}

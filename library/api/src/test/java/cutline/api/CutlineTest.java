@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -99,6 +102,39 @@ class CutlineTest {
           });
       assertThatThrownBy(failed::join).hasRootCauseMessage("not so many");
       assertThat(node.call((counter, _) -> counter.add(1)).join()).isOne();
+    }
+  }
+
+  @Test
+  void anUnreadableEntryCanBeListedReplacedAndRemoved() throws Exception {
+    try (var node = counter().start()) {
+      Map<String, String> words = Map.of("a", "one", "b", "two", "c", "three");
+      node.run((_, context) -> context.keyedState("m", String.class).putAll(words)).join();
+      node.run((_, context) -> {
+            Map<String, Long> map = context.keyedState("m", Long.class);
+            assertThatThrownBy(() -> map.merge("a", 1L, Long::sum)).hasMessageContaining("'m a'");
+            map.put("a", 1L);
+            map.remove("b");
+            assertThat(map.keySet()).containsExactly("a", "c");
+            assertThat(map).hasSize(2).extractingByKey("a").isEqualTo(1L);
+            map.clear();
+          })
+          .join();
+      assertThat(node.call((_, context) -> context.keyedState("m", Long.class).size()).join()).isZero();
+    }
+  }
+
+  record Basket(List<String> fruit) {}
+
+  @Test
+  void aCollectionInAKeyedRecordCanBeModifiedInPlace() throws Exception {
+    try (var node = counter().start()) {
+      Function<Context<?>, List<String>> fruit =
+          context ->
+              context.keyedState("m", Basket.class).computeIfAbsent("a", _ -> new Basket(new ArrayList<>())).fruit();
+      node.run((_, context) -> fruit.apply(context).add("fig")).join();
+      node.run((_, context) -> fruit.apply(context).add("plum")).join();
+      assertThat(node.call((_, context) -> fruit.apply(context)).join()).containsExactly("fig", "plum");
     }
   }
 
@@ -257,8 +293,6 @@ class CutlineTest {
 
   @Test
   void missingSettingsAreNamed() {
-    assertThatThrownBy(() -> Codec.json(Counter.State.class, Comparable.class))
-        .hasMessageContaining("Comparable needs @JsonTypeInfo");
     assertThatThrownBy(() -> Cutline.node("A", new Counter()).start())
         .hasMessage("A needs a codec");
     var codec = Codec.json(Counter.State.class, Integer.class);

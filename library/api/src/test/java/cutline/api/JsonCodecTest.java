@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
@@ -15,7 +16,6 @@ import cutline.runtime.node.Node;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
-import java.nio.CharBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -34,13 +34,12 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.PriorityQueue;
 import java.util.Queue;
+import java.io.IOException;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,7 +51,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
  * Checks that the JSON codec either preserves a value exactly or refuses it, and never changes it
@@ -75,7 +78,7 @@ class JsonCodecTest {
 
   record Text(String text) {}
 
-  record Perhaps(Optional<Place> place, OptionalInt number) {}
+  record Perhaps(Optional<Place> place) {}
 
   record Moments(Instant instant, LocalDate date, LocalTime time, LocalDateTime dateTime) {}
 
@@ -85,7 +88,7 @@ class JsonCodecTest {
 
   record Zoned(ZonedDateTime time) {}
 
-  record Zone(ZoneId zone, Locale locale, UUID uuid, URI uri) {}
+  record Zone(ZoneId zone, UUID uuid, URI uri) {}
 
   record Bytes(byte[] bytes) {}
 
@@ -109,13 +112,7 @@ class JsonCodecTest {
 
   record Anything(Object content) {}
 
-  record BytesAndMore(byte[] bytes, Map<String, Object> more) {}
-
-  record QueueAndMore(Deque<String> queue, Object more) {}
-
   record Figure(Number number) {}
-
-  record Characters(CharSequence text) {}
 
   record Nothing() {}
 
@@ -152,127 +149,29 @@ class JsonCodecTest {
 
   record Shapes(List<Shape> shapes) {}
 
-  record OneShape(Shape shape) {}
+  record Hidden(@JsonIgnore int dollars) {}
 
-  /** Jackson can't instantiate this class, because its only constructor is private. */
-  static final class Customer {
-    private final String name;
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record Forgetful(int dollars) {}
 
-    private Customer(String name) {
-      this.name = name;
-    }
+  record Bag(Map<String, Integer> map, Set<String> set, Queue<String> queue) {}
 
-    public String getName() {
-      return name;
-    }
+  static final class Account {
+    private long balance;
 
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Customer customer && name.equals(customer.name);
-    }
-
-    @Override
-    public int hashCode() {
-      return name.hashCode();
+    public long getBalance() {
+      return balance;
     }
   }
 
-  /**
-   * Like a Kotlin data class, this class has a constructor whose parameter names Jackson can read.
-   */
-  static final class Order {
-    private final String article;
-    private final int pieces;
-
-    public Order(String article, int pieces) {
-      this.article = article;
-      this.pieces = pieces;
-    }
-
-    public String getArticle() {
-      return article;
-    }
-
-    public int getPieces() {
-      return pieces;
-    }
-  }
-
-  record Customers(List<Customer> customers) {}
+  record Accounts(Map<String, List<Account>> accounts) {}
 
   record Descending(TreeMap<String, Integer> map, TreeSet<String> set) {}
-
-  static class Vehicle {
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Vehicle;
-    }
-
-    @Override
-    public int hashCode() {
-      return 0;
-    }
-  }
-
-  static final class Bike extends Vehicle {}
-
-  record Fleet(List<Vehicle> vehicles) {}
-
-  static class Counter {
-    private int count;
-
-    static Counter of(int count) {
-      Counter counter = new Counter();
-      counter.count = count;
-      return counter;
-    }
-  }
-
-  record Counters(List<Counter> counters) {}
-
-  record Wrapped(Optional<Counter> one, Object other) {}
 
   /** JSON keeps only the elements. */
   static final class Cart extends ArrayList<String> {
     private static final long serialVersionUID = 1;
     private String customer = "";
-
-    static Cart of(String customer) {
-      Cart cart = new Cart();
-      cart.customer = customer;
-      return cart;
-    }
-  }
-
-  /** Has no {@code equals}, so its field must be compared. */
-  static final class Holder {
-    private Object value = "";
-
-    Holder() {}
-
-    Holder(Object value) {
-      this.value = value;
-    }
-  }
-
-  static class Bean {
-    private String name = "";
-    public int size;
-
-    static Bean of(String name, int size) {
-      Bean bean = new Bean();
-      bean.name = name;
-      bean.size = size;
-      return bean;
-    }
-
-    public String getName() {
-      return name;
-    }
-
-    public void setName(String name) {
-      this.name = name;
-    }
   }
 
   private static final Place BASEL = new Place("Basel", 3);
@@ -289,8 +188,8 @@ class JsonCodecTest {
         new Big(BigInteger.ZERO, new BigDecimal("1E+3")),
         new Text("\u0000 \"quoted\" \\ 𝄞 \n"),
         new Text(""),
-        new Perhaps(Optional.of(BASEL), OptionalInt.of(0)),
-        new Perhaps(Optional.empty(), OptionalInt.empty()),
+        new Perhaps(Optional.of(BASEL)),
+        new Perhaps(Optional.empty()),
         new Moments(
             Instant.ofEpochSecond(1, 123_456_789),
             LocalDate.MAX,
@@ -299,7 +198,7 @@ class JsonCodecTest {
         new Spans(Duration.ofNanos(-1), Period.of(1, 2, 3), Year.of(2024), YearMonth.of(2024, 2)),
         new Offset(OffsetDateTime.of(2024, 2, 29, 1, 2, 3, 4, ZoneOffset.ofHours(5))),
         new Zoned(ZonedDateTime.of(2024, 2, 29, 1, 2, 3, 4, ZoneId.of("Europe/Zurich"))),
-        new Zone(ZoneId.of("Asia/Tokyo"), Locale.CANADA_FRENCH, new UUID(1, 2), URI.create("a:b")),
+        new Zone(ZoneId.of("Asia/Tokyo"), new UUID(1, 2), URI.create("a:b")),
         new Bytes(new byte[] {0, -1, 127}),
         new Matrix(new int[][] {{1, 2}, {}}, new Place[] {BASEL}, new String[] {"a"}),
         new Sets(Set.of("a", "b", "c", "d"), Set.of(BASEL, new Place("Lyon", 1))),
@@ -312,56 +211,42 @@ class JsonCodecTest {
         new Keys(Map.of(1, "a"), Map.of(TimeUnit.DAYS, "b"), Map.of(new UUID(1, 2), "c")),
         new Dates(Map.of(LocalDate.EPOCH, 1), Map.of(Instant.EPOCH, 2)),
         new Typed(new Pair<>(BASEL, List.of(Instant.EPOCH))),
-        new Pair<>("a", 1),
-        new Anything("text"),
-        new BytesAndMore(new byte[] {1}, Map.of("a", "b")),
-        new Anything(List.of(1, "a", Map.of("b", true))),
-        new Figure(5),
-        new Characters("abc"),
         new Nothing(),
         new Tree("trunk", List.of(new Tree("branch", List.of()))),
         new Derived(2, 3),
         new Checked(1),
-        new Atomic(new AtomicInteger(7)),
         new Event.Begun(Instant.EPOCH),
         new Events(List.of(new Event.Begun(Instant.EPOCH), new Event.Ended())),
-        new Order("bolt", 5),
-        Counter.of(3),
-        new Counters(List.of(Counter.of(1), Counter.of(2))),
-        new Holder("text"),
-        new Wrapped(Optional.of(Counter.of(1)), "text"),
-        Bean.of("a", 2),
         TimeUnit.DAYS,
         "text",
         5L);
   }
 
+  /** The types of these values are accepted, but JSON would lose a part of them. */
   static List<Object> refused() {
+    Map<String, Integer> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     return List.of(
-        new RecordKeys(Map.of(BASEL, 1)),
-        new Shapes(List.of(new Shape.Circle(1))),
-        new OneShape(new Shape.Circle(1)),
-        new Customer("Ada"),
-        new Customers(List.of(new Customer("Ada"))),
-        new Anything(BASEL),
-        new Anything(5L),
-        new BytesAndMore(new byte[] {1}, Map.of("a", 5L)),
-        new QueueAndMore(new ArrayDeque<>(List.of("a")), Instant.EPOCH),
-        new Anything(Instant.EPOCH),
+        new Hidden(5),
         new Descending(new TreeMap<>(Comparator.reverseOrder()), new TreeSet<>()),
         new Descending(new TreeMap<>(), new TreeSet<>(Comparator.reverseOrder())),
-        new Fleet(List.of(new Bike())),
-        new Holder(5L),
-        Cart.of("Ada"),
-        new Holder(new Bike()),
-        new Wrapped(Optional.of(Counter.of(1)), 5L),
-        new Anything(new int[] {1}),
-        new Pair<>(BASEL, BASEL),
-        new Figure(5L),
-        new Figure(new BigDecimal("1.5")),
-        new Characters(CharBuffer.wrap("abc")),
-        new Object(),
-        new Thread());
+        new Bag(anyCase, Set.of(), new ArrayDeque<>()),
+        new Bag(Map.of(), new TreeSet<>(Comparator.reverseOrder()), new ArrayDeque<>()),
+        new Bag(Map.of(), Set.of(), new PriorityQueue<>()));
+  }
+
+  static List<Arguments> refusedByType() {
+    return List.of(
+        arguments(Account.class, "Account: Account is not a record"),
+        arguments(Accounts.class, "Accounts.accounts: Account is not a record"),
+        arguments(Atomic.class, "AtomicInteger is not a record"),
+        arguments(Cart.class, "Cart is not a record"),
+        arguments(Figure.class, "Number is not a record"),
+        arguments(RecordKeys.class, "RecordKeys.crates: Place can't be a key"),
+        arguments(Shapes.class, "Shapes.shapes: Shape needs @JsonTypeInfo"),
+        arguments(Anything.class, "Anything.content: Object could be anything"),
+        arguments(Pair.class, "Pair.first: Object could be anything"),
+        arguments(List.class, "List: Object could be anything"),
+        arguments(Forgetful.class, "remove @JsonIgnoreProperties"));
   }
 
   private static final class Keeper<T> implements Application<T, T> {
@@ -423,7 +308,7 @@ class JsonCodecTest {
   }
 
   private static <T> void assertIsEqual(T copy, T value) {
-    if (!copy.equals(value)) { // Some classes don't override equals.
+    if (!copy.equals(value)) { // Arrays and queues don't override equals.
       assertThat(copy).usingRecursiveComparison().isEqualTo(value);
     }
   }
@@ -437,30 +322,33 @@ class JsonCodecTest {
         .hasMessageContaining("can't be written and read back");
   }
 
-  static final class Visits {
-    private transient int count;
+  @ParameterizedTest
+  @MethodSource
+  void refusedByType(Class<?> type, String reason) {
+    assertThatThrownBy(() -> Codec.json(type, Long.class)).hasMessageContaining(reason);
+    assertThatThrownBy(() -> Codec.json(Long.class, type)).hasMessageContaining(reason);
+    assertThatThrownBy(() -> Codec.json(Long.class, Long.class).decodeValue(new byte[0], type))
+        .hasMessageContaining(reason);
+  }
 
-    public int getCount() {
-      return count;
+  @Test
+  void aSealedInterfaceKeepsItsSubtype() throws IOException {
+    var codec = Codec.json(Long.class, Event.class);
+    Event begun = new Event.Begun(Instant.EPOCH);
+    assertThat(codec.decodeMessage(codec.encodeMessage(begun))).isEqualTo(begun);
+  }
+
+  record Renamed(long dollars, boolean isOpen) {
+    public long getBalance() {
+      return dollars;
     }
   }
 
-  @Test
-  void aLossIsFoundEvenIfTheEncodingKeepsItsLength() {
-    Visits visits = new Visits();
-    visits.count = 7;
-    refused(visits);
-  }
-
-  static final class Shelf {
-    @JsonIgnore final Object lock = new Object();
-    HashSet<String> goods = new HashSet<>(1024);
-  }
-
-  @Test
-  void aSetMayChangeItsOrderBesideAnIgnoredField() throws Exception {
-    Shelf shelf = new Shelf();
-    shelf.goods.addAll(List.of("tea", "coffee", "rice", "sugar", "salt"));
-    start(new Keeper<>(shelf), Shelf.class, new MemoryStore());
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"balance\":1000}", "{\"dollars\":1.5}", "{\"isOpen\":7}"})
+  void aRenamedOrChangedComponentFailsTheRead(String stored) {
+    var codec = Codec.json(Renamed.class, Long.class);
+    assertThatThrownBy(() -> codec.decodeState(stored.getBytes(UTF_8)))
+        .isInstanceOf(IOException.class);
   }
 }

@@ -1,7 +1,5 @@
 package cutline.runtime;
 
-import java.util.Optional;
-
 /**
  * Converts an application's messages and state to and from bytes. Unless {@link #isProven} returns
  * true, the process decodes every value right after encoding it. If the decoded value differs from
@@ -53,14 +51,5 @@ public interface MessageCodec<S, M> {
    */
   default <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
     throw new UnsupportedOperationException("for keyed state, the codec needs decodeValue");
-  }
-
-  /**
-   * Returns an encoding's content in a form that doesn't depend on the order of elements, or
-   * nothing if the codec can't tell. The runtime uses this to tell a set that has changed its order
-   * from one that has lost data.
-   */
-  default Optional<Object> unordered(byte[] encoded) {
-    return Optional.empty();
   }
 }

@@ -354,8 +354,8 @@ class ArchitectureTest {
             access ->
                 access.getTargetOwner().isEquivalentTo(owner)
                     && forbidden.contains(access.getName())
-                    // Immutable only asks these collections for their classes.
-                    && !access.getOrigin().getFullName().contains(".Immutable.<clinit>(")));
+                    // Values only asks these collections for their classes.
+                    && !access.getOrigin().getFullName().contains(".Values.<clinit>(")));
   }
 
   private static void forbidAccess(String packages, DescribedPredicate<JavaAccess<?>> access) {

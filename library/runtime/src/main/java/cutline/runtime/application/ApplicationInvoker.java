@@ -85,10 +85,15 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     this.machine = machine;
     this.events = events;
     this.keyed = keyed;
-    this.maps = new KeyedMaps(keyed, context.codec());
+    this.maps = new KeyedMaps(keyed, context.codec(), this::overwritten);
     for (int receiver : context.topology().outgoing(context.self())) {
       receivers.put(context.topology().name(receiver), peers.get(receiver));
     }
+  }
+
+  private void overwritten(Exception unreadable) {
+    context.afterCommit(
+        () -> context.listener().failed("an unreadable entry was replaced or removed", unreadable));
   }
 
   public void at(long time) {

@@ -14,6 +14,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ public final class KeyedMaps {
 
   private final KeyedState state;
   private final MessageCodec<?, ?> codec;
+  private final Consumer<Exception> overwritten;
 
   /** The values that the current call may have changed; {@code null} for a removed entry. */
   private Map<String, @Nullable Value<?>> touched = new LinkedHashMap<>();
@@ -51,7 +54,9 @@ public final class KeyedMaps {
     }
   }
 
-  public KeyedMaps(KeyedState state, MessageCodec<?, ?> codec) {
+  /** {@code overwritten} is told when a call replaces or removes an entry that can't be read. */
+  public KeyedMaps(KeyedState state, MessageCodec<?, ?> codec, Consumer<Exception> overwritten) {
+    this.overwritten = overwritten;
     this.state = state;
     this.codec = codec;
   }
@@ -147,7 +152,7 @@ public final class KeyedMaps {
       }
       try {
         V value = codec.decodeValue(bytes, type);
-        if (!Immutable.is(value)) {
+        if (!Values.isImmutable(value)) {
           byte[] asRead = codec.isProven() ? null : codec.encodeValue(value, type);
           touched.put(key, new Value<>(value, type, asRead));
         }
@@ -161,10 +166,12 @@ public final class KeyedMaps {
     @Override
     public @Nullable V put(String key, V value) {
       Objects.requireNonNull(value, "keyed state can't hold null");
-      V before = get(key);
+      requireCall();
       String whole = KeyedState.key(name, key);
+      V before = previous(whole);
+      boolean isNew = before == null && !contains(whole);
       touched.put(whole, new Value<>(type.cast(value), type, null));
-      if (before == null) {
+      if (isNew) {
         added.add(whole);
         emptied.computeIfPresent(name, (unused, upTo) -> upTo.compareTo(whole) < 0 ? upTo : null);
         growth.merge(name, 1, Integer::sum);
@@ -174,12 +181,28 @@ public final class KeyedMaps {
 
     @Override
     public @Nullable V remove(Object key) {
-      V before = get(key);
-      if (before != null) {
-        touched.put(name + " " + key, null);
-        growth.merge(name, -1, Integer::sum);
+      if (!containsKey(key)) {
+        return null;
       }
+      V before = previous(name + " " + key);
+      touched.put(name + " " + key, null);
+      growth.merge(name, -1, Integer::sum);
       return before;
+    }
+
+    /** Returns the value that is about to be overwritten; {@code null} if it can't be read. */
+    private @Nullable V previous(String key) {
+      try {
+        return read(key);
+      } catch (IllegalStateException e) {
+        overwritten.accept(e);
+        return null;
+      }
+    }
+
+    @Override
+    public void clear() {
+      keySet().clear();
     }
 
     @Override
@@ -188,12 +211,29 @@ public final class KeyedMaps {
       return state.size(name) + growth.getOrDefault(name, 0);
     }
 
+    /** Decodes no values, so that an application can list entries that can't be read. */
+    @Override
+    public Set<String> keySet() {
+      return each(key -> key);
+    }
+
     @Override
     public Set<Entry<String, V>> entrySet() {
+      return each(key ->
+          new SimpleEntry<>(key, Objects.requireNonNull(get(key))) {
+            @Override
+            public V setValue(V value) {
+              put(getKey(), value);
+              return super.setValue(value);
+            }
+          });
+    }
+
+    private <E> Set<E> each(Function<String, E> forKey) {
       return new AbstractSet<>() {
         @Override
-        public Iterator<Entry<String, V>> iterator() {
-          return new Entries();
+        public Iterator<E> iterator() {
+          return new Cursor<>(forKey);
         }
 
         @Override
@@ -203,9 +243,15 @@ public final class KeyedMaps {
       };
     }
 
-    private final class Entries implements Iterator<Entry<String, V>> {
+    private final class Cursor<E> implements Iterator<E> {
+      private final Function<String, E> forKey;
+
       /** The last key returned. At first, the map's name, which sorts right before its keys. */
       private String last = name;
+
+      Cursor(Function<String, E> forKey) {
+        this.forKey = forKey;
+      }
 
       private @Nullable String nextKey() {
         requireCall();
@@ -226,20 +272,13 @@ public final class KeyedMaps {
       }
 
       @Override
-      public Entry<String, V> next() {
+      public E next() {
         String key = nextKey();
         if (key == null) {
           throw new NoSuchElementException();
         }
         last = key;
-        return new SimpleEntry<>(
-            key.substring(name.length() + 1), Objects.requireNonNull(read(key))) {
-          @Override
-          public V setValue(V value) {
-            put(getKey(), value);
-            return super.setValue(value);
-          }
-        };
+        return forKey.apply(key.substring(name.length() + 1));
       }
 
       @Override

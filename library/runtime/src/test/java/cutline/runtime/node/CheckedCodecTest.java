@@ -8,10 +8,8 @@ import cutline.runtime.MessageCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -32,16 +30,9 @@ class CheckedCodecTest {
 
   private int salt;
 
-  private Function<String, Optional<Object>> unordered = _ -> Optional.empty();
-
   private <T> CheckedCodec<T, T> checked(Function<? super T, String> encoder, Decoder<T> decoder) {
     MessageCodec<T, T> codec =
         new MessageCodec<>() {
-          @Override
-          public Optional<Object> unordered(byte[] encoded) {
-            return unordered.apply(new String(encoded, StandardCharsets.UTF_8));
-          }
-
           @Override
           public byte[] encodeMessage(T message) {
             return encoder.apply(message).getBytes(StandardCharsets.UTF_8);
@@ -78,11 +69,10 @@ class CheckedCodecTest {
   }
 
   @Test
-  void aClassWithoutEqualsIsComparedByItsBytes() {
-    encode(new Box("abc"), box -> box.text, Box::new);
-    assertThatThrownBy(() -> encode(new Box("abc"), box -> box.text, text -> new Box("")))
+  void aClassWithoutEqualsIsRefused() {
+    assertThatThrownBy(() -> encode(new Box("abc"), box -> box.text, Box::new))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("$Box can't be written and read back: it comes back as ");
+        .hasMessageContainingAll("$Box can't be written and read back", "equals missing");
   }
 
   @Test
@@ -98,42 +88,10 @@ class CheckedCodecTest {
     encode(set, each -> String.join(",", each), text -> new TreeSet<>(Set.of(text.split(","))));
   }
 
-  /** Its {@code equals} ignores a field, as that of an entity often does. */
-  private static final class Order {
-    final String pieces;
-
-    Order(String pieces) {
-      this.pieces = pieces;
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Order;
-    }
-
-    @Override
-    public int hashCode() {
-      return 0;
-    }
-  }
-
-  @Test
-  void swappedBytesAreALossEvenIfEqualsOverlooksThem() {
-    assertThatThrownBy(() ->
-            encode(
-                Set.of(new Order("12")),
-                all -> all.iterator().next().pieces,
-                _ -> Set.of(new Order("21"))))
-        .hasMessageContaining("which is different");
-    assertThatThrownBy(
-            () -> encode(new AtomicInteger(12), Object::toString, _ -> new AtomicInteger(21)))
-        .hasMessageContaining("which is different");
-  }
-
   @Test
   void equalsFindsLossesThatTheBytesDoNotShow() {
     assertThatThrownBy(() -> encode((Object) 5L, Object::toString, Integer::valueOf))
-        .hasMessage(
+        .hasMessageStartingWith(
             "a message of type java.lang.Long can't be written and read back: it comes back as 5,"
                 + " which is different");
   }
@@ -204,31 +162,5 @@ class CheckedCodecTest {
                   throw new StackOverflowError();
                 }))
         .isInstanceOf(IllegalArgumentException.class);
-  }
-
-  @Test
-  void aCheckIsSkippedOnlyIfBothTheValueAndItsBytesAreTheSame() {
-    CheckedCodec<String, String> initials = checked(text -> text.substring(0, 1), text -> text);
-    initials.encodeMessage("a");
-    assertThatThrownBy(() -> initials.encodeMessage("ab")).hasMessageContaining("is different");
-
-    CheckedCodec<Order, Order> orders = checked(order -> order.pieces, _ -> new Order("1"));
-    orders.encodeMessage(new Order("1"));
-    assertThatThrownBy(() -> orders.encodeMessage(new Order("2")))
-        .hasMessageContaining("is different");
-  }
-
-  @Test
-  void theCodecMayDecideWhetherOnlyTheOrderHasChanged() {
-    unordered = text -> Optional.of(text.chars().sorted().boxed().toList());
-    encode(new Order("12"), order -> order.pieces, _ -> new Order("21"));
-    assertThatThrownBy(() -> encode(new Order("12"), order -> order.pieces, _ -> new Order("13")))
-        .hasMessageContaining("is different");
-  }
-
-  @Test
-  void randomnessInTheBytesOrInEachCopyIsNoLoss() {
-    encode(new Order("a"), _ -> "" + salt++ % 10, Order::new);
-    encode(new Box("a"), _ -> "box", _ -> new Box("" + salt++));
   }
 }

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -101,11 +102,26 @@ class KeyedStateTest {
     @Override
     public <V> V decodeValue(byte[] bytes, Class<V> type) {
       String text = decodeMessage(bytes);
-      return type.cast(type == String.class ? text : mutable(text));
+      return type.cast(type == String.class ? text : new Note(text));
     }
 
-    private static StringBuilder mutable(String text) {
-      return new StringBuilder(text);
+  }
+
+  /** A text that can be modified. */
+  private record Note(List<Character> letters) {
+    Note(String text) {
+      this(new ArrayList<>());
+      append(text);
+    }
+
+    Note append(String more) {
+      more.chars().forEach(letter -> letters.add((char) letter));
+      return this;
+    }
+
+    @Override
+    public String toString() {
+      return letters.stream().map(String::valueOf).collect(Collectors.joining());
     }
   }
 
@@ -223,12 +239,12 @@ class KeyedStateTest {
   @Test
   void aValueThatIsModifiedAfterGetOrPutIsSaved() {
     call(access -> {
-      StringBuilder value = Texts.mutable("put");
-      access.keyedState("book", StringBuilder.class).put("a", value);
+      Note value = new Note("put");
+      access.keyedState("book", Note.class).put("a", value);
       return value.append(", modified");
     });
     call(access ->
-        access.keyedState("book", StringBuilder.class).values().iterator().next().append("!"));
+        access.keyedState("book", Note.class).values().iterator().next().append("!"));
     node = start();
     assertThat(entries()).containsEntry("a", "put, modified!");
   }

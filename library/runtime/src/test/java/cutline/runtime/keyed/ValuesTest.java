@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** If a changed value counted as unchanged, the change would never be saved. */
-class ImmutableTest {
+class ValuesTest {
 
   /** Its {@code equals} ignores its content, as that of an entity often does. */
   private record Order(@Nullable Object content) {
@@ -51,15 +51,16 @@ class ImmutableTest {
   void aContainerIsImmutableOnlyIfItsContentIs(UnaryOperator<Object> container) {
     assertThat(List.of("a", 1L, Duration.ZERO, ChannelOrder.FIFO, new Order(null)))
         .map(container)
-        .allMatch(Immutable::is);
+        .allMatch(Values::isImmutable);
     assertThat(
             List.of(
                 new int[0],
+                new Duration[1],
                 new HashMap<>(),
                 Collections.unmodifiableList(Order.RECENT),
                 Collections.singletonList(null)))
         .map(container)
-        .noneMatch(Immutable::is);
+        .noneMatch(Values::isImmutable);
   }
 
   @ParameterizedTest
@@ -76,7 +77,7 @@ class ImmutableTest {
 
     for (int i = 0; i < originals.size(); i++) {
       for (int j = 0; j < copies.size(); j++) {
-        assertThat(Immutable.isSame(originals.get(i), copies.get(j)))
+        assertThat(Values.isSame(originals.get(i), copies.get(j)))
             .as("%s and %s", originals.get(i), copies.get(j))
             .isEqualTo(i == j);
       }

@@ -1,0 +1,100 @@
+package cutline.api;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.type.TypeFactory;
+
+/**
+ * Decides which types {@link Codec#json} accepts: those whose declaration says exactly what their
+ * JSON contains.
+ */
+final class JsonTypes {
+
+  private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
+
+  private static final Set<Class<?>> PLAIN =
+      Set.of(
+          String.class,
+          Boolean.class,
+          Character.class,
+          Byte.class,
+          Short.class,
+          Integer.class,
+          Long.class,
+          Float.class,
+          Double.class,
+          BigInteger.class,
+          BigDecimal.class,
+          UUID.class,
+          URI.class);
+
+  private final Set<JavaType> seen = new HashSet<>();
+
+  private JsonTypes() {}
+
+  /** Returns the type, or throws an {@link IllegalArgumentException} that says what to change. */
+  static <T> Class<T> require(Class<T> type) {
+    new JsonTypes().check(TYPES.constructType(type), type.getSimpleName());
+    return type;
+  }
+
+  private void check(JavaType type, String path) {
+    Class<?> raw = type.getRawClass();
+    if (isPlain(raw) || !seen.add(type)) {
+      return;
+    }
+    if (raw.isRecord()) {
+      checkRecord(type, path);
+    } else if (raw.isInterface() && raw.isSealed()) {
+      if (!raw.isAnnotationPresent(JsonTypeInfo.class)) {
+        throw refusal(path, raw, "needs @JsonTypeInfo(use = Id.NAME), to tell its subtypes apart");
+      }
+      for (Class<?> subtype : raw.getPermittedSubclasses()) {
+        check(TYPES.constructSpecializedType(type, subtype), subtype.getSimpleName());
+      }
+    } else if (raw == Optional.class) {
+      check(type.containedTypeOrUnknown(0), path);
+    } else if (raw.isArray() || (type.isContainerType() && raw.getName().startsWith("java."))) {
+      check(type.getContentType(), path);
+      if (type.isMapLikeType() && !isPlain(type.getKeyType().getRawClass())) {
+        throw refusal(path, type.getKeyType().getRawClass(), "can't be a key: use a plain value");
+      }
+    } else if (raw == Object.class) {
+      throw refusal(path, raw, "could be anything: declare the full type in a record");
+    } else {
+      throw refusal(path, raw, "is not a record, sealed interface, collection or plain value");
+    }
+  }
+
+  private void checkRecord(JavaType type, String path) {
+    Class<?> raw = type.getRawClass();
+    if (raw.isAnnotationPresent(JsonIgnoreProperties.class)) {
+      throw refusal(path, raw, "would drop stored fields: remove @JsonIgnoreProperties");
+    }
+    for (RecordComponent each : raw.getRecordComponents()) {
+      JavaType declared = TYPES.resolveMemberType(each.getGenericType(), type.getBindings());
+      check(declared, path + "." + each.getName());
+    }
+  }
+
+  private static boolean isPlain(Class<?> type) {
+    return type.isPrimitive()
+        || type.isEnum()
+        || PLAIN.contains(type)
+        || type.getPackageName().equals("java.time");
+  }
+
+  private static IllegalArgumentException refusal(String path, Class<?> type, String reason) {
+    return new IllegalArgumentException(
+        "Codec.json can't store %s: %s %s".formatted(path, type.getSimpleName(), reason));
+  }
+}
