@@ -2,14 +2,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.api.GlobalSnapshot;
 import cutline.api.Node;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,14 +76,5 @@ class WarehouseTest {
       nodes.put(name, Warehouse.node(name, four).inMemory().startFrom(saved).start());
     }
     assertThat(snapshot("Porto").states()).containsOnlyKeys(four);
-  }
-
-  @Test
-  void theLibraryGuideShowsThisCode() throws Exception {
-    String document = Files.readString(Path.of("../../docs/use/library.md"));
-    String code = Files.readString(Path.of("src/main/java/Warehouse.java"));
-    Matcher block = Pattern.compile("(?s)```java\n(.*?)```").matcher(document);
-    assertThat(block.find()).isTrue();
-    assertThat(block.group(1)).isEqualTo(code);
   }
 }

@@ -3,8 +3,12 @@ package cutline.api;
 import cutline.api.RefusedException.Reason;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
+import cutline.runtime.Ticker;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Converts between the API's types and the runtime's, so that users never depend on the runtime.
@@ -13,21 +17,21 @@ final class Adapters {
 
   private Adapters() {}
 
-  static <S, M> cutline.runtime.Application<S, M> toRuntime(Application<S, M> application) {
+  static <S, M> cutline.runtime.Application<S, M> toRuntime(Application<S, M> application, Ticker ticker) {
     return new cutline.runtime.Application<>() {
       @Override
       public void deliver(String from, M message, cutline.runtime.Sender<M> sender) {
-        application.deliver(from, message, toApi(sender));
+        application.deliver(from, message, toApi(sender, ticker));
       }
 
       @Override
       public void tick(long now, cutline.runtime.Sender<M> sender) {
-        application.tick(now, toApi(sender));
+        application.tick(toApi(sender, ticker));
       }
 
       @Override
       public long nextTick() {
-        return application.nextTick();
+        return application.nextTick().map(Adapters::nanos).orElse(Long.MAX_VALUE);
       }
 
       @Override
@@ -40,6 +44,11 @@ final class Adapters {
         application.restore(state);
       }
     };
+  }
+
+  /** Returns the nanoseconds since 1970. A time that doesn't fit becomes the nearest that does. */
+  private static long nanos(Instant time) {
+    return TimeUnit.NANOSECONDS.convert(Duration.ofSeconds(time.getEpochSecond(), time.getNano()));
   }
 
   static <S, M> MessageCodec<S, M> toRuntime(Codec<S, M> codec) {
@@ -93,7 +102,7 @@ final class Adapters {
     }
   }
 
-  static <M> Context<M> toApi(cutline.runtime.Sender<M> sender) {
+  static <M> Context<M> toApi(cutline.runtime.Sender<M> sender, Ticker ticker) {
     return new Context<>() {
       @Override
       public void send(String to, M message) {
@@ -117,6 +126,11 @@ final class Adapters {
       @Override
       public <V> Map<String, V> keyedState(String name, Class<V> type) {
         return sender.keyedState(name, type);
+      }
+
+      @Override
+      public Instant now() {
+        return Instant.EPOCH.plusNanos(ticker.nanos());
       }
 
       @Override

@@ -1,5 +1,8 @@
 package cutline.api;
 
+import java.time.Instant;
+import java.util.Optional;
+
 /**
  * Your part of a node: an object whose state changes when messages arrive. The node calls one
  * method at a time, and the application may change its state only during these calls.
@@ -20,14 +23,15 @@ public interface Application<S, M> {
   /**
    * Called when the time returned by {@link #nextTick} has come, so that the application can act
    * even if no message arrives.
-   *
-   * @param now the current time in nanoseconds since 1970; never decreases
    */
-  default void tick(long now, Context<M> context) {}
+  default void tick(Context<M> context) {}
 
-  /** Returns when {@link #tick} must be called next; {@code Long.MAX_VALUE} for never. */
-  default long nextTick() {
-    return Long.MAX_VALUE;
+  /**
+   * Returns when {@link #tick} must be called next; empty if no timer is set. Compute this time
+   * from {@link Context#now}, not from the system clock.
+   */
+  default Optional<Instant> nextTick() {
+    return Optional.empty();
   }
 
   /**

@@ -1,9 +1,10 @@
 package cutline.api;
 
+import java.time.Instant;
 import java.util.Map;
 
 /**
- * Lets an application send messages and use its keyed state. Use a context only during the call that
+ * Lets an application send messages, use its keyed state and read the node's clock. Use a context only during the call that
  * it was passed to, and only on the same thread.
  */
 public interface Context<M> {
@@ -49,6 +50,12 @@ public interface Context<M> {
    * @param type the class of the values, as passed to {@link Codec#decodeValue}
    */
   <V> Map<String, V> keyedState(String name, Class<V> type);
+
+  /**
+   * Returns the time on the node's clock, which decides when {@link Application#tick} is due. This
+   * clock follows the system clock, but never goes back while the node is running.
+   */
+  Instant now();
 
   /**
    * Runs an action, such as sending a response, once everything that the application has done so

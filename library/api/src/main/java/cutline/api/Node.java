@@ -8,10 +8,12 @@ import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.rocksdb.WaitingStore;
 import cutline.runtime.DecidedSnapshot;
+import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
+import cutline.runtime.PeerStatus;
 import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Ticker;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -71,12 +74,16 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
 
+  /** How long a node with a new directory waits for its peers to say that it had another one. */
+  private static final Duration OBJECTION_TIMEOUT = Duration.ofSeconds(2);
+
   final String name;
   private final A application;
   private final Store store;
   private final Network network;
   private final cutline.runtime.node.Node<S, M> node;
   private final NodeDriver driver;
+  private final Ticker ticker = sinceEpoch();
   private final Codec<S, M> codec;
   final Set<String> others;
 
@@ -88,6 +95,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final Map<String, CompletableFuture<DecidedSnapshot<S, M>>> snapshots =
       new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
+
+  /** The peers that this node has ever been connected to, or has failed to reach. */
+  private final Set<String> asked = ConcurrentHashMap.newKeySet();
+
+  private final CompletableFuture<@Nullable Void> objectionsOver = new CompletableFuture<>();
 
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();
   final Map<String, Boolean> blocked = new ConcurrentHashMap<>();
@@ -115,11 +127,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     this.others = new TreeSet<>(config.topology().names());
     others.remove(name);
     this.network = network;
-    Ticker ticker = sinceEpoch();
     node =
         new cutline.runtime.node.Node<>(
             config,
-            Adapters.toRuntime(application),
+            Adapters.toRuntime(application, ticker),
             Adapters.toRuntime(codec),
             store,
             network.transport(peers),
@@ -143,6 +154,25 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
+   * A node can't tell a new directory from a lost one, but its peers can. This method waits for the
+   * peers that the node has never been connected to, so that they can object before it confirms
+   * anything.
+   */
+  void awaitObjections() {
+    requests.whileOverdue(objectionsOver, OBJECTION_TIMEOUT, () -> objectionsOver.complete(null));
+    node.post(access ->
+        addAsked(access.peers().stream().filter(PeerStatus::wasConnected).map(PeerStatus::name).toList()));
+    objectionsOver.join();
+  }
+
+  private void addAsked(List<String> peers) {
+    asked.addAll(peers);
+    if (asked.containsAll(others)) {
+      objectionsOver.complete(null);
+    }
+  }
+
+  /**
    * Runs an action on the application while the application isn't handling a message.
    *
    * @param action may change the application and send messages, but must not block
@@ -153,12 +183,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    */
   public <T> CompletableFuture<T> call(BiFunction<A, Context<M>, T> action) {
     return requests.change(
-        () -> onNode(access -> action.apply(application, Adapters.toApi(access))));
+        () -> onNode(access -> action.apply(application, Adapters.toApi(access, ticker))));
   }
 
   /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
-    return apply(access -> action.accept(application, Adapters.toApi(access)));
+    return apply(access -> action.accept(application, Adapters.toApi(access, ticker)));
   }
 
   /**
@@ -173,19 +203,14 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
       awaitingPeers.add(ready);
       peersChanged();
-      return ready
-          .orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
-          .whenComplete((result, failure) -> awaitingPeers.remove(ready))
-          .exceptionally(late -> {
-            List<String> missing =
-                others.stream().filter(peer -> !connected.contains(peer)).toList();
-            if (!missing.isEmpty()) {
-              throw new RefusedException(
-                  Reason.PEER_OFFLINE,
-                  "%s is not connected to %s".formatted(name, String.join(", ", missing)));
-            }
-            return null;
-          });
+      requests.whileOverdue(ready, timeout, () -> {
+        List<String> missing = others.stream().filter(peer -> !connected.contains(peer)).toList();
+        if (!missing.isEmpty()) {
+          String reason = "%s is not connected to %s".formatted(name, String.join(", ", missing));
+          ready.completeExceptionally(new RefusedException(Reason.PEER_OFFLINE, reason));
+        }
+      });
+      return ready.whenComplete((result, failure) -> awaitingPeers.remove(ready));
     });
   }
 
@@ -221,10 +246,21 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
               throw new RefusedException(Reason.BUSY, busy.reason());
             }
           });
+      failOnFullDisk(taken, timeout);
       return taken
           .whenComplete((result, failure) -> snapshots.remove(request))
           .thenCompose(result -> withKeyedState(result, timeout));
     });
+  }
+
+  /** The node's thread can't notice a timeout while it waits for room on the disk. */
+  private void failOnFullDisk(CompletableFuture<?> future, Duration timeout) {
+    requests.whileOverdue(future, timeout, () -> diskFull().ifPresent(future::completeExceptionally));
+  }
+
+  private Optional<RefusedException> diskFull() {
+    return Optional.ofNullable(store.fullReason())
+        .map(reason -> new RefusedException(Reason.STORE_FULL, reason));
   }
 
   private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
@@ -233,6 +269,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     SnapshotId id = Objects.requireNonNull(result.id());
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
     start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
+    failOnFullDisk(fetched, timeout);
     return fetched.thenApply(keyed -> {
       lastSnapshot = System.nanoTime();
       return new GlobalSnapshot<>(
@@ -243,8 +280,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /**
    * Returns the ids of the snapshots that this node can {@link #restore}, sorted by initiator and
    * then from oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If
-   * it has keyed state, it keeps only the complete ones among the last 16 snapshots of all
-   * initiators together.
+   * it has keyed state, it keeps the last 16 complete snapshots of all initiators together, or
+   * fewer if hundreds of thousands of keys are added and removed between them. Failed snapshots and
+   * restores erase none. After a restore, a node may list a snapshot only once it has reconnected
+   * to that snapshot's initiator.
    */
   public CompletableFuture<List<String>> restorable() {
     return requests.query(
@@ -344,9 +383,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * Every request passes through here, so none is confirmed by a node that can't keep its effects.
    */
   private <T> CompletableFuture<T> onNode(Function<NodeAccess<S, M>, T> action) {
-    String full = store instanceof WaitingStore disk ? disk.fullReason() : null;
-    if (full != null) {
-      return CompletableFuture.failedFuture(new RefusedException(Reason.STORE_FULL, full));
+    Optional<RefusedException> full = diskFull();
+    if (full.isPresent()) {
+      return CompletableFuture.failedFuture(full.get());
     }
     return node.call(access -> {
       access.requireUpToDate();
@@ -370,6 +409,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private void end(String reason, boolean isFailure) {
     connected.clear();
     requests.end(reason, isFailure);
+    objectionsOver.complete(null);
   }
 
   /**
@@ -438,6 +478,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     public void connected(String peer) {
       connected.add(peer);
       peersChanged();
+      addAsked(List.of(peer));
       LOG.log(Level.INFO, "{0} is connected to {1}", name, peer);
     }
 
@@ -449,6 +490,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
           "{0} has lost the connection to {1}; new messages wait until {1} is back",
           name,
           peer);
+    }
+
+    @Override
+    public void unreachable(String peer, DialFailure failure, String sentence) {
+      NodeListener.super.unreachable(peer, failure, sentence);
+      addAsked(List.of(peer));
     }
 
     @Override

@@ -23,10 +23,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Configures and starts a node. Call {@link Cutline#node} to get a builder. */
 public final class NodeBuilder<S, M, A extends Application<S, M>> {
+
+  /** Unlike {@code URI}, this pattern accepts underscores, which are common in containers' names. */
+  private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[\\w:.%]+]):(\\d{1,5})");
 
   private final String name;
   private final A application;
@@ -84,13 +89,12 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   private static InetSocketAddress address(String peer, String address) {
-    try {
-      URI parsed = URI.create("tcp://" + address);
-      return InetSocketAddress.createUnresolved(parsed.getHost(), parsed.getPort());
-    } catch (IllegalArgumentException e) {
+    Matcher parts = ADDRESS.matcher(address);
+    if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
       throw new IllegalArgumentException(
-          "the address of %s is '%s', not host:port".formatted(peer, address), e);
+          "the address of %s is '%s', not host:port".formatted(peer, address));
     }
+    return InetSocketAddress.createUnresolved(parts.group(1), Integer.parseInt(parts.group(2)));
   }
 
   /**
@@ -154,6 +158,11 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   /**
    * Starts the node, or resumes it if it has run before.
    *
+   * <p>With a new directory, this method waits up to two seconds for the peers. If one of them
+   * knows that this node had another directory, the node refuses all requests with {@link
+   * RefusedException.Reason#OUTDATED_STATE}. A peer that is offline can object only later, and the
+   * changes that the node has confirmed until then never reach its peers.
+   *
    * <p>Without {@link #tls}, nodes on the same machine accept each other only if they run as the
    * same user. They prove it with the secret in {@code ~/.cutline/key}, which this method creates
    * if necessary. To use another file, set the environment variable {@code CUTLINE_KEY}.
@@ -200,7 +209,11 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
         String fullName =
             origin == null ? Origin.resume(store, system) : origin.applyOnce(store);
         NodeConfig config = NodeConfig.of(fullName, name, topology);
-        return new Node<>(config, application, chosen, store, network, peers, address);
+        var node = new Node<>(config, application, chosen, store, network, peers, address);
+        if (directory != null) {
+          node.awaitObjections();
+        }
+        return node;
       } catch (Store.StoreException e) {
         store.close();
         throw new IOException("%s can't use %s: %s".formatted(name, directory, e.getMessage()), e);

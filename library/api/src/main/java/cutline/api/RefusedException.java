@@ -25,7 +25,7 @@ public final class RefusedException extends RuntimeException {
     NOT_FOUND,
     /** The snapshot, restore or delivery started, but had to be abandoned. */
     FAILED,
-    /** This node was started from an old copy of its directory. Start it from the current one. */
+    /** This node was started from an empty or old directory. Start it from the current one. */
     OUTDATED_STATE,
     /** This node has stopped. See {@link Node#ended}. */
     STOPPED

@@ -1,7 +1,13 @@
 package cutline.api;
 
 import cutline.api.RefusedException.Reason;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,12 +19,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's pending requests, which fail when the node stops. Their results are passed on outside
- * the node's thread, so that callbacks can't block it.
+ * the node's thread, so that callbacks can't block it. The threads for results and timeouts belong
+ * to the node, because other code in the JVM can keep the common pool busy.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
 final class Requests {
 
+  private static final long OVERDUE_INTERVAL = Duration.ofMillis(250).toNanos();
+
+  /** A few threads, so that one slow callback doesn't delay all other results. */
+  private static final int RESULT_THREADS = 4;
+
   private final BooleanSupplier isNodeThread;
+  private final ForkJoinPool results =
+      new ForkJoinPool(RESULT_THREADS, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, true);
+  private final ScheduledThreadPoolExecutor timer =
+      new ScheduledThreadPoolExecutor(
+          1,
+          Thread.ofPlatform().name("cutline-timeouts").daemon().factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
 
   /** The pending futures, each with the exception that it fails with if the node stops. */
   private final Map<CompletableFuture<?>, Function<String, RuntimeException>> pending =
@@ -31,6 +50,15 @@ final class Requests {
 
   Requests(BooleanSupplier isNodeThread) {
     this.isNodeThread = isNodeThread;
+    timer.setRemoveOnCancelPolicy(true);
+  }
+
+  /** Runs an action when a timeout has expired, and then repeatedly until the future is done. */
+  void whileOverdue(CompletableFuture<?> future, Duration timeout, Runnable action) {
+    long delay = TimeUnit.NANOSECONDS.convert(timeout);
+    Future<?> task =
+        timer.scheduleWithFixedDelay(action, delay, OVERDUE_INTERVAL, TimeUnit.NANOSECONDS);
+    var unused = future.whenComplete((result, failure) -> task.cancel(false));
   }
 
   /** Starts a request that may have taken effect if the node stops. */
@@ -65,7 +93,7 @@ final class Requests {
               } else {
                 promise.completeExceptionally(forUser(failure));
               }
-            });
+            }, results);
     String reason = end.get();
     if (reason != null) {
       promise.completeExceptionally(ifStopped.apply(reason));
@@ -99,7 +127,9 @@ final class Requests {
             throw new RefusedException(Reason.STOPPED, reason);
           }
           return null;
-        });
+        }, results);
+    results.shutdown();
+    timer.shutdown();
     pending.forEach((each, ifStopped) -> each.completeExceptionally(ifStopped.apply(reason)));
   }
 }

@@ -31,7 +31,11 @@ final class SnapshotFiles {
 
   private SnapshotFiles() {}
 
-  static void write(Path file, SnapshotFile content) throws IOException {
+  /**
+   * Also deletes what a killed process has left of an earlier attempt to write this file. The
+   * method is synchronized, so that it never deletes the partial file of another thread.
+   */
+  static synchronized void write(Path file, SnapshotFile content) throws IOException {
     Path directory = file.toAbsolutePath().resolveSibling("");
     if (content.getPartsList().stream().mapToLong(part -> part.getSerializedSize() + 8L).sum()
         > MAX_BYTES - 2L * CONTENT_START) {
@@ -39,7 +43,13 @@ final class SnapshotFiles {
     }
 
     Files.createDirectories(directory);
-    Path partial = Files.createTempFile(directory, ".", ".partial");
+    String prefix = ".%08x-".formatted(String.valueOf(file.getFileName()).hashCode());
+    try (var leftovers = Files.newDirectoryStream(directory, prefix + "*.partial")) {
+      for (Path leftover : leftovers) {
+        Files.deleteIfExists(leftover);
+      }
+    }
+    Path partial = Files.createTempFile(directory, prefix, ".partial");
     try {
       writeAndSync(partial, content);
       Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);

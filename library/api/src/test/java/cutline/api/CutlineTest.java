@@ -12,10 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.time.Instant;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
+import java.nio.file.Files;
 import java.util.function.Function;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -30,33 +34,30 @@ class CutlineTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private static final class Counter implements Application<Counter.State, Integer> {
+  static final class Counter implements Application<Counter.State, Integer> {
 
-    record State(int count, long due) {}
+    record State(int count, Instant due) {}
 
-    private State state = new State(0, Long.MAX_VALUE);
+    private State state = new State(0, Instant.MAX);
 
     int add(int more) {
       state = new State(state.count() + more, state.due());
       return state.count();
     }
 
-    int plan(Duration delay) {
-      long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-      state = new State(state.count(), now + delay.toNanos());
-      return state.count();
+    void plan(Instant due) {
+      state = new State(state.count(), due);
     }
 
     @Override
-    public long nextTick() {
-      return state.due();
+    public Optional<Instant> nextTick() {
+      return Optional.of(state.due());
     }
 
     @Override
-    public void tick(long now, Context<Integer> context) {
-      if (now >= state.due()) {
-        state = new State(state.count() + 1, Long.MAX_VALUE);
-      }
+    public void tick(Context<Integer> context) {
+      assertThat(context.now()).isAfterOrEqualTo(state.due());
+      state = new State(state.count() + 1, Instant.MAX);
     }
 
     @Override
@@ -141,7 +142,7 @@ class CutlineTest {
   @Test
   void scheduledWorkHappensAfterARestart() throws Exception {
     try (var node = counter().store(data).start()) {
-      node.call((counter, _) -> counter.plan(Duration.ofMillis(500))).join();
+      node.run((counter, context) -> counter.plan(context.now().plusMillis(500))).join();
     }
     try (var node = counter().store(data).start()) {
       while (node.call((counter, _) -> counter.add(0)).join() < 1) {
@@ -155,12 +156,12 @@ class CutlineTest {
       implements Application<Integer, Integer>, Codec<Integer, Integer> {
 
     @Override
-    public long nextTick() {
-      return drains.get() && content.get() > 0 ? 0 : Long.MAX_VALUE;
+    public Optional<Instant> nextTick() {
+      return drains.get() && content.get() > 0 ? Optional.of(Instant.MIN) : Optional.empty();
     }
 
     @Override
-    public void tick(long now, Context<Integer> context) {
+    public void tick(Context<Integer> context) {
       content.set(0);
     }
 
@@ -302,6 +303,42 @@ class CutlineTest {
         .hasMessage("the address of B is 'nowhere', not host:port");
     assertThatThrownBy(() -> counter().peers(Map.of("B", "192.0.2.1:7101")).start())
         .hasMessageContaining("B is on another machine");
+  }
+
+  @Test
+  void containerNamesAndIpv6AddressesAreAccepted() throws Exception {
+    counter().peers(Map.of("B", "order_service:7101"));
+    counter().peers(Map.of("B", "[::1]:1")).listen("localhost", port).start().close();
+  }
+
+  @Test
+  void futuresCompleteWhileTheCommonPoolIsBusy() throws Exception {
+    Semaphore gate = new Semaphore(0);
+    int threads = ForkJoinPool.commonPool().getParallelism();
+    for (int i = 0; i < threads; i++) {
+      ForkJoinPool.commonPool().execute(gate::acquireUninterruptibly);
+    }
+    try {
+      CompletableFuture<?> ended;
+      try (var node = counter().peers(Map.of("B", "localhost:1")).start()) {
+        ended = node.ended();
+        assertThat(node.call((counter, _) -> counter.add(1))).succeedsWithin(TIMEOUT);
+        assertThat(node.awaitPeers(Duration.ofMillis(10))).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("not connected to B");
+      }
+      assertThat(ended).succeedsWithin(TIMEOUT);
+    } finally {
+      gate.release(threads);
+    }
+  }
+
+  @Test
+  void savingDeletesOnlyTheLeftoversOfTheSameFile() throws Exception {
+    Files.createFile(data.resolve(".%08x-1.partial".formatted("latest".hashCode())));
+    Path other = Files.createFile(data.resolve(".%08x-1.partial".formatted("other".hashCode())));
+    try (var node = counter().start()) {
+      node.snapshot(TIMEOUT).join().save(data.resolve("latest"));
+    }
+    assertThat(data.toFile().list()).containsOnly("latest", other.toFile().getName());
   }
 
   @Test

@@ -276,7 +276,7 @@ class JsonCodecTest {
     Node<T, T> node =
         new Node<>(
             NodeConfig.of("system", "A", pair),
-            Adapters.toRuntime(keeper),
+            Adapters.toRuntime(keeper, () -> 0),
             Adapters.toRuntime(Codec.json(type, type)),
             store,
             (_, _) -> {},

@@ -142,14 +142,11 @@ class NewSystemTest {
   }
 
   @Test
-  void aNodeThatKnowsThatItLostItsStateConfirmsNothing() throws IOException {
+  void aNodeThatHasLostItsDirectoryConfirmsNothing() throws IOException {
     b.close();
     var empty = start(fresh("B", "AB"));
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(() ->
-            CutlineTest.assertRefused(
-                empty.run((till, _) -> till.cash++), Reason.OUTDATED_STATE, "old copy"));
+    CutlineTest.assertRefused(
+        empty.run((till, _) -> till.cash++), Reason.OUTDATED_STATE, "old copy");
   }
 
   @Test
@@ -210,7 +207,7 @@ class NewSystemTest {
     a.run((_, context) ->
             context.keyedState("p", BigDecimal[].class).put("k", exact.toArray(BigDecimal[]::new)))
         .join();
-    a.call((_, context) -> context.keyedState("p", Object.class).get("k")).join();
+    a.call((_, context) -> context.keyedState("p", double[].class).get("k")).join();
     assertThat(a.call((_, context) -> context.keyedState("p", BigDecimal[].class).get("k")).join())
         .containsExactlyElementsOf(exact);
   }

@@ -39,7 +39,7 @@ public final class WaitingStore implements Store {
     this.store = RocksDbStore.open(directory, report);
   }
 
-  /** Returns why a commit is waiting, in a sentence; {@code null} if none is. */
+  @Override
   public @Nullable String fullReason() {
     return fullReason;
   }

@@ -1,6 +1,7 @@
 package cutline.runtime;
 
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A sorted map with a process's durable state. Only one process at a time may use a store. */
 public interface Store extends AutoCloseable {
@@ -11,6 +12,11 @@ public interface Store extends AutoCloseable {
    * @throws StoreException if the outcome is uncertain; the process must stop without retrying
    */
   void commit(Batch batch) throws StoreException;
+
+  /** Returns why a commit is waiting for room on the disk, in a sentence; {@code null} if none is. */
+  default @Nullable String fullReason() {
+    return null;
+  }
 
   /** Calls {@code visitor} for each key that starts with {@code prefix}, in ascending order. */
   void scan(String prefix, BiConsumer<String, byte[]> visitor) throws StoreException;

@@ -1,0 +1,72 @@
+package cutline.api;
+
+import static cutline.api.CutlineTest.assertRefused;
+
+import cutline.api.RefusedException.Reason;
+import cutline.core.ChannelOrder;
+import cutline.core.Topology;
+import cutline.netty.ConnectionLimits;
+import cutline.runtime.Batch;
+import cutline.runtime.NodeConfig;
+import cutline.runtime.Store;
+import cutline.tcp.TcpNetwork;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Checks that a timeout holds while the node's thread waits for room on the disk. */
+class FullDiskTest {
+
+  /** Starts to wait at the first commit after {@link #isFull} is set. */
+  private static final class Disk implements Store {
+    final CompletableFuture<Boolean> room = new CompletableFuture<>();
+    volatile boolean isFull;
+    private volatile @Nullable String reason;
+
+    @Override
+    public void commit(Batch batch) {
+      if (isFull) {
+        reason = "the disk is full";
+        room.join();
+      }
+    }
+
+    @Override
+    public @Nullable String fullReason() {
+      return reason;
+    }
+
+    @Override
+    public void scan(String prefix, BiConsumer<String, byte[]> visitor) {}
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void aPendingSnapshotFailsAtItsTimeout() throws Exception {
+    Disk disk = new Disk();
+    try (var node =
+        new Node<>(
+            NodeConfig.of("system", "A", Topology.complete(List.of("A"), ChannelOrder.FIFO)),
+            new CutlineTest.Counter(),
+            Codec.json(CutlineTest.Counter.State.class, Integer.class),
+            disk,
+            new TcpNetwork(1, ConnectionLimits.DEFAULT, null),
+            Map.of(),
+            new InetSocketAddress("localhost", 0))) {
+      node.run((counter, _) -> counter.add(1)).join();
+      disk.isFull = true;
+      try {
+        assertRefused(node.snapshot(Duration.ofMillis(10)), Reason.STORE_FULL, "is full");
+      } finally {
+        disk.room.complete(true);
+      }
+    }
+  }
+}
