@@ -17,7 +17,8 @@ final class Adapters {
 
   private Adapters() {}
 
-  static <S, M> cutline.runtime.Application<S, M> toRuntime(Application<S, M> application, Ticker ticker) {
+  static <S, M> cutline.runtime.Application<S, M> toRuntime(
+      Application<S, M> application, Ticker ticker) {
     return new cutline.runtime.Application<>() {
       @Override
       public void deliver(String from, M message, cutline.runtime.Sender<M> sender) {

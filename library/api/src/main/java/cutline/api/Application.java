@@ -15,8 +15,9 @@ public interface Application<S, M> {
   /**
    * Handles a message. All changes made in this call are committed together with the message's
    * receipt. If this method throws an exception, its changes are undone and the channel is
-   * {@linkplain BlockedChannel blocked}: snapshots record the message as in flight, and it is delivered again when you retry it
-   * or the node next starts. Later messages from the same sender wait for it.
+   * {@linkplain BlockedChannel blocked}: snapshots record the message as in flight, and it is
+   * delivered again when you retry it or the node next starts. Later messages from the same sender
+   * wait for it.
    */
   void deliver(String from, M message, Context<M> context);
 

@@ -11,4 +11,5 @@ import org.jspecify.annotations.Nullable;
  * @param message {@code null} if the message can't be decoded
  * @param reason why the last attempt to deliver the message failed
  */
-public record BlockedChannel<M>(String from, String messageId, @Nullable M message, String reason) {}
+public record BlockedChannel<M>(
+    String from, String messageId, @Nullable M message, String reason) {}

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * Lets an application send messages, use its keyed state and read the node's clock. Use a context only during the call that
- * it was passed to, and only on the same thread.
+ * Lets an application send messages, use its keyed state and read the node's clock. Use a context
+ * only during the call that it was passed to, and only on the same thread.
  */
 public interface Context<M> {
 

@@ -65,8 +65,8 @@ public final class GlobalSnapshot<S, M> {
   }
 
   /**
-   * Returns the id that {@link Node#restore} needs, such as {@code 5f3a9c01-Basel.1.28}. Its
-   * first part is random, so that it never names a snapshot of another system.
+   * Returns the id that {@link Node#restore} needs, such as {@code 5f3a9c01-Basel.1.28}. Its first
+   * part is random, so that it never names a snapshot of another system.
    */
   public String id() {
     return id.toString();

@@ -114,7 +114,10 @@ final class JsonCodec<S, M> implements Codec<S, M> {
 
   private <T> T read(byte[] bytes, Class<T> type) throws IOException {
     try {
-      T value = readers.computeIfAbsent(type, each -> mapper.readerFor(JsonTypes.require(each))).readValue(bytes);
+      T value =
+          readers
+              .computeIfAbsent(type, each -> mapper.readerFor(JsonTypes.require(each)))
+              .readValue(bytes);
       if (value == null) {
         throw new IOException("null instead of a " + type.getSimpleName());
       }

@@ -161,7 +161,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   void awaitObjections() {
     requests.whileOverdue(objectionsOver, OBJECTION_TIMEOUT, () -> objectionsOver.complete(null));
     node.post(access ->
-        addAsked(access.peers().stream().filter(PeerStatus::wasConnected).map(PeerStatus::name).toList()));
+        addAsked(
+            access.peers().stream()
+                .filter(PeerStatus::wasConnected)
+                .map(PeerStatus::name)
+                .toList()));
     objectionsOver.join();
   }
 
@@ -203,13 +207,18 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
       awaitingPeers.add(ready);
       peersChanged();
-      requests.whileOverdue(ready, timeout, () -> {
-        List<String> missing = others.stream().filter(peer -> !connected.contains(peer)).toList();
-        if (!missing.isEmpty()) {
-          String reason = "%s is not connected to %s".formatted(name, String.join(", ", missing));
-          ready.completeExceptionally(new RefusedException(Reason.PEER_OFFLINE, reason));
-        }
-      });
+      requests.whileOverdue(
+          ready,
+          timeout,
+          () -> {
+            List<String> missing =
+                others.stream().filter(peer -> !connected.contains(peer)).toList();
+            if (!missing.isEmpty()) {
+              String reason =
+                  "%s is not connected to %s".formatted(name, String.join(", ", missing));
+              ready.completeExceptionally(new RefusedException(Reason.PEER_OFFLINE, reason));
+            }
+          });
       return ready.whenComplete((result, failure) -> awaitingPeers.remove(ready));
     });
   }
@@ -255,7 +264,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /** The node's thread can't notice a timeout while it waits for room on the disk. */
   private void failOnFullDisk(CompletableFuture<?> future, Duration timeout) {
-    requests.whileOverdue(future, timeout, () -> diskFull().ifPresent(future::completeExceptionally));
+    requests.whileOverdue(
+        future, timeout, () -> diskFull().ifPresent(future::completeExceptionally));
   }
 
   private Optional<RefusedException> diskFull() {
@@ -345,8 +355,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
-   * Deletes the message that blocks a channel. It is never delivered, and later snapshots don't contain
-   * it.
+   * Deletes the message that blocks a channel. It is never delivered, and later snapshots don't
+   * contain it.
    *
    * @param id the message's {@link BlockedChannel#messageId}
    * @return a future that fails with a {@link RefusedException} if there is no such message

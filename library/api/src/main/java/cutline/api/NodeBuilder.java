@@ -16,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -30,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** Configures and starts a node. Call {@link Cutline#node} to get a builder. */
 public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
-  /** Unlike {@code URI}, this pattern accepts underscores, which are common in containers' names. */
+  /**
+   * Unlike {@code URI}, this pattern accepts underscores, which are common in containers' names.
+   */
   private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[\\w:.%]+]):(\\d{1,5})");
 
   private final String name;
@@ -78,8 +79,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   /**
    * Sets the names and addresses ({@code host:port}) of all nodes in the system. To change the set
-   * of names, start a new system {@link #startFrom} a snapshot. If you include this node, you can leave
-   * out {@link #listen(int)}.
+   * of names, start a new system {@link #startFrom} a snapshot. If you include this node, you can
+   * leave out {@link #listen(int)}.
    *
    * @throws IllegalArgumentException if an address doesn't have the form {@code host:port}
    */
@@ -206,8 +207,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
               ? new MemoryStore()
               : new WaitingStore(directory, line -> Node.LOG.log(Level.WARNING, line));
       try {
-        String fullName =
-            origin == null ? Origin.resume(store, system) : origin.applyOnce(store);
+        String fullName = origin == null ? Origin.resume(store, system) : origin.applyOnce(store);
         NodeConfig config = NodeConfig.of(fullName, name, topology);
         var node = new Node<>(config, application, chosen, store, network, peers, address);
         if (directory != null) {

@@ -3,14 +3,14 @@ package cutline.api;
 import cutline.api.RefusedException.Reason;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -87,13 +87,15 @@ final class Requests {
     var unused =
         request
             .get()
-            .whenCompleteAsync((value, failure) -> {
-              if (failure == null) {
-                promise.complete(value);
-              } else {
-                promise.completeExceptionally(forUser(failure));
-              }
-            }, results);
+            .whenCompleteAsync(
+                (value, failure) -> {
+                  if (failure == null) {
+                    promise.complete(value);
+                  } else {
+                    promise.completeExceptionally(forUser(failure));
+                  }
+                },
+                results);
     String reason = end.get();
     if (reason != null) {
       promise.completeExceptionally(ifStopped.apply(reason));
@@ -122,12 +124,14 @@ final class Requests {
       return;
     }
     var unused =
-        ended.completeAsync(() -> {
-          if (isFailure) {
-            throw new RefusedException(Reason.STOPPED, reason);
-          }
-          return null;
-        }, results);
+        ended.completeAsync(
+            () -> {
+              if (isFailure) {
+                throw new RefusedException(Reason.STOPPED, reason);
+              }
+              return null;
+            },
+            results);
     results.shutdown();
     timer.shutdown();
     pending.forEach((each, ifStopped) -> each.completeExceptionally(ifStopped.apply(reason)));

@@ -107,7 +107,9 @@ class BacklogTest {
     assertRefused(a.snapshot(Duration.ofMillis(100)), Reason.TIMED_OUT, "not today");
     assertRefused(b.snapshot(TIMEOUT), Reason.BUSY, "channel A→B is blocked");
     assertThat(order).isEmpty();
-    assertThat(b.blockedChannels().join()).hasSize(1).allSatisfy(first -> b.retry(first.messageId()).join());
+    assertThat(b.blockedChannels().join())
+        .hasSize(1)
+        .allSatisfy(first -> b.retry(first.messageId()).join());
     awaitGauge("backlog", "A", 0);
     awaitGauge("blocked", "B", 0);
     assertThat(order).isEqualTo(IntStream.range(0, 3_000).boxed().toList());

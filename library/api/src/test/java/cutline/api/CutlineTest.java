@@ -7,21 +7,21 @@ import cutline.api.RefusedException.Reason;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.time.Instant;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Semaphore;
-import java.nio.file.Files;
-import java.util.function.Function;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,17 +111,20 @@ class CutlineTest {
     try (var node = counter().start()) {
       Map<String, String> words = Map.of("a", "one", "b", "two", "c", "three");
       node.run((_, context) -> context.keyedState("m", String.class).putAll(words)).join();
-      node.run((_, context) -> {
-            Map<String, Long> map = context.keyedState("m", Long.class);
-            assertThatThrownBy(() -> map.merge("a", 1L, Long::sum)).hasMessageContaining("'m a'");
-            map.put("a", 1L);
-            map.remove("b");
-            assertThat(map.keySet()).containsExactly("a", "c");
-            assertThat(map).hasSize(2).extractingByKey("a").isEqualTo(1L);
-            map.clear();
-          })
+      node.run(
+              (_, context) -> {
+                Map<String, Long> map = context.keyedState("m", Long.class);
+                assertThatThrownBy(() -> map.merge("a", 1L, Long::sum))
+                    .hasMessageContaining("'m a'");
+                map.put("a", 1L);
+                map.remove("b");
+                assertThat(map.keySet()).containsExactly("a", "c");
+                assertThat(map).hasSize(2).extractingByKey("a").isEqualTo(1L);
+                map.clear();
+              })
           .join();
-      assertThat(node.call((_, context) -> context.keyedState("m", Long.class).size()).join()).isZero();
+      assertThat(node.call((_, context) -> context.keyedState("m", Long.class).size()).join())
+          .isZero();
     }
   }
 
@@ -132,10 +135,14 @@ class CutlineTest {
     try (var node = counter().start()) {
       Function<Context<?>, List<String>> fruit =
           context ->
-              context.keyedState("m", Basket.class).computeIfAbsent("a", _ -> new Basket(new ArrayList<>())).fruit();
+              context
+                  .keyedState("m", Basket.class)
+                  .computeIfAbsent("a", _ -> new Basket(new ArrayList<>()))
+                  .fruit();
       node.run((_, context) -> fruit.apply(context).add("fig")).join();
       node.run((_, context) -> fruit.apply(context).add("plum")).join();
-      assertThat(node.call((_, context) -> fruit.apply(context)).join()).containsExactly("fig", "plum");
+      assertThat(node.call((_, context) -> fruit.apply(context)).join())
+          .containsExactly("fig", "plum");
     }
   }
 
@@ -323,7 +330,10 @@ class CutlineTest {
       try (var node = counter().peers(Map.of("B", "localhost:1")).start()) {
         ended = node.ended();
         assertThat(node.call((counter, _) -> counter.add(1))).succeedsWithin(TIMEOUT);
-        assertThat(node.awaitPeers(Duration.ofMillis(10))).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("not connected to B");
+        assertThat(node.awaitPeers(Duration.ofMillis(10)))
+            .failsWithin(TIMEOUT)
+            .withThrowableThat()
+            .withMessageContaining("not connected to B");
       }
       assertThat(ended).succeedsWithin(TIMEOUT);
     } finally {

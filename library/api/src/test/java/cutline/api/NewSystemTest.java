@@ -2,7 +2,6 @@ package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import cutline.api.GlobalSnapshot.InFlight;
 import cutline.api.RefusedException.Reason;
@@ -135,7 +134,8 @@ class NewSystemTest {
     stop();
     saved.withKeyedState("C", "savings", Long.class, Map.of("Cy", 3L)).save(file);
     GlobalSnapshot.load(file, CODEC).save(file);
-    assertThatThrownBy(() -> start(fresh("A", "AB").startFrom(file))).hasMessageContaining("state of C");
+    assertThatThrownBy(() -> start(fresh("A", "AB").startFrom(file)))
+        .hasMessageContaining("state of C");
     var c = start(fresh("C", "ABC").startFrom(file));
     assertThat(c.call((_, context) -> context.keyedState("savings", Long.class).get("Cy")).join())
         .isEqualTo(3);

@@ -13,7 +13,9 @@ public interface Store extends AutoCloseable {
    */
   void commit(Batch batch) throws StoreException;
 
-  /** Returns why a commit is waiting for room on the disk, in a sentence; {@code null} if none is. */
+  /**
+   * Returns why a commit is waiting for room on the disk, in a sentence; {@code null} if none is.
+   */
   default @Nullable String fullReason() {
     return null;
   }

@@ -40,6 +40,9 @@ public final class KeyedMaps {
   /** The thread that is calling the application; {@code null} between calls. */
   private @Nullable Thread caller;
 
+  /** Why the last unreadable entry that the current call has overwritten couldn't be read. */
+  private @Nullable Exception unreadable;
+
   /** For each map, a key up to which the current call has removed all entries. */
   private final Map<String, String> emptied = new TreeMap<>();
 
@@ -54,7 +57,7 @@ public final class KeyedMaps {
     }
   }
 
-  /** {@code overwritten} is told when a call replaces or removes an entry that can't be read. */
+  /** {@code overwritten} is told once per call that replaces or removes unreadable entries. */
   public KeyedMaps(KeyedState state, MessageCodec<?, ?> codec, Consumer<Exception> overwritten) {
     this.overwritten = overwritten;
     this.state = state;
@@ -89,6 +92,9 @@ public final class KeyedMaps {
         state.set(each.getKey(), bytes);
       }
     }
+    if (unreadable != null) {
+      overwritten.accept(unreadable);
+    }
     discard();
   }
 
@@ -98,6 +104,7 @@ public final class KeyedMaps {
     added.clear();
     growth.clear();
     emptied.clear();
+    unreadable = null;
   }
 
   /**
@@ -111,8 +118,7 @@ public final class KeyedMaps {
 
   private void requireCall() {
     if (!Thread.currentThread().equals(caller)) {
-      throw new IllegalStateException(
-          "use keyed state only during the call that it came from");
+      throw new IllegalStateException("use keyed state only during the call that it came from");
     }
   }
 
@@ -195,7 +201,7 @@ public final class KeyedMaps {
       try {
         return read(key);
       } catch (IllegalStateException e) {
-        overwritten.accept(e);
+        unreadable = e;
         return null;
       }
     }

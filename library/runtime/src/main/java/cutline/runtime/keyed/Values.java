@@ -9,20 +9,22 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.SortedSet;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whether an application's value can change, and whether two values have the same content. */
+/**
+ * Tells whether an application's value can change, and whether two values have the same content.
+ */
 public final class Values {
 
   private static final Set<Class<?>> SCALARS =
@@ -69,7 +71,8 @@ public final class Values {
           FROZEN.contains(all.getClass()) && all.stream().allMatch(Values::isImmutable);
       case Map<?, ?> map ->
           FROZEN.contains(map.getClass())
-              && map.entrySet().stream().allMatch(each -> isImmutable(each.getKey()) && isImmutable(each.getValue()));
+              && map.entrySet().stream()
+                  .allMatch(each -> isImmutable(each.getKey()) && isImmutable(each.getValue()));
       case Enum<?> unused -> true;
       case Object[] unused -> false;
       default -> value.getClass().getPackageName().equals("java.time");

@@ -60,7 +60,11 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public <V> byte[] encodeValue(V value, Class<V> type) {
-    return encode("a value", value, each -> codec.encodeValue(each, type), bytes -> codec.decodeValue(bytes, type));
+    return encode(
+        "a value",
+        value,
+        each -> codec.encodeValue(each, type),
+        bytes -> codec.decodeValue(bytes, type));
   }
 
   @Override

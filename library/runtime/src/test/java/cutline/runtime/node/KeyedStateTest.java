@@ -104,7 +104,6 @@ class KeyedStateTest {
       String text = decodeMessage(bytes);
       return type.cast(type == String.class ? text : new Note(text));
     }
-
   }
 
   /** A text that can be modified. */
@@ -243,8 +242,7 @@ class KeyedStateTest {
       access.keyedState("book", Note.class).put("a", value);
       return value.append(", modified");
     });
-    call(access ->
-        access.keyedState("book", Note.class).values().iterator().next().append("!"));
+    call(access -> access.keyedState("book", Note.class).values().iterator().next().append("!"));
     node = start();
     assertThat(entries()).containsEntry("a", "put, modified!");
   }

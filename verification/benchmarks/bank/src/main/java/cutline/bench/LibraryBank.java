@@ -2,10 +2,10 @@ package cutline.bench;
 
 import cutline.api.Application;
 import cutline.api.Codec;
-import cutline.api.Cutline;
-import cutline.api.Node;
-import cutline.api.GlobalSnapshot;
 import cutline.api.Context;
+import cutline.api.Cutline;
+import cutline.api.GlobalSnapshot;
+import cutline.api.Node;
 import cutline.bench.KeyedBank.Deposit;
 import cutline.bench.KeyedBank.Totals;
 import java.io.IOException;
