@@ -1,8 +1,8 @@
 package cutline.cli.command;
 
 import cutline.bank.config.ConfigurationException;
-import cutline.operations.log.MemberEventWriter;
 import cutline.operations.log.LogFile;
+import cutline.operations.log.MemberEventWriter;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -48,8 +48,11 @@ public final class TlsOptions {
     try {
       Identity owner = new Credentials(directory).owner();
       if (!owner.names().containsAll(names)) {
-        throw new CommandException(ExitCode.CONFIGURATION, "%s has a certificate for %s, but not for %s"
-                .formatted(directory, owner, String.join(",", names)), "choose another directory with --tls");
+        throw new CommandException(
+            ExitCode.CONFIGURATION,
+            "%s has a certificate for %s, but not for %s"
+                .formatted(directory, owner, String.join(",", names)),
+            "choose another directory with --tls");
       }
     } catch (IOException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));

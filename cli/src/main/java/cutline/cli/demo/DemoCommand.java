@@ -129,7 +129,8 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     TransportProtocol protocol = transportOptions.protocol();
-    UsageErrors.require(spec, branches >= 1 && branches <= 26, "--branches must be between 1 and 26");
+    UsageErrors.require(
+        spec, branches >= 1 && branches <= 26, "--branches must be between 1 and 26");
     UsageErrors.require(spec, total >= 0, "--total must be at least 0");
     UsageErrors.require(spec, count == null || count >= 1, "--count must be at least 1");
     Interrupts interrupts = new Interrupts();

@@ -139,8 +139,12 @@ class ControllerRunnerTest {
   void refusesABankWithAnotherTotal() throws Exception {
     exitCode(run(false));
     assertThatThrownBy(() -> run(false).run(branches.of(3_000), null, options(1), new Interrupts()))
-        .isInstanceOfSatisfying(ControllerException.class, e -> assertThat(ControllerHints.addTo(e, branches.of(3_000), null).hint()).startsWith("use the same settings"))
-.hasMessageContaining(": this bank holds $2,000, not $3,000");
+        .isInstanceOfSatisfying(
+            ControllerException.class,
+            e ->
+                assertThat(ControllerHints.addTo(e, branches.of(3_000), null).hint())
+                    .startsWith("use the same settings"))
+        .hasMessageContaining(": this bank holds $2,000, not $3,000");
   }
 
   /** Simulates a pipe to {@code head -1}, which stops reading after the first line. */

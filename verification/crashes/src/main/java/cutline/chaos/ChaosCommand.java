@@ -85,7 +85,8 @@ public final class ChaosCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Platform.requireUnix();
     TransportProtocol protocol = transportOptions.protocol();
-    UsageErrors.require(spec, branches >= 2 && branches <= 26, "--branches must be between 2 and 26");
+    UsageErrors.require(
+        spec, branches >= 2 && branches <= 26, "--branches must be between 2 and 26");
     UsageErrors.require(spec, kills >= 1, "--kills must be at least 1");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? ThreadLocalRandom.current().nextLong(1_000_000) : seed;

@@ -206,7 +206,8 @@ public final class StaticSiteExport {
   }
 
   private static String page(String file) throws IOException {
-    try (InputStream in = StaticSiteExport.class.getResourceAsStream("/cutline/console/page/" + file)) {
+    try (InputStream in =
+        StaticSiteExport.class.getResourceAsStream("/cutline/console/page/" + file)) {
       if (in == null) {
         throw new IllegalStateException("missing file " + file);
       }

@@ -33,7 +33,8 @@ import java.util.random.RandomGenerator;
  * <p>A client moves money and takes part in snapshots exactly as a branch does, in a {@link
  * MemberNode}. The difference is who is in charge. A branch gets its bank and its commands from a
  * controller, over the network. A client reads its bank from a file, starts by itself, and gets its
- * commands from its user, through the methods below. Its peers may not have started yet, so it refuses a transfer to one that is offline.
+ * commands from its user, through the methods below. Its peers may not have started yet, so it
+ * refuses a transfer to one that is offline.
  *
  * <p>A future completes once its result is durable, and never if the client stops first.
  */
@@ -58,7 +59,8 @@ public final class Client implements AutoCloseable {
         new TrafficSettings(
             // C2: every interval, an automatic transfer with this probability.
             new TransferSchedule.Regular(config.interval(), config.probability()),
-            // C3: the runtime's Outbox holds each transfer this long. A marker has no delay of its own.
+            // C3: the runtime's Outbox holds each transfer this long. A marker has no delay of its
+            // own.
             config.delay(),
             config.maxAmount(),
             config.seed().orElseGet(random::nextLong)));

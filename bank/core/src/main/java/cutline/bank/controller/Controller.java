@@ -119,8 +119,10 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
- * B9: sends {@code RetrieveSnapshot} to every branch, and returns what they recorded. The initiator has already collected all parts, to learn that the algorithm has finished. Its copies serve as a check.
- */
+   * B9: sends {@code RetrieveSnapshot} to every branch, and returns what they recorded. The
+   * initiator has already collected all parts, to learn that the algorithm has finished. Its copies
+   * serve as a check.
+   */
   private BankSnapshot retrieve(BankSnapshot decided) throws InterruptedException {
     SnapshotRetrieval retrieval = new SnapshotRetrieval(decided);
     BankSnapshot retrieved =

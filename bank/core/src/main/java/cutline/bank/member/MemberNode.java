@@ -219,9 +219,11 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * B7: starts a snapshot here. {@link SnapshotMachine} is the algorithm, and the runtime's {@code SnapshotParticipant} carries out its steps: it records this member's balance, sends a marker to every other member, and records the transfers in flight (B8). The others do the same when their first marker arrives, and report their parts to this member.
-   * Unless the result is {@code Busy}, {@code whenDecided} receives all members' parts, or the
-   * reason why some are missing.
+   * B7: starts a snapshot here. {@link SnapshotMachine} is the algorithm, and the runtime's {@code
+   * SnapshotParticipant} carries out its steps: it records this member's balance, sends a marker to
+   * every other member, and records the transfers in flight (B8). The others do the same when their
+   * first marker arrives, and report their parts to this member. Unless the result is {@code Busy},
+   * {@code whenDecided} receives all members' parts, or the reason why some are missing.
    */
   public Initiation initiate(
       NodeAccess<BranchState, Transfer> access,

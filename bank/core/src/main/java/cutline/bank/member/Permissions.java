@@ -43,7 +43,8 @@ public final class Permissions implements ControlConnection.Handler {
   private final Map<Identity, Integer> logged = new HashMap<>();
   private Instant second = Instant.MIN;
 
-  public Permissions(String member, MemberCallbacks listener, InstantSource clock, Handler handler) {
+  public Permissions(
+      String member, MemberCallbacks listener, InstantSource clock, Handler handler) {
     this.member = member;
     this.listener = listener;
     this.clock = clock;

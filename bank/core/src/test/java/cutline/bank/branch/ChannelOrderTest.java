@@ -36,8 +36,7 @@ class ChannelOrderTest {
 
   private static void assertRefused(Reply reply) {
     assertThat(reply.getRefused().getCode()).isEqualTo(Refused.Code.OTHER_BANK);
-    assertThat(reply.getRefused().getReason())
-        .endsWith("all members need the same transport");
+    assertThat(reply.getRefused().getReason()).endsWith("all members need the same transport");
   }
 
   private static void assertHolds(ChannelOrder stored, ThrowingCallable start) {

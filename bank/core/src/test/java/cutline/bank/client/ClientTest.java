@@ -1,16 +1,14 @@
 package cutline.bank.client;
 
-import cutline.bank.controller.ControllerException;
-
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.bank.MemoryBank;
 import cutline.bank.RecordingListener;
 import cutline.bank.config.BankDefinition;
 import cutline.bank.controller.BankConnection;
+import cutline.bank.controller.ControllerException;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;

@@ -64,7 +64,9 @@ public final class UndeliveredMessages<M> {
   private long lastPlace;
 
   public UndeliveredMessages(
-      NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, CommittedEventReporter<?, M> events) {
+      NodeContext<?, M> context,
+      ApplicationInvoker<?, M> invoker,
+      CommittedEventReporter<?, M> events) {
     this.invoker = invoker;
     this.events = events;
     this.context = context;

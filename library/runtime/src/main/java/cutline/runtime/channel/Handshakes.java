@@ -1,17 +1,15 @@
 package cutline.runtime.channel;
 
-import java.util.List;
-
-import cutline.runtime.wire.CompleteSnapshot;
-
 import static cutline.runtime.Invariant.check;
 
 import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
+import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -196,7 +194,7 @@ public final class Handshakes {
             .setAcknowledged(peer.outbox().acknowledged())
             .setEpoch(local.epoch())
             .setEpochAttempt(local.epochAttempt())
-.addAllComplete(restores.completeSnapshots())
+            .addAllComplete(restores.completeSnapshots())
             .build();
     context.afterCommit(() -> session.greet(hello));
   }

@@ -1,13 +1,11 @@
 package cutline.runtime.channel;
 
-import java.util.function.IntPredicate;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * Events waiting for a process, in order of arrival. Any thread may post events, but only one
@@ -18,8 +16,6 @@ public final class Mailbox {
 
   /** The most tasks, and the most entries, that share one step and its commit. */
   public static final int BATCH = 2_048;
-
-  
 
   private final Queue<Mail> mail = new LinkedBlockingQueue<>();
   private volatile Runnable onPost = () -> {};

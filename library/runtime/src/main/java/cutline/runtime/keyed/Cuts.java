@@ -1,39 +1,25 @@
 package cutline.runtime.keyed;
 
-import java.util.Objects;
-
-import java.util.HashSet;
-
-import java.util.function.Function;
-
-import java.util.Set;
-
-import java.util.TreeMap;
-
-import com.google.protobuf.ByteString;
-
-import cutline.runtime.channel.BufferedStore;
-
-import org.jspecify.annotations.Nullable;
-
-import java.util.Map;
-
-import java.util.NavigableMap;
-
-import java.util.function.Consumer;
-
-import java.util.List;
-
-import java.nio.charset.StandardCharsets;
-
-import java.util.ArrayList;
-
 import static cutline.runtime.Invariant.check;
 
+import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The earlier versions of {@link KeyedState}, one for each cut. A cut is the moment at which a

@@ -1,12 +1,5 @@
 package cutline.runtime.keyed;
 
-import java.util.List;
-
-import java.util.ArrayList;
-
-import static cutline.runtime.Invariant.check;
-
-import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
 import cutline.runtime.channel.BufferedStore;
@@ -14,18 +7,17 @@ import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.KeyedPiece;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyedState {
 
   private static final String ENTRY = "keyed ";
-  
+
   /** Names the snapshot to whose cut the entries must return; empty if it had no entries. */
   private static final String ROLLBACK = "rollback";
 
@@ -199,8 +191,6 @@ public final class KeyedState {
     sizes.merge(key.substring(0, key.indexOf(' ')), change, Integer::sum);
   }
 
-  
-
   /** Makes a cut. If there are no entries, no cut is needed, and the result is {@code false}. */
   public boolean cut(SnapshotId id) {
     if (!entries.isEmpty()) {
@@ -208,8 +198,6 @@ public final class KeyedState {
     }
     return !entries.isEmpty();
   }
-
-  
 
   /**
    * Returns the next few entries at a cut, starting after the given key; {@code null} if the cut is
@@ -257,11 +245,12 @@ public final class KeyedState {
     return piece.addAll(sorted.tailMap(from, false));
   }
 
-  private NavigableMap<String, byte @Nullable []> oldValues(SnapshotId id) throws Store.StoreException {
+  private NavigableMap<String, byte @Nullable []> oldValues(SnapshotId id)
+      throws Store.StoreException {
     NavigableMap<String, byte @Nullable []> old = new TreeMap<>();
     for (long cut : cuts.since(id.toString())) {
- cuts.read(
- cut,
+      cuts.read(
+          cut,
           entry -> {
             if (!old.containsKey(entry.getKey())) {
               old.put(entry.getKey(), value(entry));
@@ -362,6 +351,4 @@ public final class KeyedState {
     changed = LinkedHashSet.newLinkedHashSet(changed.size()); // The next step is probably similar.
     return true;
   }
-
-  
 }

@@ -8,7 +8,6 @@ import cutline.runtime.channel.Session;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 
 /**
  * Holds the entries that have arrived until the process has time for them. Channels take turns, and
@@ -44,8 +43,8 @@ final class Inboxes {
   }
 
   void beginStep(boolean rests, boolean waitsForDisk, StepTimer timer) {
- this.timer = timer;
- budget = rests ? 0 : waitsForDisk ? Mailbox.BATCH : BATCH_IN_MEMORY;
+    this.timer = timer;
+    budget = rests ? 0 : waitsForDisk ? Mailbox.BATCH : BATCH_IN_MEMORY;
   }
 
   void add(Peer peer, Session session, Mail.Numbered entry) {

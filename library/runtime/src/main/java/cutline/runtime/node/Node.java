@@ -1,7 +1,5 @@
 package cutline.runtime.node;
 
-import java.util.function.IntPredicate;
-
 import static cutline.runtime.Invariant.check;
 
 import cutline.runtime.Application;
@@ -20,9 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,10 +146,14 @@ public final class Node<S, M> {
     step(time, StepTimer.NONE);
   }
 
-  /** Leaves the remaining work to later steps when {@code timer} says so.  */
+  /** Leaves the remaining work to later steps when {@code timer} says so. */
   void step(long time, StepTimer timer) {
     // A flood of tasks must leave time for the entries that are waiting.
-    IntPredicate mustYield = tasks -> tasks % TASK_STRIDE == 0 ? timer.isOutOfTime() || state.hasWaitingEntries() : timer.isOverdue();
+    IntPredicate mustYield =
+        tasks ->
+            tasks % TASK_STRIDE == 0
+                ? timer.isOutOfTime() || state.hasWaitingEntries()
+                : timer.isOverdue();
     step(time, () -> mailbox.drain(mustYield, item -> state.handle(item, now)), timer);
   }
 
@@ -198,7 +200,9 @@ public final class Node<S, M> {
 
   private long nextTick() {
     long earliest = Math.max(tickRetryAt, state.earliestTick());
- return earliest == Long.MAX_VALUE ? earliest : Math.max(context.application().nextTick(), earliest);
+    return earliest == Long.MAX_VALUE
+        ? earliest
+        : Math.max(context.application().nextTick(), earliest);
   }
 
   private void tick() {

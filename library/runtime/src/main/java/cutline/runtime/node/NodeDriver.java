@@ -24,8 +24,6 @@ public final class NodeDriver implements AutoCloseable {
    */
   private static final long MAX_WAIT = Duration.ofSeconds(5).toNanos();
 
-  
-
   private final Node<?, ?> node;
   private final ScheduledExecutorService executor;
   private final boolean ownsExecutor;

@@ -1,7 +1,5 @@
 package cutline.runtime.node;
 
-import cutline.runtime.channel.Link;
-
 import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
@@ -23,6 +21,7 @@ import cutline.runtime.application.CommittedEventReporter;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Handshakes;
+import cutline.runtime.channel.Link;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
@@ -46,7 +45,6 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +80,9 @@ final class NodeState<S, M> {
   /** Until then, no message is delivered, and no tick runs; see {@link #REST_TIME}. */
   private long restsUntil = Long.MIN_VALUE;
 
-  /** {@code earlier} is the state before a restore; {@code null} if the process has just started. */
+  /**
+   * {@code earlier} is the state before a restore; {@code null} if the process has just started.
+   */
   NodeState(
       NodeContext<S, M> context,
       BiConsumer<HaltCause, String> halt,

@@ -1,7 +1,5 @@
 package cutline.runtime.node;
 
-import cutline.runtime.keyed.Cuts;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.ChannelOrder;
@@ -14,6 +12,7 @@ import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
@@ -220,9 +219,13 @@ public record StoredProcess(
     List<SnapshotId> undecided = new ArrayList<>();
     buffered.scan(
         SnapshotMachineStore.RECORDING,
-        (key, value) -> undecided.add(SnapshotId.parse(key.substring(SnapshotMachineStore.RECORDING.length()))));
+        (key, value) ->
+            undecided.add(
+                SnapshotId.parse(key.substring(SnapshotMachineStore.RECORDING.length()))));
     for (SnapshotId id : undecided) {
-      boolean mayBeComplete = !id.initiator().equals(process.getName()) && buffered.contains(PartRecorder.key(id, PartRecorder.UNDECIDED));
+      boolean mayBeComplete =
+          !id.initiator().equals(process.getName())
+              && buffered.contains(PartRecorder.key(id, PartRecorder.UNDECIDED));
       if (!id.equals(snapshot) && !mayBeComplete) {
         buffered.deletePrefix(PartRecorder.key(id, ""));
         Initiator.delete(buffered, id);

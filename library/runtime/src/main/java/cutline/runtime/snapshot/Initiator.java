@@ -66,7 +66,8 @@ public final class Initiator<S, M> {
   private final LinkedHashMap<String, Past<S, M>> past = new LinkedHashMap<>();
 
   /** A result can be large, so {@code decided} is {@code null} once it is in the store. */
-  private record Past<S, M>(SnapshotId id, SavedInitiation saved, @Nullable DecidedSnapshot<S, M> decided) {}
+  private record Past<S, M>(
+      SnapshotId id, SavedInitiation saved, @Nullable DecidedSnapshot<S, M> decided) {}
 
   /** {@code startedAt} is adjusted after a restart, so that downtime doesn't use up the timeout. */
   private record Undecided<S, M>(
@@ -129,11 +130,13 @@ public final class Initiator<S, M> {
   private Initiation repeat(String request, Past<S, M> earlier) {
     try {
       DecidedSnapshot<S, M> inMemory = earlier.decided();
-      DecidedSnapshot<S, M> decided = inMemory == null ? read(earlier.id(), earlier.saved()) : inMemory;
+      DecidedSnapshot<S, M> decided =
+          inMemory == null ? read(earlier.id(), earlier.saved()) : inMemory;
       context.afterCommit(() -> context.listener().decided(request, decided));
       return new Initiation.Started(earlier.id());
     } catch (Store.StoreException e) {
-      return new Initiation.Busy("snapshot %s can't be read: %s".formatted(earlier.id(), e.getMessage()));
+      return new Initiation.Busy(
+          "snapshot %s can't be read: %s".formatted(earlier.id(), e.getMessage()));
     }
   }
 
@@ -297,7 +300,8 @@ public final class Initiator<S, M> {
         peer.append(Entry.newBuilder().setDecision(wired));
       }
     }
-    SavedInitiation saved = SavedInitiation.newBuilder()
+    SavedInitiation saved =
+        SavedInitiation.newBuilder()
             .setSnapshot(WireMessages.id(id))
             .setRequest(request)
             .setDecision(wired)
@@ -365,7 +369,8 @@ public final class Initiator<S, M> {
   private Undecided<S, M> readReports(SnapshotId id, SavedInitiation saved, long now)
       throws Store.StoreException {
     Duration timeout = Duration.ofNanos(saved.getTimeoutNanos());
-    Undecided<S, M> snapshot = undecided(id, saved.getRequest(), timeout, now - saved.getWaitedNanos());
+    Undecided<S, M> snapshot =
+        undecided(id, saved.getRequest(), timeout, now - saved.getWaitedNanos());
     store.scan(
         REPORT + id + " ",
         SavedReport.parser(),
@@ -378,7 +383,8 @@ public final class Initiator<S, M> {
     return snapshot;
   }
 
-  private DecidedSnapshot<S, M> read(SnapshotId id, SavedInitiation saved) throws Store.StoreException {
+  private DecidedSnapshot<S, M> read(SnapshotId id, SavedInitiation saved)
+      throws Store.StoreException {
     Assembly<S, M> assembly = readReports(id, saved, 0).assembly();
     SnapshotStatus status = SnapshotStatus.valueOf(saved.getDecision().getStatus().name());
     String reason = status == SnapshotStatus.COMPLETE ? null : saved.getDecision().getReason();

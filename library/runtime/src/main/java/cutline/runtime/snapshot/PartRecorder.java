@@ -1,11 +1,5 @@
 package cutline.runtime.snapshot;
 
-import java.util.SortedSet;
-
-import cutline.runtime.keyed.Cuts;
-
-import java.util.TreeSet;
-
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
@@ -20,6 +14,7 @@ import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.NodeContext;
+import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
@@ -33,13 +28,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores this process's parts of undecided and recently decided snapshots. Each part consists of
- * the state, the messages in flight, and the tag if the snapshot is COMPLETE. Once a part is finished
- * and committed, its content is only in the store.
+ * the state, the messages in flight, and the tag if the snapshot is COMPLETE. Once a part is
+ * finished and committed, its content is only in the store.
  */
 public final class PartRecorder<S, M> {
 
@@ -72,6 +69,7 @@ public final class PartRecorder<S, M> {
   private final LinkedHashMap<SnapshotId, Part<S, M>> parts = new LinkedHashMap<>();
 
   private final Map<SnapshotId, SavedInFlight.Builder> unsaved = new LinkedHashMap<>();
+
   /** The parts that have been finished since the last commit. */
   private final List<Part<S, M>> finished = new ArrayList<>();
 
@@ -439,9 +437,13 @@ public final class PartRecorder<S, M> {
       boolean isRecording = machine.undecided().contains(id);
       // Only another initiator's snapshot can stay undecided through a restore.
       boolean isForeign = !id.initiator().equals(context.name());
-      check(isRecording ? !part.isDecided : part.isDecided || isForeign, "a part has a recording until it is decided");
+      check(
+          isRecording ? !part.isDecided : part.isDecided || isForeign,
+          "a part has a recording until it is decided");
       check(part.isComplete || isRecording, "only finished parts outlast their recordings");
-      check(!part.isComplete || part.local == null || finished.contains(part), "a committed part is only in the store");
+      check(
+          !part.isComplete || part.local == null || finished.contains(part),
+          "a committed part is only in the store");
       check(
           part.isComplete || !(part.isDecided || part.isResult),
           "only finished parts outlast their decision");

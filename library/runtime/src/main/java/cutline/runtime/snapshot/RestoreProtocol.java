@@ -1,7 +1,5 @@
 package cutline.runtime.snapshot;
 
-import cutline.runtime.wire.CompleteSnapshot;
-
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.SnapshotId;
@@ -18,6 +16,7 @@ import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.saved.SavedRestore;
+import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.RestoreAbort;

@@ -1,11 +1,5 @@
 package cutline.runtime.snapshot;
 
-import cutline.runtime.keyed.Cuts;
-
-import java.time.Duration;
-
-import cutline.runtime.wire.CompleteSnapshot;
-
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.Channel;
@@ -31,12 +25,15 @@ import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.wire.Report;
 import cutline.runtime.wire.ReportFragment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -295,7 +292,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   List<CompleteSnapshot> ownResults() {
     return recorder.ids().stream()
         .filter(id -> id.initiator().equals(context.name()) && isResult(id))
-        .map(id -> CompleteSnapshot.newBuilder().setSnapshot(WireMessages.id(id)).setTag(tag(id)).build())
+        .map(id ->
+            CompleteSnapshot.newBuilder().setSnapshot(WireMessages.id(id)).setTag(tag(id)).build())
         .toList();
   }
 

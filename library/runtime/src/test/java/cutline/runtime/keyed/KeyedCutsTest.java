@@ -1,38 +1,29 @@
 package cutline.runtime.keyed;
 
-import java.util.function.BiConsumer;
-
-import cutline.runtime.Store.StoreException;
-
-import cutline.runtime.Batch;
-
-import org.junit.jupiter.params.provider.ValueSource;
-
-import org.junit.jupiter.params.ParameterizedTest;
-
-import java.util.Arrays;
-
-import java.util.HashMap;
-
-import java.util.Map;
-
-import cutline.runtime.Store;
-
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import cutline.core.SnapshotId;
+import cutline.runtime.Batch;
+import cutline.runtime.Store;
+import cutline.runtime.Store.StoreException;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.KeyedPiece;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyedCutsTest {
 
@@ -59,7 +50,7 @@ class KeyedCutsTest {
       SnapshotId id = new SnapshotId("A", 1, ++cuts);
       assertThat(keyed.cut(id)).isTrue();
       uses.put(id, use);
-      keyed.cuts().update(uses::get);
+      keyed.cuts().update(each -> requireNonNull(uses.get(each)));
     }
   }
 
@@ -80,7 +71,7 @@ class KeyedCutsTest {
     store.commitsLeft = Integer.MAX_VALUE;
     keyed = new KeyedState(buffered);
     keyed.finishRestore();
-    keyed.cuts().update(uses::get);
+    keyed.cuts().update(each -> requireNonNull(uses.get(each)));
   }
 
   private static final class CrashingStore implements Store {
@@ -93,7 +84,8 @@ class KeyedCutsTest {
       if (commitsLeft-- == 0) {
         throw new StoreException("crash");
       }
-      long bytes = batch.changes().values().stream().mapToLong(each -> each == null ? 0 : each.length).sum();
+      long bytes =
+          batch.changes().values().stream().mapToLong(each -> each == null ? 0 : each.length).sum();
       largestCommit = Math.max(largestCommit, bytes);
       durable.commit(batch);
     }
@@ -121,7 +113,9 @@ class KeyedCutsTest {
 
   private void assertAllAre(int value) {
     assertThat(keyed.size("book")).isEqualTo(1_000);
-    IntStream.range(0, 1_000).forEach(key -> assertThat(requireNonNull(keyed.get("book " + key))[0]).isEqualTo((byte) value));
+    IntStream.range(0, 1_000)
+        .forEach(
+            key -> assertThat(requireNonNull(keyed.get("book " + key))[0]).isEqualTo((byte) value));
   }
 
   /** Every entry has changed, so one commit would need the whole state in memory twice more. */
@@ -243,9 +237,9 @@ class KeyedCutsTest {
   @Test
   void anAbandonedReadingIsDropped() throws Exception {
     String after = startReading(0);
- cut(16);
- keyed.closeIdleReadings();
- keyed.closeIdleReadings();
+    cut(16);
+    keyed.closeIdleReadings();
+    keyed.closeIdleReadings();
 
     assertThat(keyed.piece(FIRST, after)).isNull();
   }

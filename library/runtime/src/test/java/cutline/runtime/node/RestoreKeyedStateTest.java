@@ -1,27 +1,21 @@
 package cutline.runtime.node;
 
-import cutline.runtime.channel.WireMessages;
-
-import org.junit.jupiter.params.provider.ValueSource;
-
-import org.junit.jupiter.params.ParameterizedTest;
-
-import java.time.Duration;
-
-import static cutline.runtime.node.PlayedPeer.hello;
-
-import cutline.runtime.wire.CompleteSnapshot;
-
 import static cutline.runtime.node.PlayedPeer.decision;
+import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.marker;
 import static cutline.runtime.node.PlayedPeer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.TaggedId;
+import cutline.runtime.channel.WireMessages;
+import cutline.runtime.wire.CompleteSnapshot;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A process keeps the cuts of its keyed state for the last 16 complete snapshots. */
 class RestoreKeyedStateTest extends RestoreScene {
@@ -57,7 +51,11 @@ class RestoreKeyedStateTest extends RestoreScene {
 
     assertThat(StoredProcess.canRestore(a.store, WITH_ENTRY)).isFalse();
     for (NodeUnderTest node : List.of(a, a.restarted(NodeUnderTest.config("A", 2)))) {
-      assertThat(node.access().restorable()).map(TaggedId::id).hasSize(17).contains(FIRST).doesNotContain(WITH_ENTRY);
+      assertThat(node.access().restorable())
+          .map(TaggedId::id)
+          .hasSize(17)
+          .contains(FIRST)
+          .doesNotContain(WITH_ENTRY);
       assertThat(node.restore("back", WITH_ENTRY, TIMEOUT).orElseThrow())
           .startsWith("A no longer has its full state for snapshot B.1.1");
     }
@@ -94,7 +92,8 @@ class RestoreKeyedStateTest extends RestoreScene {
     assertThat(node.access().restorable()).map(TaggedId::id).containsExactly(FIRST, WITH_ENTRY);
 
     b = PlayedPeer.accepts(node.step().soon(), "B");
-    CompleteSnapshot result = CompleteSnapshot.newBuilder().setSnapshot(WireMessages.id(complete)).setTag(7).build();
+    CompleteSnapshot result =
+        CompleteSnapshot.newBuilder().setSnapshot(WireMessages.id(complete)).setTag(7).build();
     b.says(hello(b.greeting().setEpoch(1).setEpochAttempt(ATTEMPT).addComplete(result)));
 
     assertThat(node.access().restorable()).hasSize(3).contains(new TaggedId(7, complete));

@@ -146,7 +146,8 @@ public final class BenchCommand implements Callable<Integer> {
     Platform.requireUnix();
     UsageErrors.require(
         spec, warmUp >= 0 && warmUp <= 1_000_000, "--warm-up must be between 0 and 1,000,000");
-    UsageErrors.require(spec, seconds >= 1 && seconds <= 3_600, "--seconds must be between 1 and 3,600");
+    UsageErrors.require(
+        spec, seconds >= 1 && seconds <= 3_600, "--seconds must be between 1 and 3,600");
     UsageErrors.require(
         spec,
         Files.isDirectory(directory) && Files.isWritable(directory),
