@@ -1,0 +1,150 @@
+package cutline.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node can restart and restore in the heap in which it ran. B runs in a JVM with 128 MB. */
+@Tag("long")
+class SmallHeapIT {
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int KEYS = 1_400;
+  private static final int VALUE_BYTES = 50_000;
+
+  /** Stores a large value under {@code key}, or replies with the stored one if there is none. */
+  record Note(int key, String text) {}
+
+  private static final class Keeper implements Application<Long, Note> {
+
+    private volatile CompletableFuture<String> reply = new CompletableFuture<>();
+
+    @Override
+    public void deliver(String from, Note note, Context<Note> context) {
+      Map<String, String> values = context.keyedState("values", String.class);
+      if (from.equals("B")) {
+        reply.complete(note.text());
+      } else if (note.text().isEmpty()) {
+        context.send(from, new Note(0, values.getOrDefault("" + note.key(), "?").substring(0, 1)));
+      } else if (note.text().length() == 1) {
+        values.put("" + note.key(), note.text().repeat(VALUE_BYTES));
+      } else {
+        throw new IllegalStateException("this blocks the channel, so its messages stay in flight");
+      }
+    }
+
+    @Override
+    public Long capture() {
+      return 0L;
+    }
+
+    @Override
+    public void restore(Long state) {}
+  }
+
+  private final Path directory;
+  private final Keeper keeper = new Keeper();
+  private final String portOfB;
+  private final Node<Long, Note, Keeper> a;
+  private Process b;
+
+  SmallHeapIT(@TempDir Path directory) throws Exception {
+    this.directory = directory;
+    try (ServerSocket free = new ServerSocket(0)) {
+      portOfB = "" + free.getLocalPort();
+    }
+    b = startB();
+    a = start("A", keeper, directory.toString(), portOfB);
+  }
+
+  /** A connects to B, so B needn't know A's port. */
+  private static Node<Long, Note, Keeper> start(
+      String name, Keeper keeper, String directory, String portOfB) throws Exception {
+    return Cutline.node(name, keeper)
+        .peers(Map.of("A", "127.0.0.1:0", "B", "127.0.0.1:" + portOfB))
+        .codec(Codec.json(Long.class, Note.class))
+        .store(Path.of(directory, name))
+        .start();
+  }
+
+  /** Runs B until its input ends. */
+  static void main(String[] arguments) throws Exception {
+    try (var _ = start("B", new Keeper(), arguments[0], arguments[1])) {
+      var _ = System.in.read();
+    }
+  }
+
+  private Process startB() throws Exception {
+    return new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx128m",
+            "-XX:+UseSerialGC",
+            "-XX:+ExitOnOutOfMemoryError",
+            "--enable-native-access=ALL-UNNAMED",
+            "-cp",
+            System.getProperty("java.class.path"),
+            SmallHeapIT.class.getName(),
+            directory.toString(),
+            portOfB)
+        .redirectErrorStream(true)
+        .redirectOutput(directory.resolve("B.log").toFile())
+        .start();
+  }
+
+  private void restartB() throws Exception {
+    assertThat(b.isAlive()).as("B is alive").isTrue();
+    b.destroyForcibly().waitFor();
+    b = startB();
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    b.destroyForcibly().waitFor();
+    a.close();
+  }
+
+  private void send(int count, String text) {
+    a.run((_, context) -> IntStream.range(0, count).forEach(key -> context.send("B", new Note(key, text)))).join();
+  }
+
+  private String firstLetterOfLastValue() throws Exception {
+    keeper.reply = new CompletableFuture<>();
+    a.run((_, context) -> context.send("B", new Note(KEYS - 1, ""))).join();
+    return keeper.reply.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  @Test
+  void snapshotsWithMegabytesInFlightDoNotPileUp() throws Exception {
+    send(160, "x".repeat(VALUE_BYTES));
+    for (int snapshot = 0; snapshot < 20; snapshot++) {
+      assertThat(a.snapshot(TIMEOUT).join().inFlight()).hasSize(160);
+    }
+    restartB();
+    assertThat(a.snapshot(TIMEOUT).join().inFlight()).hasSize(160);
+  }
+
+  @Test
+  void keyedStateThatFillsMoreThanHalfOfTheHeapIsRestoredAfterEveryValueHasChanged() throws Exception {
+    send(KEYS, "a");
+    assertThat(firstLetterOfLastValue()).isEqualTo("a");
+    String snapshot = a.snapshot(TIMEOUT).join().id();
+    send(KEYS, "b");
+    assertThat(firstLetterOfLastValue()).isEqualTo("b");
+
+    a.restore(snapshot).join();
+
+    assertThat(firstLetterOfLastValue()).isEqualTo("a");
+    restartB();
+    assertThat(firstLetterOfLastValue()).isEqualTo("a");
+  }
+}
