@@ -1,6 +1,5 @@
 package cutline.api;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -77,9 +76,6 @@ final class JsonTypes {
 
   private void checkRecord(JavaType type, String path) {
     Class<?> raw = type.getRawClass();
-    if (raw.isAnnotationPresent(JsonIgnoreProperties.class)) {
-      throw refusal(path, raw, "would drop stored fields: remove @JsonIgnoreProperties");
-    }
     for (RecordComponent each : raw.getRecordComponents()) {
       JavaType declared = TYPES.resolveMemberType(each.getGenericType(), type.getBindings());
       check(declared, path + "." + each.getName());

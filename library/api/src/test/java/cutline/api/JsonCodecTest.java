@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -152,7 +153,9 @@ class JsonCodecTest {
   record Hidden(@JsonIgnore int dollars) {}
 
   @JsonIgnoreProperties(ignoreUnknown = true)
-  record Forgetful(int dollars) {}
+  interface Lenient {}
+
+  record Forgetful(int dollars) implements Lenient {}
 
   record Bag(Map<String, Integer> map, Set<String> set, Queue<String> queue) {}
 
@@ -245,8 +248,14 @@ class JsonCodecTest {
         arguments(Shapes.class, "Shapes.shapes: Shape needs @JsonTypeInfo"),
         arguments(Anything.class, "Anything.content: Object could be anything"),
         arguments(Pair.class, "Pair.first: Object could be anything"),
-        arguments(List.class, "List: Object could be anything"),
-        arguments(Forgetful.class, "remove @JsonIgnoreProperties"));
+        arguments(List.class, "List: Object could be anything"));
+  }
+
+  @Test
+  void noAnnotationMakesARenamedFieldZero() {
+    byte[] stored = "{\"balance\":1000}".getBytes(StandardCharsets.UTF_8);
+    assertThatThrownBy(() -> Codec.json(Forgetful.class, Long.class).decodeState(stored))
+        .hasMessageContaining("balance");
   }
 
   private static final class Keeper<T> implements Application<T, T> {

@@ -114,7 +114,9 @@ class SmallHeapIT {
   }
 
   private void send(int count, String text) {
-    a.run((_, context) -> IntStream.range(0, count).forEach(key -> context.send("B", new Note(key, text)))).join();
+    a.run((_, context) ->
+            IntStream.range(0, count).forEach(key -> context.send("B", new Note(key, text))))
+        .join();
   }
 
   private String firstLetterOfLastValue() throws Exception {
@@ -134,7 +136,8 @@ class SmallHeapIT {
   }
 
   @Test
-  void keyedStateThatFillsMoreThanHalfOfTheHeapIsRestoredAfterEveryValueHasChanged() throws Exception {
+  void keyedStateThatFillsMoreThanHalfOfTheHeapIsRestoredAfterEveryValueHasChanged()
+      throws Exception {
     send(KEYS, "a");
     assertThat(firstLetterOfLastValue()).isEqualTo("a");
     String snapshot = a.snapshot(TIMEOUT).join().id();

@@ -197,6 +197,16 @@ public final class Cuts {
     }
   }
 
+  /**
+   * A restore passes through every key that has existed since its cut. That needs the same limit,
+   * but must not push out a cut.
+   */
+  void limitSurplusInRestore(int entries) {
+    if (kept.size() > entries + MAX_SURPLUS) {
+      add(new Cut(NO_SNAPSHOT + cuts.lastKey(), Use.RELEASED));
+    }
+  }
+
   /** Asks what each snapshot's cut is still needed for, and drops those that nothing needs. */
   public void update(Function<SnapshotId, Use> uses) {
     for (long number : List.copyOf(cuts.keySet())) {
@@ -242,6 +252,7 @@ public final class Cuts {
       return;
     }
     check(store.isEmpty() && unsaved.isEmpty(), "cuts are merged between two commits");
+    kept = new HashSet<>(); // Memory may not hold the keys of two cuts, so these are read again.
     Set<String> keys = new HashSet<>();
     long target = cuts.firstKey();
     for (long number : List.copyOf(cuts.subMap(target, false, cuts.lastKey(), false).keySet())) {
@@ -261,6 +272,8 @@ public final class Cuts {
     }
     dropOldest();
     store.commit();
+    keys.clear();
+    resume();
   }
 
   /** {@code keys} are those for which {@code target} has old values. */

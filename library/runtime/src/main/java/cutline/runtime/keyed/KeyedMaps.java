@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -220,23 +221,33 @@ public final class KeyedMaps {
     /** Decodes no values, so that an application can list entries that can't be read. */
     @Override
     public Set<String> keySet() {
-      return each(key -> key);
+      return each(key -> key, this::containsKey);
     }
 
     @Override
     public Set<Entry<String, V>> entrySet() {
-      return each(key ->
-          new SimpleEntry<>(key, Objects.requireNonNull(get(key))) {
-            @Override
-            public V setValue(V value) {
-              put(getKey(), value);
-              return super.setValue(value);
-            }
-          });
+      return each(
+          key ->
+              new SimpleEntry<>(key, Objects.requireNonNull(get(key))) {
+                @Override
+                public V setValue(V value) {
+                  put(getKey(), value);
+                  return super.setValue(value);
+                }
+              },
+          wanted ->
+              wanted instanceof Entry<?, ?> entry
+                  && Objects.equals(get(entry.getKey()), entry.getValue())
+                  && containsKey(entry.getKey()));
     }
 
-    private <E> Set<E> each(Function<String, E> forKey) {
+    private <E> Set<E> each(Function<String, E> forKey, Predicate<Object> contains) {
       return new AbstractSet<>() {
+        @Override
+        public boolean contains(Object element) {
+          return contains.test(element);
+        }
+
         @Override
         public Iterator<E> iterator() {
           return new Cursor<>(forKey);

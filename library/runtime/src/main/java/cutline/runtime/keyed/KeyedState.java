@@ -1,5 +1,7 @@
 package cutline.runtime.keyed;
 
+import static cutline.runtime.Invariant.check;
+
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
 import cutline.runtime.channel.BufferedStore;
@@ -288,6 +290,9 @@ public final class KeyedState {
     if (wanted.isEmpty()) {
       return;
     }
+    check(
+        wanted.getFirst().isEmpty() || !cuts.since(wanted.getFirst()).isEmpty(),
+        "a cut is kept until its restore has finished");
     readings.clear();
     cuts.pin(null);
     while (wanted.getFirst().isEmpty() && !entries.isEmpty()) {
@@ -320,6 +325,7 @@ public final class KeyedState {
     set(key, value);
     if (changed.size() > store.largeBatch() / MAX_BYTES) {
       saveChanges();
+      cuts.limitSurplusInRestore(entries.size());
       store.commitIfLarge();
     }
   }

@@ -35,15 +35,16 @@ final class Inboxes {
   private final Deque<Inbox> turns = new ArrayDeque<>();
 
   private int budget;
-  private StepTimer timer = StepTimer.NONE;
+  private int overdueSteps;
+  private StepClock clock = StepClock.NONE;
 
   Inboxes(UndeliveredMessages<?> undelivered, BiConsumer<Peer, Mail.Numbered> handler) {
     this.undelivered = undelivered;
     this.handler = handler;
   }
 
-  void beginStep(boolean rests, boolean waitsForDisk, StepTimer timer) {
-    this.timer = timer;
+  void beginStep(boolean rests, boolean waitsForDisk, StepClock clock) {
+    this.clock = clock;
     budget = rests ? 0 : waitsForDisk ? Mailbox.BATCH : BATCH_IN_MEMORY;
   }
 
@@ -72,9 +73,14 @@ final class Inboxes {
 
   /** Handles entries until none is ready, or the step has done enough. */
   void work() {
+    // The limit counts from here, so that slow tasks leave the entries their share of a step.
+    long start = budget > 0 ? clock.elapsed() : 0;
     while (budget > 0 && handleNext()) {
       budget--;
-      if (budget % STRIDE == 0 ? timer.isOutOfTime() : timer.isOverdue()) {
+      if (clock.isOverdue(start)) {
+        overdueSteps++;
+        budget = 0;
+      } else if (budget % STRIDE == 0 && clock.isOutOfTime()) {
         budget = 0;
       }
     }
@@ -82,7 +88,7 @@ final class Inboxes {
 
   /** Alternates between messages that have waited in the store and those in the inboxes. */
   private boolean handleNext() {
-    return budget % 2 == 0
+    return (budget + overdueSteps) % 2 == 0
         ? undelivered.deliverNext() || takeTurn()
         : takeTurn() || undelivered.deliverNext();
   }

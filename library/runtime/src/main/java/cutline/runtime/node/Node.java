@@ -143,18 +143,18 @@ public final class Node<S, M> {
    * @param time the current monotonic time in nanoseconds; must never decrease
    */
   public void step(long time) {
-    step(time, StepTimer.NONE);
+    step(time, StepClock.NONE);
   }
 
-  /** Leaves the remaining work to later steps when {@code timer} says so. */
-  void step(long time, StepTimer timer) {
+  /** Leaves the remaining work to later steps when {@code clock} says so. */
+  void step(long time, StepClock clock) {
     // A flood of tasks must leave time for the entries that are waiting.
     IntPredicate mustYield =
         tasks ->
             tasks % TASK_STRIDE == 0
-                ? timer.isOutOfTime() || state.hasWaitingEntries()
-                : timer.isOverdue();
-    step(time, () -> mailbox.drain(mustYield, item -> state.handle(item, now)), timer);
+                ? clock.isOutOfTime() || state.hasWaitingEntries()
+                : clock.isOverdue(0);
+    step(time, () -> mailbox.drain(mustYield, item -> state.handle(item, now)), clock);
   }
 
   /** For tests: handles this mail instead of the mailbox's. */
@@ -163,16 +163,16 @@ public final class Node<S, M> {
         time,
         () ->
             mail.stream().takeWhile(unused -> !isHalted()).forEach(item -> state.handle(item, now)),
-        StepTimer.NONE);
+        StepClock.NONE);
   }
 
-  private void step(long time, Runnable applyMail, StepTimer timer) {
+  private void step(long time, Runnable applyMail, StepClock clock) {
     if (isHalted()) {
       return;
     }
     now = time;
     thread = Thread.currentThread();
-    state.begin(now, timer);
+    state.begin(now, clock);
     applyMail.run();
     if (isHalted()) {
       return;
@@ -182,7 +182,7 @@ public final class Node<S, M> {
       tick();
     }
     access.rethrowBrokenInvariant();
-    state.end(now, timer);
+    state.end(now, clock);
     try {
       if (!state.commit(now)) {
         return;
@@ -194,7 +194,7 @@ public final class Node<S, M> {
     release();
     RestoreProtocol.State.Decided decision = state.decidedRestore();
     if (decision != null) {
-      startEpoch(decision, timer);
+      startEpoch(decision, clock);
     }
   }
 
@@ -228,7 +228,7 @@ public final class Node<S, M> {
   }
 
   /** Restores this process to its part of a snapshot, with empty logs. */
-  private void startEpoch(RestoreProtocol.State.Decided decision, StepTimer timer) {
+  private void startEpoch(RestoreProtocol.State.Decided decision, StepClock clock) {
     RestoreProtocol.Attempt attempt = decision.attempt();
     NodeState<S, M> before = state;
     try {
@@ -247,7 +247,7 @@ public final class Node<S, M> {
     state.takeOver(before, decision);
     context.afterCommit(() -> context.listener().restored(attempt.snapshot()));
     // Delivers the messages that were in flight, commits the result, and dials the peers.
-    step(now, () -> {}, timer);
+    step(now, () -> {}, clock);
   }
 
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */

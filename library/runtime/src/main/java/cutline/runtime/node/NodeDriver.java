@@ -81,7 +81,7 @@ public final class NodeDriver implements AutoCloseable {
     }
     try {
       long start = ticker.nanos();
-      node.step(start, new StepTimer(() -> ticker.nanos() - start));
+      node.step(start, new StepClock(() -> ticker.nanos() - start));
       planNextTurn();
     } catch (Throwable e) {
       halt(e);

@@ -132,12 +132,12 @@ final class NodeState<S, M> {
 
   // The phases of a step, in their order.
 
-  void begin(long now, StepTimer timer) {
-    inboxes.beginStep(now < restsUntil, context.store().waitsForDisk(), timer);
+  void begin(long now, StepClock clock) {
+    inboxes.beginStep(now < restsUntil, context.store().waitsForDisk(), clock);
     invoker.at(now);
     if (!begun) {
       begun = true;
-      undelivered.replay(timer::isOutOfTime);
+      undelivered.replay(clock::isOutOfTime);
       events.reportStart();
     }
   }
@@ -176,9 +176,9 @@ final class NodeState<S, M> {
     return peers.restoring() == null && handshakes.trustsState() ? restsUntil : Long.MAX_VALUE;
   }
 
-  void end(long now, StepTimer timer) {
-    if (timer.isVerySlow() && !peers.list().stream().allMatch(Peer::isConnected)) {
-      restsUntil = now + timer.elapsed() + REST_TIME;
+  void end(long now, StepClock clock) {
+    if (clock.isVerySlow() && !peers.list().stream().allMatch(Peer::isConnected)) {
+      restsUntil = now + clock.elapsed() + REST_TIME;
     }
     initiator.expire(now);
     snapshots.expire(now);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,6 +139,29 @@ class KeyedCutsTest {
     keyed.set("book 5000", null);
     assertAllAre(2);
     assertThat(store.largestCommit).isLessThan(6_000_000);
+  }
+
+  /** Memory holds the keys of only the newest cut's old values, so no cut may get too many. */
+  @Test
+  @Tag("large")
+  void aRestoreThroughManyShortLivedKeysSpreadsThemOverSeveralCuts() throws Exception {
+    set(0, 1);
+    for (int round = 0; round < 4; round++) {
+      cut(1);
+      for (int key = round * 40_000 + 1; key <= (round + 1) * 40_000; key++) {
+        set(key + 40_000, 1);
+        keyed.set("book " + key, null);
+      }
+      commit();
+    }
+    cut(1);
+
+    restore(FIRST, true);
+
+    assertThat(keyed.size("book")).isEqualTo(1);
+    assertThat(keyed.cuts().since(FIRST.toString())).hasSizeGreaterThan(5);
+    restore(new SnapshotId("A", 1, 5), true);
+    assertThat(keyed.size("book")).isEqualTo(40_001);
   }
 
   @Test

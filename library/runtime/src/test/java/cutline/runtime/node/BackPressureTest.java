@@ -115,7 +115,7 @@ class BackPressureTest {
     for (int i = 0; i < Mailbox.BATCH; i++) {
       b.node.post(_ -> tasks.incrementAndGet());
     }
-    b.node.step(b.now, new StepTimer(() -> tasks.get() > 1_000 ? StepTimer.TARGET + 1 : 0));
+    b.node.step(b.now, new StepClock(() -> tasks.get() > 1_000 ? StepClock.TARGET + 1 : 0));
     assertThat(b.purse.capture().receivedFrom("A"))
         .as("tasks leave time for entries")
         .isEqualTo(2 * Mailbox.BATCH);

@@ -117,7 +117,7 @@ class BlockedChannelTest {
     start(true).step();
     assertThat(receipts).isEmpty();
     isBroken = false;
-    start(true).node.step(0, new StepTimer(() -> StepTimer.TARGET + 1));
+    start(true).node.step(0, new StepClock(() -> StepClock.TARGET + 1));
 
     assertThat(receipts).hasSize(1);
     assertThat(receipts.getFirst().inFlight()).map(SnapshotId::number).hasSize(16).startsWith(2L);
@@ -129,7 +129,7 @@ class BlockedChannelTest {
     isBroken = false;
     NodeUnderTest later = start(false);
     later.now = 1;
-    later.node.step(1, new StepTimer(() -> StepTimer.TARGET + 1));
+    later.node.step(1, new StepClock(() -> StepClock.TARGET + 1));
     assertThat(delivered).hasSize(16);
     assertThat(later.node.nextStep()).isOne();
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** However slow the application is, the node must find time for its connections. */
 class SlowApplicationTest {
 
-  private static final long SLOW = StepTimer.VERY_SLOW + 1;
+  private static final long SLOW = StepClock.VERY_SLOW + 1;
 
   private final NodeUnderTest b = NodeUnderTest.named("B");
 
@@ -19,7 +19,8 @@ class SlowApplicationTest {
   }
 
   private void slowStep() {
-    b.node.step(b.now, new StepTimer(() -> SLOW));
+    long before = received();
+    b.node.step(b.now, new StepClock(() -> (received() - before) * SLOW));
     b.now += SLOW;
   }
 

@@ -130,9 +130,9 @@ class StepOrderTest {
     for (int i = 0; i < 2 * Mailbox.BATCH; i++) {
       a.node.post(_ -> done.incrementAndGet());
     }
-    a.node.step(a.now, new StepTimer(() -> StepTimer.TARGET + 1));
+    a.node.step(a.now, new StepClock(() -> StepClock.TARGET + 1));
     assertThat(done.getAndSet(0)).isEqualTo(256);
-    a.node.step(a.now, StepTimer.NONE);
+    a.node.step(a.now, StepClock.NONE);
     assertThat(done).hasValue(Mailbox.BATCH);
   }
 

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** Tells a step when to leave the remaining work to later steps. */
-final class StepTimer {
+final class StepClock {
 
   /** For virtual time, in which a step takes no time. */
-  static final StepTimer NONE = new StepTimer(() -> 0);
+  static final StepClock NONE = new StepClock(() -> 0);
 
   static final long TARGET = Duration.ofMillis(10).toNanos();
   static final long LIMIT = Duration.ofMillis(100).toNanos();
@@ -16,7 +16,7 @@ final class StepTimer {
   private final LongSupplier elapsed;
 
   /** {@code elapsed} returns the nanoseconds since the step began. */
-  StepTimer(LongSupplier elapsed) {
+  StepClock(LongSupplier elapsed) {
     this.elapsed = elapsed;
   }
 
@@ -29,9 +29,11 @@ final class StepTimer {
     return elapsed() > TARGET;
   }
 
-  /** Returns whether the step must end now, because the application is too slow for groups. */
-  boolean isOverdue() {
-    return elapsed() > LIMIT;
+  /**
+   * Returns whether work that began at this {@link #elapsed} time is too slow to finish a group.
+   */
+  boolean isOverdue(long start) {
+    return elapsed() - start > LIMIT;
   }
 
   boolean isVerySlow() {
