@@ -2,6 +2,7 @@ package cutline.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import cutline.backup.dump.DatabaseDump;
 import cutline.backup.files.BackupFiles;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.files.SigningKey;
@@ -164,6 +165,7 @@ public record Backup(Path directory) {
     manifest
         .topics()
         .forEach((name, topic) -> scope.add(List.of(name, topic.whole(), topic.groups())));
+    scope.add(manifest.excluded().stream().filter(DatabaseDump::isHidden).toList());
     return scope;
   }
 

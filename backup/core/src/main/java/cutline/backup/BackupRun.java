@@ -1,15 +1,19 @@
 package cutline.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import cutline.backup.concurrent.Parallel;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.Preflight;
 import cutline.backup.dump.DatabaseDump;
+import cutline.backup.dump.LockWatch;
 import cutline.backup.dump.TableLocks;
 import cutline.backup.files.BackupFiles;
 import cutline.backup.files.Spool;
 import cutline.backup.kafka.Kafka;
 import cutline.backup.kafka.KafkaPreflight;
 import cutline.backup.model.BackupException;
+import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
@@ -25,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,6 +46,7 @@ import java.util.stream.Stream;
 final class BackupRun {
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofMinutes(5);
 
   private final Configuration configuration;
   private final Kafka kafka;
@@ -51,6 +57,7 @@ final class BackupRun {
   private final Set<String> leftOut = new ConcurrentSkipListSet<>();
   private final Map<String, String> files = new ConcurrentHashMap<>();
   private final Map<String, Manifest.Topic> topics = new ConcurrentHashMap<>();
+  private final Map<String, LockWatch> watches = new ConcurrentHashMap<>();
 
   BackupRun(
       Configuration configuration, Kafka kafka, BackupMethod method, Consumer<String> progress) {
@@ -68,15 +75,19 @@ final class BackupRun {
       if (method == BackupMethod.DUMP) {
         // A job that holds a table's lock is likely to rewrite the table, which would spoil the
         // cut.
-        Parallel.each(preflight.databases(), each -> locks(each.database(), cut).awaitTables());
+        Parallel.each(
+            preflight.databases(), each -> locks(each.database(), cut).awaitTables(Kind.BUSY));
       }
       progress.accept("Looking for a cut ...");
       String found = cut.find(configuration.timeout());
       Instant at = Instant.now();
-      progress.accept(found);
-      for (DatabasePreflight each : preflight.databases()) {
-        cut.database(each.database().name()).keep();
+      if (method == BackupMethod.DUMP) {
+        // Even a snapshot that waits for its dump holds up CREATE INDEX CONCURRENTLY.
+        for (DatabasePreflight each : preflight.databases()) {
+          watches.put(each.database().name(), new LockWatch(each.database()));
+        }
       }
+      progress.accept(found);
       for (SavedConnector connector : cut.connectors()) {
         files.put(connector.file(), backup.digest(connector.file()));
       }
@@ -89,6 +100,8 @@ final class BackupRun {
           cut.connectors(),
           Stream.concat(configuration.excluded().stream(), leftOut.stream()).toList(),
           files);
+    } finally {
+      watches.values().forEach(LockWatch::close);
     }
   }
 
@@ -105,9 +118,14 @@ final class BackupRun {
     List<Parallel.Step<BackupFiles>> parts = new ArrayList<>();
     for (ServerPreflight server : preflight.servers()) {
       Budget budget = server.budget();
+      // Until its dump starts, nothing protects a database from TRUNCATE.
+      List<DatabasePreflight> smallestFirst =
+          server.databases().stream()
+              .sorted(Comparator.comparingLong(DatabasePreflight::bytes))
+              .toList();
       parts.add(to ->
           Parallel.each(
-              server.databases(),
+              smallestFirst,
               budget.databases(),
               each -> saveDatabase(each, budget.jobs(), cut, to)));
     }
@@ -122,6 +140,15 @@ final class BackupRun {
               seconds,
               seconds,
               TimeUnit.SECONDS);
+      for (DatabasePreflight each : preflight.databases()) {
+        long minutes = KEEP_ALIVE_INTERVAL.toMinutes();
+        var _ =
+            timer.scheduleWithFixedDelay(
+                cut.database(each.database().name())::keepAlive,
+                minutes,
+                minutes,
+                TimeUnit.MINUTES);
+      }
       Parallel.each(parts, part -> part.run(backup));
     }
   }
@@ -134,7 +161,8 @@ final class BackupRun {
     if (method == BackupMethod.DUMP) {
       String file = Manifest.dumpFile(name);
       Manifest.Dump dump =
-          new DatabaseDump(locks(database, cut), jobs).save(backup.file(file), leftOut::add);
+          new DatabaseDump(locks(database, cut), requireNonNull(watches.get(name)), jobs)
+              .save(backup.file(file), leftOut::add);
       databases.put(
           name, new Manifest.Database(preflight.origin(), preflight.version(), dump, null));
       files.put(file, backup.digest(file));

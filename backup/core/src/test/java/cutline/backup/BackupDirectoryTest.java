@@ -26,6 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 class BackupDirectoryTest {
 
   @TempDir private Path directory;
+  private List<String> leftOut = List.of();
 
   private Backup write(int second, String origin) throws Exception {
     var database = new Manifest.Database(origin, 15, null, new Manifest.WalPosition("7", 1, "0/1"));
@@ -70,7 +71,7 @@ class BackupDirectoryTest {
                   Map.of("orders", database),
                   topics,
                   List.of(),
-                  List.of(),
+                  leftOut,
                   files),
               SigningKey.ofThisUser()));
     }
@@ -130,6 +131,19 @@ class BackupDirectoryTest {
     assertThat(newest.keep(2)).containsExactly(old);
     assertThat(Backup.list(directory))
         .containsExactly(newest, previous, staging, unsigned, renamed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "subscription s in orders",
+        "the options of the user mapping for a on b in orders"
+      })
+  void aBackupWithoutCredentialsReplacesNoCompleteOne(String hidden) throws Exception {
+    write(1, List.of(), Map.of());
+    leftOut = List.of(hidden);
+    Backup same = write(2, List.of(), Map.of());
+    assertThat(write(3, List.of(), Map.of()).keep(1)).containsExactly(same);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.dump.Catalog;
 import cutline.backup.dump.DatabaseDump;
+import cutline.backup.dump.LockWatch;
 import cutline.backup.dump.TableLocks;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
@@ -104,8 +105,9 @@ class DumpIT {
             Fixture.TIMEOUT,
             _ -> {});
     // The dump names what it leaves out while it holds its locks.
-    assertThatThrownBy(
-            () -> new DatabaseDump(locks, 1).save(directory.resolve("dump"), _ -> reload.run()))
+    assertThatThrownBy(() ->
+            new DatabaseDump(locks, new LockWatch(locks.pin().database()), 1)
+                .save(directory.resolve("dump"), _ -> reload.run()))
         .hasMessageContaining("gave way to a statement on public.price");
     assertThat(reload).succeedsWithin(Fixture.TIMEOUT);
   }
@@ -162,7 +164,7 @@ class DumpIT {
   private void dumpAfter(Database place, String migration) throws Exception {
     try (Session pin = Fixture.pin(place)) {
       tool(place).run("psql", "--command=" + migration);
-      new DatabaseDump(Fixture.locks(pin), 1)
+      new DatabaseDump(Fixture.locks(pin), new LockWatch(pin.database()), 1)
           .save(Files.createTempDirectory(directory, "dump"), _ -> {});
     }
   }

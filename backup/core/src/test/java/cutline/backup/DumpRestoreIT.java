@@ -3,11 +3,17 @@ package cutline.backup;
 import static cutline.servers.PostgresCluster.BACKUP;
 import static cutline.servers.PostgresCluster.OWNER;
 import static cutline.servers.PostgresCluster.SUPERUSER;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
+import cutline.backup.model.Database;
+import cutline.backup.postgres.Session;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +145,54 @@ class DumpRestoreIT {
   }
 
   @Test
+  void aRefusedRestoreLeavesARunningOneAlone() throws Exception {
+    servers.inSource(OWNER, "CREATE TABLE sale ()");
+    servers.source.execute("CREATE TABLE public.stock ()");
+    String json = "{\"databases\": {\"shop\": {\"url\": \"%s\"}, \"stock\": {\"url\": \"%s\"}}}";
+    Configuration source =
+        Configuration.parse(
+            json.formatted(
+                servers.source.url("shop", BACKUP), servers.source.url("postgres", BACKUP)));
+    String shop = servers.target.url("shop", SUPERUSER);
+    String stock = servers.target.url("stock", SUPERUSER);
+    Configuration target = Configuration.parse(json.formatted(shop, stock));
+    Backup backup = Backup.take(source, servers.directory, BackupMethod.DUMP, _ -> {});
+    backup.restore(target, Trust.SIGNED, _ -> {});
+    Fixture.sql(stock, "DROP TABLE stock; CREATE TABLE unmarked ()");
+
+    String name = "cutline restore " + UUID.nameUUIDFromBytes("shop".getBytes(UTF_8));
+    try (Session running = Session.open(Database.parse("shop", shop).as(name))) {
+      assertThatThrownBy(() -> backup.restore(target, Trust.SIGNED, _ -> {}))
+          .hasMessageContaining("is not empty");
+      assertThat(running.connection().isValid(0)).isTrue();
+      Fixture.sql(stock, "DROP TABLE unmarked");
+      backup.restore(target, Trust.SIGNED, _ -> {});
+      assertThat(running.connection().isValid(0)).isFalse();
+    }
+  }
+
+  @Test
+  void neitherARejectedSettingNorAConnectionLimitStopsALoad() throws Exception {
+    servers.inSource(OWNER, "CREATE TABLE sale AS SELECT 1 AS id");
+    servers.source.execute(
+        "ALTER DATABASE shop SET log_statement = 'ddl'; ALTER DATABASE shop CONNECTION LIMIT 1");
+    Backup backup =
+        Backup.take(
+            Configuration.parse(servers.json(servers.source.url("shop", SUPERUSER))),
+            servers.directory,
+            BackupMethod.DUMP,
+            _ -> {});
+    servers.createTarget("OWNER app");
+    assertThat(servers.restore(backup, OWNER))
+        .allMatch(note -> note.contains("log_statement"))
+        .anyMatch(note -> note.contains("rejects"));
+    assertThat(
+            servers.inTarget(
+                SUPERUSER, "SELECT datconnlimit FROM pg_database WHERE datname = 'shop'"))
+        .containsExactly("1");
+  }
+
+  @Test
   void aFailedLoadStaysAndCanBeFinishedByHand() throws Exception {
     servers.inSource(
         SUPERUSER,
@@ -172,6 +226,7 @@ class DumpRestoreIT {
     Backup backup = servers.take();
     assertThat(servers.acceptFailedLoad(backup, SUPERUSER))
         .contains("\"is_recent\"", "Failing row contains (4711)");
+    servers.inTarget(SUPERUSER, "SELECT pg_stat_reset()"); // A crash does this, too.
     assertThat(servers.refusals(backup, SUPERUSER).getFirst())
         .contains("rows of table public.sale");
 

@@ -36,7 +36,7 @@ class LockWatchIT {
       String url = server.jdbcUrl("postgres", PostgresCluster.SUPERUSER);
       Database database = Database.parse("prices", server.url("postgres", PostgresCluster.BACKUP));
       try (Session pin = Fixture.pin(database);
-          LockWatch watch = Fixture.locks(pin).take();
+          LockWatch watch = new LockWatch(pin.database());
           Statement dump = pin.connection().createStatement();
           Connection connection = DriverManager.getConnection(url);
           Statement administrator = connection.createStatement()) {

@@ -79,7 +79,7 @@ public record Preflight(
     for (List<DatabasePreflight> each :
         databases.values().stream().collect(groupingBy(DatabasePreflight::server)).values()) {
       try {
-        servers.add(ServerPreflight.of(each));
+        servers.add(ServerPreflight.of(each, method));
       } catch (BackupException e) {
         failures.add(e);
       }

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  *
  * @param maxJobs how many tables the server can afford to dump at once
  */
-public record DatabaseDump(TableLocks locks, int maxJobs) {
+public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
 
   /** Below this size, more connections aren't worth it. */
   private static final long MIN_PARALLEL_BYTES = 16 << 20;
@@ -55,6 +55,12 @@ public record DatabaseDump(TableLocks locks, int maxJobs) {
         WHERE datname = current_database() AND NOT current_setting('is_superuser')::boolean
       """;
 
+  /** Returns whether something was left out only because the dump's role can't read it. */
+  public static boolean isHidden(String leftOut) {
+    return leftOut.startsWith("the options of the user mapping ")
+        || leftOut.startsWith("subscription ");
+  }
+
   /**
    * Saves the dump, and closes the pinned session.
    *
@@ -62,8 +68,8 @@ public record DatabaseDump(TableLocks locks, int maxJobs) {
    */
   public Manifest.Dump save(Path path, Consumer<String> leftOut)
       throws BackupException, IOException, InterruptedException {
-    LockWatch watch = locks.take();
     try (Session pin = locks.pin()) {
+      locks.take();
       return dump(pin, new DumpDirectory(path), leftOut);
     } catch (BackupException e) {
       String reason = watch.reason(); // It may have ended our connections.

@@ -71,7 +71,7 @@ public final class LockWatch implements AutoCloseable {
   private volatile @Nullable Statement running;
 
   /** Call this after the dump's transaction has begun. The watch ends with that transaction. */
-  LockWatch(Database database) throws BackupException {
+  public LockWatch(Database database) throws BackupException {
     Connection connection = Session.open(database).connection();
     Thread.ofPlatform().daemon().start(() -> run(database, connection));
   }

@@ -40,8 +40,10 @@ public record TableLocks(
   /**
    * Waits until no table is busy, and returns the statement that locks them all. Waiting inside
    * that statement would keep the other tables locked meanwhile.
+   *
+   * @param onTimeout the kind of the failure if a table stays busy
    */
-  public String awaitTables() throws BackupException, InterruptedException {
+  public String awaitTables(Kind onTimeout) throws BackupException, InterruptedException {
     String relations = Scope.read(pin, excluded).relations();
     String query = HOLDER.formatted(relations);
     long start = System.nanoTime();
@@ -51,7 +53,7 @@ public record TableLocks(
     for (; busy.isPresent(); busy = pin.findText(query)) {
       if (System.nanoTime() - start > timeout.toNanos()) {
         throw new BackupException(
-            Kind.BUSY,
+            onTimeout,
             "%s: waited %d s for %s. Back up at another time, raise \"timeoutSeconds\", or list that table in \"exclude\""
                 .formatted(pin.database(), timeout.toSeconds(), busy.get()));
       }
@@ -60,11 +62,8 @@ public record TableLocks(
     return pin.findText(LOCK.formatted(relations)).orElse("");
   }
 
-  /** The locks and their watch last until the pinned session is closed. */
-  public LockWatch take() throws BackupException, InterruptedException {
-    String lock = awaitTables();
-    LockWatch watch = new LockWatch(pin.database());
-    pin.execute("SET LOCAL lock_timeout = '5s'; " + lock);
-    return watch;
+  /** The locks last until the pinned session is closed. */
+  public void take() throws BackupException, InterruptedException {
+    pin.execute("SET LOCAL lock_timeout = '5s'; " + awaitTables(Kind.CHANGED));
   }
 }

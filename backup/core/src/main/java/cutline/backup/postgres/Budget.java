@@ -20,8 +20,8 @@ public record Budget(int databases, int jobs) {
 
   private static final int MAX_JOBS = 4;
 
-  /** Beside its jobs, a dump has {@code pg_dump}'s leader, the lock watch and a catalog reader. */
-  private static final int CONNECTIONS_BESIDE_JOBS = 3;
+  /** Beside its jobs, a dump has {@code pg_dump}'s leader and a catalog reader. */
+  private static final int CONNECTIONS_BESIDE_JOBS = 2;
 
   /** A dump locks each table twice, and all dumps together may use half of the lock table. */
   private static final int LOCKS_PER_TABLE = 4;
@@ -37,8 +37,9 @@ public record Budget(int databases, int jobs) {
             - (SELECT sum(numbackends) FROM pg_stat_database) - %1$d,
           (SELECT rolconnlimit - (SELECT count(*) FROM pg_stat_activity WHERE usesysid = r.oid) - %1$d
             FROM pg_roles r WHERE rolname = session_user AND rolconnlimit >= 0 AND NOT rolsuper),
-          (SELECT min(datconnlimit - pg_stat_get_db_numbackends(oid)) FROM pg_database
-            WHERE datconnlimit >= 0 AND datname IN (%2$s))) AS connections
+          (SELECT min(datconnlimit - pg_stat_get_db_numbackends(oid)) - %3$d FROM pg_database
+            WHERE datconnlimit >= 0 AND datname IN (%2$s)
+              AND NOT (SELECT rolsuper FROM pg_roles WHERE rolname = session_user))) AS connections
       """;
 
   /**
@@ -52,7 +53,7 @@ public record Budget(int databases, int jobs) {
       throws BackupException {
     String names =
         databases.stream().map(each -> Sql.literal(each.dbname())).collect(joining(", "));
-    Row spare = session.row(SPARE.formatted(held, names));
+    Row spare = session.row(SPARE.formatted(held, names, Math.ceilDiv(held, databases.size())));
     int connections = spare.integer("connections");
     if (connections <= CONNECTIONS_BESIDE_JOBS) {
       throw BackupException.refused(

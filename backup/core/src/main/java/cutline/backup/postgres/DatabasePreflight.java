@@ -14,6 +14,7 @@ public record DatabasePreflight(
     String server,
     String origin,
     int version,
+    long bytes,
     int tables,
     int tablesWithTrigger,
     List<String> refusals) {
@@ -58,6 +59,7 @@ public record DatabasePreflight(
           session.text(Session.SERVER),
           database.address() + " " + session.text(IDENTITY),
           version,
+          Long.parseLong(session.text("SELECT pg_database_size(current_database())")),
           tables.integer("total"),
           tables.integer("with_trigger"),
           refusals);

@@ -32,9 +32,13 @@ public final class PinnedDatabase {
     lsn = position.text("lsn");
   }
 
-  /** Keeps the snapshot for as long as other databases' dumps may take. */
-  public void keep() throws BackupException {
-    pin.execute("SET idle_in_transaction_session_timeout = 0");
+  /** Restarts the idle timeout. */
+  public void keepAlive() {
+    try {
+      pin.execute("SELECT");
+    } catch (BackupException e) {
+      // Either the database is saved, or its dump reports the lost session.
+    }
   }
 
   /** Returns the session that sees the snapshot. */

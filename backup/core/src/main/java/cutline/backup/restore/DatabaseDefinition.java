@@ -11,9 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a database, and gives it its properties: its owner, ACL, settings and comment. The
- * methods return the statements that the server has rejected, in words that continue "database x
- * ...".
+ * Creates a database, and gives it its properties: its owner, ACL, settings and comment.
  *
  * @param name the database's name on the target server
  */
@@ -60,46 +58,58 @@ record DatabaseDefinition(String name, String creation, List<String> properties)
    * Creates the database so that only its owner can connect. A dump restores the ACLs last, and
    * until then any visitor could call any function.
    */
-  List<String> createUnfinished(Session server) throws BackupException {
+  void createUnfinished(Session server) throws BackupException {
     server.execute(creation + " ALLOW_CONNECTIONS false");
     try (Transaction transaction = new Transaction(server)) {
-      List<String> rejected = apply(transaction);
+      applyBeforeLoad(transaction);
       String grantees = String.join(", ", server.texts(GRANTEES.formatted(Sql.literal(name))));
       server.execute(
           "REVOKE CONNECT ON DATABASE %1$s FROM %2$s CASCADE; ALTER DATABASE %1$s ALLOW_CONNECTIONS true"
               .formatted(Sql.identifier(name), grantees));
       server.execute(comment(name, UNFINISHED));
       transaction.commit();
-      return rejected;
     }
   }
 
-  /** Restores the properties of an existing database. An unfinished one stays closed. */
-  List<String> applyProperties(Session session) throws BackupException {
-    return session.is(IS_UNFINISHED) ? List.of() : finish(session);
+  /** Prepares an existing database for the load. An unfinished one stays closed. */
+  void prepare(Session session) throws BackupException {
+    if (!session.is(IS_UNFINISHED)) {
+      try (Transaction transaction = new Transaction(session)) {
+        applyBeforeLoad(transaction);
+        transaction.commit();
+      }
+    }
   }
 
-  /** Restores the properties, which lets other roles into an unfinished database. */
+  /**
+   * Restores all properties, which lets other roles into an unfinished database.
+   *
+   * @return the statements that the server has rejected, in words that continue "database x ..."
+   */
   List<String> finish(Session session) throws BackupException {
     try (Transaction transaction = new Transaction(session)) {
       if (session.is(IS_UNFINISHED)) {
         session.execute("GRANT CONNECT ON DATABASE %s TO PUBLIC".formatted(Sql.identifier(name)));
         session.execute(comment(name, "NULL"));
       }
-      List<String> rejected = apply(transaction);
+      List<String> rejected = new ArrayList<>();
+      for (String sql : properties) {
+        transaction
+            .attempt(sql)
+            .ifPresent(why -> rejected.add("rejects %s (%s)".formatted(sql, why)));
+      }
       transaction.commit();
       return rejected;
     }
   }
 
-  private List<String> apply(Transaction transaction) throws BackupException {
-    List<String> rejected = new ArrayList<>();
+  /** A connection limit could lock the load out. {@link #finish} reports what is rejected. */
+  private void applyBeforeLoad(Transaction transaction) throws BackupException {
     for (String sql : properties) {
-      transaction
-          .attempt(sql)
-          .ifPresent(why -> rejected.add("rejects %s (%s)".formatted(sql, why)));
+      if (!sql.matches("(?s)ALTER DATABASE .* CONNECTION LIMIT = \\d+[;\\s]*")) {
+        var _ = transaction.attempt(sql);
+      }
     }
-    return rejected;
   }
 
   private static String comment(String name, String literal) {

@@ -112,15 +112,24 @@ final class DatabaseRestore implements AutoCloseable {
     if (saved.dump() != null) {
       dump = new DumpRestore(job, server, database, saved.dump(), findings);
     }
-    if (dump == null || dump.isLoaded()) {
-      server.execute(FENCE);
-    } else {
+    if (!isLoaded()) {
       requireNoOtherRun();
     }
     List<BackupException> obstacles = findings.obstacles();
     RestoreRun.collect(obstacles, this::checkDatabase);
-    RestoreRun.collect(obstacles, () -> connectors.check(server, dump == null || dump.isLoaded()));
+    RestoreRun.collect(obstacles, () -> connectors.check(server, isLoaded()));
     BackupException.throwAll(obstacles);
+  }
+
+  private boolean isLoaded() {
+    return dump == null || dump.isLoaded();
+  }
+
+  /** Ends the sessions of earlier runs. A run that is refused must not do this. */
+  void fence() throws BackupException {
+    if (isLoaded()) {
+      server.execute(FENCE);
+    }
   }
 
   /** After any of these obstacles, the other checks would be pointless, or would hang. */
@@ -174,8 +183,8 @@ final class DatabaseRestore implements AutoCloseable {
   }
 
   /** Returns what the server has left for loads, beside the sessions that are open. */
-  Budget budget() throws BackupException {
-    return Budget.of(server, List.of(database), 0, 0);
+  Budget budget(List<DatabaseRestore> onServer) throws BackupException {
+    return Budget.of(server, onServer.stream().map(each -> each.database).toList(), 0, 0);
   }
 
   /**

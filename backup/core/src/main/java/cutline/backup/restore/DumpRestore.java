@@ -48,7 +48,6 @@ final class DumpRestore {
   private final Selection selection;
   private final DatabaseDefinition definition;
   private final RestoreMark mark;
-  private final List<String> errors = new ArrayList<>();
   private State state = State.MISSING;
 
   /** {@code server} is connected to the target, unless that is missing. */
@@ -115,10 +114,10 @@ final class DumpRestore {
               .formatted(target, String.join(", ", created)));
     }
     if (state == State.MISSING) {
-      errors.addAll(definition.createUnfinished(server));
+      definition.createUnfinished(server);
     } else if (state == State.EMPTY) {
       var before = Inventory.read(server).database();
-      errors.addAll(definition.applyProperties(server));
+      definition.prepare(server);
       List<String> replaced = before.traitsBeyond(Inventory.read(server).database());
       if (!replaced.isEmpty()) {
         say(
@@ -168,6 +167,7 @@ final class DumpRestore {
     if (!selection.kept().isEmpty()) {
       say("Keeping what %s already has: %s.".formatted(target, Words.some(selection.kept())));
     }
+    List<String> errors = new ArrayList<>();
     for (Contents stage : selection.contents().stages()) {
       server.execute("SELECT"); // Without this session, another run could start a load, too.
       errors.addAll(pgRestore.load(stage, jobs, findings));

@@ -104,10 +104,10 @@ public final class RestoreRun {
       add(restore);
       collect(obstacles, () -> restore.check(taken, connectors));
     }
-    if (!job.manifest().topics().isEmpty()) {
-      collect(obstacles, () -> checkTopics(kafka, connectors));
-    }
     BackupException.throwAll(obstacles);
+    if (!job.manifest().topics().isEmpty()) {
+      checkTopics(kafka, connectors); // This comes last, because it fences other runs' producers.
+    }
   }
 
   /** Throws as soon as a server runs short of connections, so that no more are opened. */
@@ -117,7 +117,7 @@ public final class RestoreRun {
     Server known = servers.get(id);
     List<DatabaseRestore> all = known == null ? new ArrayList<>() : known.databases();
     all.add(database);
-    servers.put(id, new Server(all, database.budget()));
+    servers.put(id, new Server(all, database.budget(all)));
   }
 
   private void checkTopics(Kafka kafka, DebeziumRestore connectors)
@@ -134,8 +134,11 @@ public final class RestoreRun {
 
   private void prepare(DebeziumRestore connectors)
       throws BackupException, IOException, InterruptedException {
+    for (DatabaseRestore database : databases) {
+      database.fence();
+    }
     if (topics != null) {
-      // This comes first: Kafka reports what a topic's ACLs allow only once it exists.
+      // Topics come first: Kafka reports what a topic's ACLs allow only once it exists.
       topics.prepare();
     }
     List<BackupException> obstacles = new ArrayList<>();

@@ -4,6 +4,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.DumpOptions.Risk;
 import cutline.backup.model.Exclusions;
 import cutline.backup.model.Manifest;
+import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
 import cutline.backup.postgres.Row;
@@ -12,11 +13,13 @@ import cutline.backup.postgres.Sql;
 import cutline.backup.postgres.TextRules;
 import cutline.backup.text.Words;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.postgresql.PGConnection;
 
 /**
  * Reads a target's catalog to find reasons against loading a dump. It doesn't predict everything
@@ -41,15 +44,14 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
       FROM pg_roles me LEFT JOIN pg_roles owner ON owner.rolname = %s WHERE me.rolname = current_user
       """;
 
-  /**
-   * A failed {@code COPY} leaves only dead rows. Don't query the table itself: planning that would
-   * call the functions in its indexes, with our privileges.
-   */
-  private static final String IS_EMPTY =
+  /** Prefers a column of fixed length, because a whole row may not fit into memory. */
+  private static final String SHORT_COLUMN =
       """
-      pg_relation_size(id) = 0 OR (pg_stat_get_live_tuples(id) = 0 AND pg_stat_get_dead_tuples(id) > 0)
-      FROM CAST(%d AS oid) id
+      SELECT format('(%%I)', attname) FROM pg_attribute
+      WHERE attrelid = %d AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attlen < 0
       """;
+
+  private static final String NO_PRIVILEGE = "42501";
 
   private static final String BY_HAND = Risk.LOADED_BY_HAND.advice();
 
@@ -150,7 +152,7 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
     }
     for (DatabaseObject table : selection.filledTables()) {
       DatabaseObject twin = twins.get(table.name());
-      if (twin != null && target.is(IS_EMPTY.formatted(twin.oid()))) {
+      if (twin != null && isEmpty(twin)) {
         lacking.add("the rows of " + table.name());
       }
     }
@@ -160,5 +162,25 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
               .formatted(Words.some(lacking)));
     }
     return true;
+  }
+
+  /**
+   * Reads the first row, because a failed load leaves dead ones. Planning a query would call the
+   * functions in the table's indexes and policies with our privileges, but {@code COPY} has no
+   * plan. Only its own session can abandon it.
+   */
+  private boolean isEmpty(DatabaseObject table) throws BackupException {
+    String column = target.findText(SHORT_COLUMN.formatted(table.oid())).orElse("");
+    String copy = "COPY %s %s TO STDOUT".formatted(table.identity(), column);
+    try (Session session = Session.open(target.database())) {
+      session.execute("SET row_security = off");
+      PGConnection connection = session.connection().unwrap(PGConnection.class);
+      return connection.getCopyAPI().copyOut(copy).readFromCopy() == null;
+    } catch (SQLException e) {
+      if (NO_PRIVILEGE.equals(e.getSQLState())) {
+        return target.is("pg_relation_size(%d::oid) = 0".formatted(table.oid()));
+      }
+      throw Connections.failed(target.database(), e);
+    }
   }
 }
