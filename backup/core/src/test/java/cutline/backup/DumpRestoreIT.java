@@ -145,6 +145,27 @@ class DumpRestoreIT {
   }
 
   @Test
+  void otherDataIsNeitherOverwrittenNorAcceptedAsLoadedByHand() throws Exception {
+    servers.inSource(
+        SUPERUSER, "SELECT lo_from_bytea(7, 'saved'); GRANT SELECT ON LARGE OBJECT 7 TO backup");
+    servers.inSource(OWNER, "CREATE TABLE sale ()");
+    Backup first = servers.take();
+    servers.createTarget("");
+    servers.inTarget(SUPERUSER, "SELECT lo_from_bytea(7, 'precious')");
+    assertThat(servers.refusals(first, SUPERUSER).toString()).contains("has large objects");
+
+    servers.createTarget("");
+    servers.restore(first, SUPERUSER);
+    Configuration byHand =
+        Configuration.parse(
+            "{\"databases\": {\"shop\": {\"url\": \"%s\", \"accept\": [\"loadedByHand\"]}}}"
+                .formatted(servers.target.url("shop", SUPERUSER)));
+    Backup second = servers.take();
+    assertThatThrownBy(() -> second.restore(byHand, Trust.SIGNED, _ -> {}))
+        .hasMessageContaining("is not empty");
+  }
+
+  @Test
   void aRefusedRestoreLeavesARunningOneAlone() throws Exception {
     servers.inSource(OWNER, "CREATE TABLE sale ()");
     servers.source.execute("CREATE TABLE public.stock ()");

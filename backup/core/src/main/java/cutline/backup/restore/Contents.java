@@ -122,6 +122,10 @@ record Contents(List<Entry> entries) {
     return Stream.of(first, without(first)).filter(stage -> !stage.entries.isEmpty()).toList();
   }
 
+  boolean hasLargeObjects() {
+    return entries.stream().anyMatch(entry -> entry.is("BLOB") || entry.is("BLOBS"));
+  }
+
   boolean hasOwner(String role) {
     String end = " " + role.replaceAll("\\p{Cc}", " ").stripTrailing();
     return entries.stream().anyMatch(entry -> entry.creates() && entry.label().endsWith(end));

@@ -87,7 +87,7 @@ final class DumpRestore {
       preflight.checkCreation(definition);
     } else if (state == State.EMPTY) {
       Inventory present = Inventory.read(server);
-      if (isByHand && preflight.isLoadedByHand(present)) {
+      if (isByHand && !mark.isContradictedIn(server) && preflight.isLoadedByHand(present)) {
         state = State.LOADED_BY_HAND;
       } else {
         preflight.checkEmpty(present, excluded);
@@ -146,7 +146,8 @@ final class DumpRestore {
         case MARKED ->
             findings.note("was restored by an earlier run, so Cutline hasn't checked its rows");
         case LOADED_BY_HAND ->
-            findings.note("was loaded by hand, so Cutline hasn't checked its rows");
+            findings.note(
+                "was loaded by hand, so Cutline hasn't checked its rows, sequences or large objects");
       }
       new Comparison(inventory, Inventory.read(session), findings)
           .run(selection.objects(), saved.excluded(), excluded);

@@ -34,14 +34,21 @@ record RestoreMark(String database, String backup, Exclusions excluded) {
       """;
 
   private static final String READ =
-      "true FROM pg_type t JOIN pg_description ON (classoid, objoid) = (t.tableoid, typarray) WHERE description = ";
+      "true FROM pg_type t JOIN pg_description ON (classoid, objoid) = (t.tableoid, typarray) WHERE ";
 
   void write(Session session, Scope scope) throws BackupException {
     session.execute("DO " + Sql.literal(WRITE.formatted(scope.relations(), text())));
   }
 
   boolean isIn(Session session) throws BackupException {
-    return session.is(READ + text());
+    return session.is(READ + "description = " + text());
+  }
+
+  /** Returns whether a database was restored from another backup. */
+  boolean isContradictedIn(Session session) throws BackupException {
+    String other =
+        "starts_with(description, 'Restored by Cutline ') AND strpos(description, %s) = 0";
+    return session.is(READ + other.formatted(Sql.literal(" in backup " + backup + ",")));
   }
 
   private String text() {

@@ -70,8 +70,14 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
       throw target
           .database()
           .refused(
-              "is not empty (it has %s): rename it, or restore to another database. If these tables are your provider's, list them in \"exclude\". If you have finished loading this backup's dump yourself, %s"
+              "is not empty (it has %s): if an interrupted restore has left it, drop it. Otherwise, rename it, or restore to another database. If these tables are your provider's, list them in \"exclude\". If you have finished loading this backup's dump yourself, %s"
                   .formatted(Words.some(tables), BY_HAND));
+    }
+    // pg_restore would write into an existing large object that has the same oid.
+    if (selection.contents().hasLargeObjects()
+        && target.is("EXISTS (SELECT FROM pg_largeobject_metadata)")) {
+      findings.refuse(
+          "has large objects, which the backup's could overwrite: restore to another database");
     }
     if (!findings.accepts(Risk.LOADED_BY_HAND)) {
       for (String conflict : selection.keepExisting(present)) {

@@ -255,6 +255,8 @@ final class World {
           new Node<>(config, host.purse, codec, host.store, transport(name), host.told, now);
       host.node = node;
       network.listen(name, Endpoint.of(node));
+    } catch (FragileStore.Crash e) {
+      start(name); // A start commits if it has to finish a restore.
     } catch (Store.StoreException e) {
       throw new AssertionError(e);
     }
