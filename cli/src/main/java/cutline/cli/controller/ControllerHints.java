@@ -25,7 +25,8 @@ final class ControllerHints {
           case LOST_STATE ->
               "start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches with new directories, and then a new bank from a snapshot (./controller --from ID)";
           case OTHER_SETTINGS -> howToStartOver(bank);
-          case RESERVED -> "if you started this branch with ./branch --bank-id, start it without";
+          case RESERVED ->
+              "check this branch's address. To let it join a new bank, start it without ./branch --bank-id";
           case CONFLICT -> null;
         };
     return new CommandException(ExitCode.of(e), String.valueOf(e.getMessage()), hint);
@@ -38,7 +39,7 @@ final class ControllerHints {
             ? "run `rm -r cutline-data` (this deletes all balances and saved snapshots;"
                 + " if you use ./branch --data, delete those directories instead)"
             : "give each a new directory (./branch --data DIR)";
-    return "use the same settings to resume it. To start a new bank, stop all branches, %s, and start them again"
+    return "use the same settings to resume it, including any --from. To start a new bank, stop all branches, %s, and start them again"
         .formatted(step);
   }
 

@@ -33,7 +33,7 @@ class ControllerHintsTest {
   void otherSettingsCanBeResumedOrDeleted() {
     assertThat(hint(Kind.OTHER_SETTINGS, BANK))
         .isEqualTo(
-            "use the same settings to resume it. To start a new bank, stop all branches, run `rm -r cutline-data` (this deletes all balances and saved snapshots;"
+            "use the same settings to resume it, including any --from. To start a new bank, stop all branches, run `rm -r cutline-data` (this deletes all balances and saved snapshots;"
                 + " if you use ./branch --data, delete those directories instead), and start them again");
   }
 
