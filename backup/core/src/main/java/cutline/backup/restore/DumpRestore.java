@@ -87,7 +87,11 @@ final class DumpRestore {
       preflight.checkCreation(definition);
     } else if (state == State.EMPTY) {
       Inventory present = Inventory.read(server);
-      if (isByHand && !mark.isContradictedIn(server) && preflight.isLoadedByHand(present)) {
+      if (isByHand && mark.isContradictedIn(server)) {
+        throw target.refused(
+            "is not empty, but was restored from another dump: rename it, or restore to another database");
+      }
+      if (isByHand && preflight.isLoadedByHand(present)) {
         state = State.LOADED_BY_HAND;
       } else {
         preflight.checkEmpty(present, excluded);

@@ -44,11 +44,12 @@ record RestoreMark(String database, String backup, Exclusions excluded) {
     return session.is(READ + "description = " + text());
   }
 
-  /** Returns whether a database was restored from another backup. */
+  /** Returns whether a database was restored from another dump. */
   boolean isContradictedIn(Session session) throws BackupException {
     String other =
         "starts_with(description, 'Restored by Cutline ') AND strpos(description, %s) = 0";
-    return session.is(READ + other.formatted(Sql.literal(" in backup " + backup + ",")));
+    return session.is(
+        READ + other.formatted(Sql.literal("from %s in backup %s,".formatted(database, backup))));
   }
 
   private String text() {

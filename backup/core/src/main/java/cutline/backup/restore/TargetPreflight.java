@@ -51,6 +51,13 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
       WHERE attrelid = %d AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attlen < 0
       """;
 
+  /** For a table that we can't read. A failed load leaves only dead rows. */
+  private static final String LOOKS_EMPTY =
+      """
+      pg_relation_size(id) = 0 OR (pg_stat_get_live_tuples(id) = 0 AND pg_stat_get_dead_tuples(id) > 0)
+      FROM CAST(%d AS oid) id
+      """;
+
   private static final String NO_PRIVILEGE = "42501";
 
   private static final String BY_HAND = Risk.LOADED_BY_HAND.advice();
@@ -184,7 +191,7 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
       return connection.getCopyAPI().copyOut(copy).readFromCopy() == null;
     } catch (SQLException e) {
       if (NO_PRIVILEGE.equals(e.getSQLState())) {
-        return target.is("pg_relation_size(%d::oid) = 0".formatted(table.oid()));
+        return target.is(LOOKS_EMPTY.formatted(table.oid()));
       }
       throw Connections.failed(target.database(), e);
     }
