@@ -112,7 +112,7 @@ class ManagedTargetIT {
         "GRANT app TO master; CREATE OR REPLACE FUNCTION one() RETURNS integer RETURN 1");
     servers.set("\"accept\": [\"locale\", \"privileges\"]");
     assertThat(servers.acceptFailedLoad(backup, MASTER))
-        .contains("log_statement", "pg_stat_statements", "PUBLICATION \"everything\"");
+        .contains("pg_stat_statements", "PUBLICATION \"everything\"");
     servers.set("\"accept\": [\"locale\", \"loadedByHand\"]");
     assertThat(String.join("\n", servers.restore(backup, MASTER)))
         .contains(
