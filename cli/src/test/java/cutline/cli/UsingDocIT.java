@@ -172,7 +172,7 @@ class UsingDocIT {
         .replaceAll("# m?s\\b", "# s")
         .replace("transfers", "transfer")
         .replaceAll("\\b[A-D]\\b", "X")
-        .replaceAll("\\$# from X to X( \\(# transfers.*\\))?|…", "")
+        .replaceAll("\\$# from X to X( \\(# transfer.*\\))?|…", "")
         .replaceAll("\\s+", " ")
         .strip();
   }
