@@ -10,12 +10,10 @@ import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -78,7 +76,7 @@ public final class Cuts {
   private @Nullable SnapshotId pinned;
 
   /** The keys whose old values have already been kept for the newest cut. */
-  private Set<String> kept = new HashSet<>();
+  private KeyDigests kept = new KeyDigests();
 
   /** Old values that aren't in the store yet, by cut. Storing them as one chunk is faster. */
   private final NavigableMap<Long, KeyedEntries.Builder> unsaved = new TreeMap<>();
@@ -101,8 +99,14 @@ public final class Cuts {
   /** Must be called before the first {@link #keep}. */
   void resume() throws Store.StoreException {
     if (!cuts.isEmpty()) {
-      read(cuts.lastKey(), entry -> kept.add(entry.getKey()));
+      kept = keysOf(cuts.lastKey());
     }
+  }
+
+  private KeyDigests keysOf(long cut) throws Store.StoreException {
+    KeyDigests keys = new KeyDigests();
+    read(cut, entry -> keys.add(entry.getKey()));
+    return keys;
   }
 
   void add(SnapshotId id) {
@@ -112,7 +116,7 @@ public final class Cuts {
 
   private void add(Cut cut) {
     put(cuts.isEmpty() ? 1 : cuts.lastKey() + 1, cut);
-    kept = new HashSet<>();
+    kept = new KeyDigests();
   }
 
   private void put(long number, Cut cut) {
@@ -252,13 +256,12 @@ public final class Cuts {
       return;
     }
     check(store.isEmpty() && unsaved.isEmpty(), "cuts are merged between two commits");
-    kept = new HashSet<>(); // Memory may not hold the keys of two cuts, so these are read again.
-    Set<String> keys = new HashSet<>();
+    KeyDigests keys = new KeyDigests();
     long target = cuts.firstKey();
     for (long number : List.copyOf(cuts.subMap(target, false, cuts.lastKey(), false).keySet())) {
       boolean isReleased = Objects.requireNonNull(cuts.get(number)).use() == Use.RELEASED;
-      if (isReleased && keys.isEmpty()) {
-        read(target, entry -> keys.add(entry.getKey()));
+      if (isReleased && keys.size() == 0) {
+        keys = keysOf(target);
       }
       if (isReleased && keys.size() <= entries + MAX_SURPLUS) {
         merge(number, target, keys);
@@ -267,17 +270,15 @@ public final class Cuts {
           put(number, new Cut(NO_SNAPSHOT + number, Use.DIVIDER));
         }
         target = number;
-        keys.clear();
+        keys = new KeyDigests();
       }
     }
     dropOldest();
     store.commit();
-    keys.clear();
-    resume();
   }
 
   /** {@code keys} are those for which {@code target} has old values. */
-  private void merge(long released, long target, Set<String> keys) throws Store.StoreException {
+  private void merge(long released, long target, KeyDigests keys) throws Store.StoreException {
     forEachChunk(
         released,
         (key, old) -> {
