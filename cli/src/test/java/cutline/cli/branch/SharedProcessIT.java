@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Several branches share one process and one port. */
 @Tag("long")
-class HostedBranchesIT {
+class SharedProcessIT {
 
   @TempDir private Path directory;
 
