@@ -2,7 +2,7 @@ package cutline.simulation;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import cutline.simulation.SeedSearch.Finding;
 import cutline.simulation.SeedSearch.Result;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +160,7 @@ class PlantedBugsTest {
     }
   }
 
+  /** An invariant sees only one process, so some worlds break a law first. */
   @ParameterizedTest
   @CsvSource({
     "RECORDING_STARTS_LATE, a part contains every message in flight",
@@ -167,19 +169,22 @@ class PlantedBugsTest {
     "FIRST_MARKER_COMPLETES, a part is finished when its last channel closes",
     "ID_REUSED, an initiator records each of its snapshots until it is decided"
   })
-  void invariantsFindABugBeforeItBreaksALaw(Bug bug, String claim) {
-    for (long seed = 1; seed <= MAX_SCHEDULES; seed++) {
-      Plan plan = Planner.plan(seed, faults(bug), ChannelMode.FIFO);
-      if (SimulatedWorld.run(plan, bug.plant(), null).broken() != null) {
-        SimulatedWorld world = new SimulatedWorld(plan, bug.plant(), null);
-        world.checksInvariants = true;
-        if (catchThrowable(world::run) instanceof BrokenLaw.Found found
-            && found.what.sentence().endsWith("has a broken invariant: " + claim)) {
-          return;
-        }
-      }
-    }
-    throw new AssertionError("no world with %s breaks the invariant '%s'".formatted(bug, claim));
+  void invariantsUsuallyFindABugBeforeItBreaksALaw(Bug bug, String claim) {
+    List<String> sentences =
+        LongStream.rangeClosed(1, MAX_SCHEDULES)
+            .mapToObj(seed -> Planner.plan(seed, faults(bug), ChannelMode.FIFO))
+            .filter(plan -> SimulatedWorld.run(plan, bug.plant(), null).broken() != null)
+            .limit(10)
+            .map(plan -> {
+              SimulatedWorld world = new SimulatedWorld(plan, bug.plant(), null);
+              world.checksInvariants = true;
+              return catchThrowableOfType(BrokenLaw.Found.class, world::run).what.sentence();
+            })
+            .toList();
+
+    assertThat(sentences)
+        .filteredOn(sentence -> sentence.endsWith("has a broken invariant: " + claim))
+        .hasSizeGreaterThan(sentences.size() / 2);
   }
 
   @Test
