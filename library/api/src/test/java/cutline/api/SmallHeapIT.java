@@ -1,6 +1,7 @@
 package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ class SmallHeapIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int KEYS = 1_400;
   private static final int VALUE_BYTES = 50_000;
+  private static final String LONG_KEYS = "add long keys";
 
   /** Stores a large value under {@code key}, or replies with the stored one if there is none. */
   record Note(int key, String text) {}
@@ -32,14 +34,16 @@ class SmallHeapIT {
     @Override
     public void deliver(String from, Note note, Context<Note> context) {
       Map<String, String> values = context.keyedState("values", String.class);
-      if (from.equals("B")) {
+      if (note.text().length() == VALUE_BYTES) {
+        throw new IllegalStateException("this blocks the channel, so its messages stay in flight");
+      } else if (from.equals("B")) {
         reply.complete(note.text());
       } else if (note.text().isEmpty()) {
         context.send(from, new Note(0, values.getOrDefault("" + note.key(), "?").substring(0, 1)));
-      } else if (note.text().length() == 1) {
-        values.put("" + note.key(), note.text().repeat(VALUE_BYTES));
+      } else if (note.text().equals(LONG_KEYS)) {
+        IntStream.range(0, 90).forEach(i -> values.put("%250d%250d".formatted(note.key(), i), ""));
       } else {
-        throw new IllegalStateException("this blocks the channel, so its messages stay in flight");
+        values.put("" + note.key(), note.text().repeat(VALUE_BYTES));
       }
     }
 
@@ -77,10 +81,15 @@ class SmallHeapIT {
         .start();
   }
 
-  /** Runs B until its input ends. */
+  /** Runs B. If it gets any input, it takes a snapshot with 45 MB in flight to A, and ends. */
   static void main(String[] arguments) throws Exception {
-    try (var _ = start("B", new Keeper(), arguments[0], arguments[1])) {
-      var _ = System.in.read();
+    try (var b = start("B", new Keeper(), arguments[0], arguments[1])) {
+      if (System.in.read() >= 0) {
+        for (int key = 0; key < 900; key++) {
+          b.run((_, context) -> context.send("A", new Note(0, "x".repeat(VALUE_BYTES)))).join();
+        }
+        System.out.println(b.snapshot(TIMEOUT).handle((_, failure) -> failure).join());
+      }
     }
   }
 
@@ -133,6 +142,31 @@ class SmallHeapIT {
     }
     restartB();
     assertThat(a.snapshot(TIMEOUT).join().inFlight()).hasSize(160);
+  }
+
+  @Test
+  void aSnapshotWithTooMuchInFlightFailsInsteadOfKillingTheNode() throws Exception {
+    send(500, "x".repeat(VALUE_BYTES));
+    assertThatThrownBy(a.snapshot(TIMEOUT)::join).hasMessageContaining("in flight to B");
+    restartB();
+    a.awaitPeers(TIMEOUT).join();
+  }
+
+  @Test
+  void anInitiatorAbortsASnapshotWhoseReportsWouldFillItsHeap() throws Exception {
+    b.outputWriter().append('\n').flush();
+    assertThat(b.waitFor()).isZero();
+    assertThat(directory.resolve("B.log")).content().contains("too much for the heap of B");
+  }
+
+  @Test
+  void longKeysThatFillMoreThanHalfOfTheHeapSurviveARestart() throws Exception {
+    send(1, "a");
+    var _ = a.snapshot(TIMEOUT).join();
+    send(KEYS, LONG_KEYS);
+    assertThat(firstLetterOfLastValue()).isEqualTo("?");
+    restartB();
+    assertThat(firstLetterOfLastValue()).isEqualTo("?");
   }
 
   @Test

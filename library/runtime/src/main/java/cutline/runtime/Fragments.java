@@ -72,6 +72,11 @@ public final class Fragments {
     return present == count ? join() : null;
   }
 
+  /** Returns the number of bytes that have been added. */
+  public long size() {
+    return total;
+  }
+
   private byte[] join() {
     ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(total));
     for (byte[] fragment : fragments) {

@@ -93,7 +93,9 @@ public final class UndeliveredMessages<M> {
   /** After a {@link MalformedException}, the sender is at fault; otherwise, the application is. */
   private void block(String from, Exception failure) {
     blocked.put(from, text(failure));
-    String sentence = "a message from %s is set aside, and later ones wait for it".formatted(from);
+    String sentence =
+        "the channel from %s to %s is blocked by a message that can't be delivered"
+            .formatted(from, context.name());
     if (failure instanceof MalformedException) {
       context.warn(new Warning(Warning.Kind.SET_ASIDE, sentence + ": " + failure.getMessage()));
     } else {
@@ -123,6 +125,14 @@ public final class UndeliveredMessages<M> {
 
   public int count(String peer) {
     return queues.containsKey(peer) ? queue(peer).size() : 0;
+  }
+
+  /** Returns the encoded size of all undelivered messages. */
+  public long bytes() {
+    return queues.values().stream()
+        .flatMap(Deque::stream)
+        .mapToLong(held -> held.arrival().bytes().size())
+        .sum();
   }
 
   public boolean isBlocked(String peer) {

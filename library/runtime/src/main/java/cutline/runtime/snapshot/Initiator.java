@@ -52,6 +52,9 @@ public final class Initiator<S, M> {
    */
   private static final long SAVE_INTERVAL = Duration.ofMillis(100).toNanos();
 
+  /** Assembling a snapshot takes several copies of its reports. */
+  private static final long MAX_REPORT_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
   private final NodeContext<S, M> context;
   private final BufferedStore store;
   private final LocalProcess local;
@@ -79,6 +82,10 @@ public final class Initiator<S, M> {
 
     long deadline() {
       return startedAt + timeout.toNanos();
+    }
+
+    long reportBytes() {
+      return fragments.values().stream().mapToLong(Fragments::size).sum();
     }
 
     Undecided<S, M> dueAtOnce() {
@@ -185,6 +192,13 @@ public final class Initiator<S, M> {
     }
     Undecided<S, M> snapshot = undecided.get(id);
     if (snapshot == null) {
+      return;
+    }
+    if (fragment.getFragments() > 1 && snapshot.reportBytes() > MAX_REPORT_BYTES) {
+      String reason =
+          "the states and messages in flight need more than %d MiB, too much for the heap of %s"
+              .formatted(MAX_REPORT_BYTES >> 20, context.name());
+      decide(id, snapshot.assembly().abort(reason), now);
       return;
     }
     Report<S, M> report = join(id, snapshot, member, fragment);

@@ -56,8 +56,8 @@ public final class PartRecorder<S, M> {
    */
   private static final int KEPT = 16;
 
-  /** A part and its report keep several copies of each message in memory. */
-  private static final long MAX_MESSAGE_BYTES = 64 * 1024 * 1024;
+  /** A part and its report keep up to eight copies of each message in memory. */
+  static final long MAX_MESSAGE_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 12);
 
   private final NodeContext<S, M> context;
   private final BufferedStore store;

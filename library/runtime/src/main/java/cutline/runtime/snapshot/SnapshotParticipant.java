@@ -121,7 +121,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     }
     for (SnapshotId id : arrival.inFlight()) {
       if (recorder.isTooLarge(id)) {
-        machine.abandon(id, "more than 64 MiB of messages are in flight to " + context.name());
+        machine.abandon(id, tooMuchInFlight());
       }
     }
     events.endReceipt();
@@ -185,7 +185,12 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             .formatted(new Channel(context.name(), peer.name()), peer.backlog());
       }
     }
-    return null;
+    return undelivered.bytes() > PartRecorder.MAX_MESSAGE_BYTES ? tooMuchInFlight() : null;
+  }
+
+  private String tooMuchInFlight() {
+    return "more than %d MiB of messages are in flight to %s"
+        .formatted(PartRecorder.MAX_MESSAGE_BYTES >> 20, context.name());
   }
 
   @Override

@@ -175,7 +175,8 @@ class FailingApplicationTest {
     assertThat(a.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE + 5);
     assertThat(b.acknowledgements()).endsWith(1L);
     assertThat(a.told.failures)
-        .containsExactly("a message from B is set aside, and later ones wait for it: $13");
+        .containsExactly(
+            "the channel from B to A is blocked by a message that can't be delivered: $13");
     SnapshotId id = new SnapshotId("B", 1, 1);
     b.says(marker(2, id, 1));
     c.says(marker(2, id, 1));
@@ -208,7 +209,7 @@ class FailingApplicationTest {
     assertThat(b.acknowledgements()).endsWith(3L);
     assertThat(a.told.warnings)
         .containsExactly(
-            "a message from B is set aside, and later ones wait for it: too many coins");
+            "the channel from B to A is blocked by a message that can't be delivered: too many coins");
     assertThat(a.access().peers().getFirst().messagesSetAside()).isEqualTo(2);
     assertThat(a.access().part(id).orElseThrow().channels().get("B"))
         .extracting(Coins::amount)
@@ -434,7 +435,8 @@ class FailingApplicationTest {
           PlayedPeer.entry(
               Entry.newBuilder().setNumber(number).setMessage(ByteString.copyFrom(large))));
     }
-    assertThat(a.told.decisionsOn("request").getFirst().reason()).contains("64 MiB");
+    assertThat(a.told.decisionsOn("request").getFirst().reason())
+        .endsWith("MiB of messages are in flight to A");
   }
 
   @Test
