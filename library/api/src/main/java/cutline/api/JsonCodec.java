@@ -25,6 +25,7 @@ import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
@@ -98,9 +99,7 @@ final class JsonCodec<S, M> implements Codec<S, M> {
     return read(bytes, type);
   }
 
-  /**
-   * Disregards {@code @JsonIgnoreProperties}, wherever it stands, because it drops stored fields.
-   */
+  /** Disregards {@code @JsonIgnoreProperties} and {@code @JsonIgnore}, which drop stored fields. */
   private static final class NeverIgnore extends JacksonAnnotationIntrospector {
 
     private static final long serialVersionUID = 1L;
@@ -109,6 +108,11 @@ final class JsonCodec<S, M> implements Codec<S, M> {
     public JsonIgnoreProperties.Value findPropertyIgnoralByName(
         MapperConfig<?> config, Annotated annotated) {
       return JsonIgnoreProperties.Value.empty();
+    }
+
+    @Override
+    public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
+      return false;
     }
   }
 

@@ -218,6 +218,7 @@ class JsonCodecTest {
         new Tree("trunk", List.of(new Tree("branch", List.of()))),
         new Derived(2, 3),
         new Checked(1),
+        new Hidden(5),
         new Event.Begun(Instant.EPOCH),
         new Events(List.of(new Event.Begun(Instant.EPOCH), new Event.Ended())),
         TimeUnit.DAYS,
@@ -229,7 +230,6 @@ class JsonCodecTest {
   static List<Object> refused() {
     Map<String, Integer> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     return List.of(
-        new Hidden(5),
         new Descending(new TreeMap<>(Comparator.reverseOrder()), new TreeSet<>()),
         new Descending(new TreeMap<>(), new TreeSet<>(Comparator.reverseOrder())),
         new Bag(anyCase, Set.of(), new ArrayDeque<>()),
