@@ -23,7 +23,8 @@ public interface Application<S, M> {
 
   /**
    * Called when the time returned by {@link #nextTick} has come, so that the application can act
-   * even if no message arrives.
+   * even if no message arrives. It must clear or advance that time, or it is called again at once.
+   * If it throws an exception, its changes are undone, and it is called again after a pause.
    */
   default void tick(Context<M> context) {}
 

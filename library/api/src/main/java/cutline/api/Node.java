@@ -42,6 +42,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final Network network;
   private final cutline.runtime.node.Node<S, M> node;
   private final NodeDriver driver;
-  private final Ticker ticker = sinceEpoch();
+  private final Ticker ticker = sinceEpoch(System::currentTimeMillis);
   private final Codec<S, M> codec;
   final Set<String> others;
 
@@ -144,11 +145,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * Returns a ticker that counts nanoseconds since 1970, so that times planned by the application
    * remain valid after a restart. Unlike the system clock, the ticker never goes backwards.
    */
-  private static Ticker sinceEpoch() {
+  static Ticker sinceEpoch(LongSupplier systemMillis) {
     AtomicLong ahead = new AtomicLong(Long.MIN_VALUE);
     return () -> {
       long nanos = System.nanoTime();
-      long clock = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+      long clock = TimeUnit.MILLISECONDS.toNanos(systemMillis.getAsLong());
       return nanos + ahead.accumulateAndGet(clock - nanos, Math::max);
     };
   }
@@ -291,9 +292,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * Returns the ids of the snapshots that this node can {@link #restore}, sorted by initiator and
    * then from oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If
    * it has keyed state, it keeps the last 16 complete snapshots of all initiators together, or
-   * fewer if hundreds of thousands of keys are added and removed between them. Failed snapshots and
-   * restores erase none. After a restore, a node may list a snapshot only once it has reconnected
-   * to that snapshot's initiator.
+   * fewer if more than 100,000 keys are added and removed again between two of them. A restore is
+   * refused if another node no longer keeps the snapshot. After a restore, a node may list a
+   * snapshot only once it has reconnected to that snapshot's initiator.
    */
   public CompletableFuture<List<String>> restorable() {
     return requests.query(
@@ -481,7 +482,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
     @Override
     public void restored(SnapshotId snapshot) {
-      LOG.log(Level.INFO, "{0} has restored snapshot {1}", name, snapshot);
+      LOG.log(Level.INFO, "{0} has restored the snapshot whose id ends in {1}", name, snapshot);
     }
 
     @Override

@@ -85,6 +85,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * @throws IllegalArgumentException if an address doesn't have the form {@code host:port}
    */
   public NodeBuilder<S, M, A> peers(Map<String, String> addresses) {
+    peers.clear();
     addresses.forEach((peer, address) -> peers.put(peer, address(peer, address)));
     return this;
   }

@@ -21,6 +21,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,6 +157,19 @@ class CutlineTest {
         Thread.sleep(10);
       }
     }
+  }
+
+  @Test
+  void theNodesClockFollowsTheSystemClockOnlyForward() {
+    AtomicLong systemMillis = new AtomicLong(Duration.ofDays(2).toMillis());
+    var clock = Node.sinceEpoch(systemMillis::get);
+    assertThat(clock.nanos()).isEqualTo(Duration.ofDays(2).toNanos());
+
+    systemMillis.set(Duration.ofDays(1).toMillis());
+    assertThat(clock.nanos()).isGreaterThanOrEqualTo(Duration.ofDays(2).toNanos());
+
+    systemMillis.set(Duration.ofDays(3).toMillis());
+    assertThat(clock.nanos()).isEqualTo(Duration.ofDays(3).toNanos());
   }
 
   /** An application whose state is a number. Zero is encoded as an empty array. */

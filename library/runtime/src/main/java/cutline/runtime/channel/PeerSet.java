@@ -109,7 +109,8 @@ public final class PeerSet implements Iterable<Peer> {
     if (outdatedReason != null) {
       throw new RefusedException(
           RefusedException.Kind.OUTDATED_STATE,
-          "this process was started from an old copy of its state: " + outdatedReason);
+          "this process was started from an empty directory or an old copy of its state: "
+              + outdatedReason);
     }
   }
 

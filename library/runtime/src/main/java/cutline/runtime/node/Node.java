@@ -118,7 +118,7 @@ public final class Node<S, M> {
   private NodeState<S, M> currentState() {
     if (!isNodeThread()) {
       throw new IllegalStateException(
-          "%s runs on another thread: use post or call".formatted(context.name()));
+          "%s runs on another thread: pass your code to its method call".formatted(context.name()));
     }
     return state;
   }

@@ -59,7 +59,8 @@ class OutdatedStateTest extends HandshakeFixture {
       assertThat(a(hello).refusalHeard().map(Refusal::getCode)).contains(Code.LOG_MISMATCH);
       assertThat(c.isClosed()).isTrue();
       assertThat(b.pay("C", 5).orElseThrow())
-          .startsWith("this process was started from an old copy of its state: ");
+          .startsWith(
+              "this process was started from an empty directory or an old copy of its state: ");
       b.step().after(Link.MAX_REDIAL_DELAY);
       c = PlayedPeer.accepts(b, "C");
       c.says(c.hello());
