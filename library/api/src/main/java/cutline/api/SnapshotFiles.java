@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import cutline.runtime.files.Directories;
 import cutline.runtime.wire.SnapshotFile;
+import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,6 +29,12 @@ final class SnapshotFiles {
 
   /** Maximum size of a file, which must fit into an array. */
   private static final long MAX_BYTES = Integer.MAX_VALUE - 1024;
+
+  /**
+   * A file is synced in slices of this size. A single sync at the end would occupy the disk for so
+   * long that the commits of all nodes on it had to wait.
+   */
+  private static final int SLICE_BYTES = 1 << 20;
 
   private SnapshotFiles() {}
 
@@ -65,10 +72,11 @@ final class SnapshotFiles {
         CompletableFuture.supplyAsync(
             () -> digest(content, new byte[0]),
             task -> Thread.ofPlatform().name("snapshot digest").daemon().start(task));
-    try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+    try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rwd")) {
       out.seek(CONTENT_START);
-      content.writeTo(new FileOutputStream(out.getFD()));
-      out.getFD().sync();
+      var slices = new BufferedOutputStream(new FileOutputStream(out.getFD()), SLICE_BYTES);
+      content.writeTo(slices);
+      slices.flush();
       out.seek(0);
       out.write(HEADER);
       out.write(digest.join());
