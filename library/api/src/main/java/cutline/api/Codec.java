@@ -23,6 +23,7 @@ public interface Codec<S, M> {
    * </ul>
    *
    * <p>JSON with a field that the record lacks can't be decoded, unless the field is {@code null}.
+   * Of Jackson's annotations, only those for subtypes and {@code @JsonAlias} are allowed.
    *
    * @throws IllegalArgumentException if {@code state} or {@code message} is or contains any other
    *     type. The type of a keyed value is checked when a call first reads or writes such a value

@@ -1,6 +1,5 @@
 package cutline.api;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -22,11 +21,7 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
-import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
-import tools.jackson.databind.introspect.Annotated;
-import tools.jackson.databind.introspect.AnnotatedMember;
-import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -53,7 +48,6 @@ final class JsonCodec<S, M> implements Codec<S, M> {
             // Ignoring a field that was renamed or removed would silently lose its content.
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .addHandler(new SkipNull())
-            .annotationIntrospector(new NeverIgnore())
             // After a field's type has changed, 1.5 must not become 1, nor 7 true or an enum.
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
@@ -97,23 +91,6 @@ final class JsonCodec<S, M> implements Codec<S, M> {
   @Override
   public <V> V decodeValue(byte[] bytes, Class<V> type) throws IOException {
     return read(bytes, type);
-  }
-
-  /** Disregards {@code @JsonIgnoreProperties} and {@code @JsonIgnore}, which drop stored fields. */
-  private static final class NeverIgnore extends JacksonAnnotationIntrospector {
-
-    private static final long serialVersionUID = 1L;
-
-    @Override
-    public JsonIgnoreProperties.Value findPropertyIgnoralByName(
-        MapperConfig<?> config, Annotated annotated) {
-      return JsonIgnoreProperties.Value.empty();
-    }
-
-    @Override
-    public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
-      return false;
-    }
   }
 
   /** Skips an unknown field only if it is null. Any other value would be lost. */

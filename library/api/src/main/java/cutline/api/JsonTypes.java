@@ -1,11 +1,19 @@
 package cutline.api;
 
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -36,6 +44,9 @@ final class JsonTypes {
           UUID.class,
           URI.class);
 
+  private static final Set<Class<?>> HARMLESS =
+      Set.of(JsonTypeInfo.class, JsonTypeName.class, JsonSubTypes.class, JsonAlias.class);
+
   private final Set<JavaType> seen = new HashSet<>();
 
   private JsonTypes() {}
@@ -52,6 +63,7 @@ final class JsonTypes {
       return;
     }
     if (raw.isRecord()) {
+      checkAnnotations(raw, path);
       checkRecord(type, path);
     } else if (raw.isInterface() && raw.isSealed()) {
       if (!raw.isAnnotationPresent(JsonTypeInfo.class)) {
@@ -80,6 +92,25 @@ final class JsonTypes {
       JavaType declared = TYPES.resolveMemberType(each.getGenericType(), type.getBindings());
       check(declared, path + "." + each.getName());
     }
+  }
+
+  /** Many of Jackson's annotations drop a stored field without an error. */
+  private static void checkAnnotations(Class<?> type, String path) {
+    List<AnnotatedElement> elements = new ArrayList<>(List.of(type));
+    elements.addAll(List.of(type.getDeclaredFields()));
+    elements.addAll(List.of(type.getDeclaredMethods()));
+    for (AnnotatedElement element : elements) {
+      for (Annotation annotation : element.getAnnotations()) {
+        Class<?> kind = annotation.annotationType();
+        if (kind.isAnnotationPresent(JacksonAnnotation.class) && !HARMLESS.contains(kind)) {
+          throw refusal(
+              path,
+              type,
+              "has @%s, which could lose data: remove it".formatted(kind.getSimpleName()));
+        }
+      }
+    }
+    List.of(type.getInterfaces()).forEach(each -> checkAnnotations(each, path));
   }
 
   private static boolean isPlain(Class<?> type) {

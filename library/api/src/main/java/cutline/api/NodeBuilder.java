@@ -78,14 +78,13 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Sets the names and addresses ({@code host:port}) of all nodes in the system. To change the set
+   * Adds nodes to the system, with their names and addresses ({@code host:port}). To change the set
    * of names, start a new system {@link #startFrom} a snapshot. If you include this node, you can
    * leave out {@link #listen(int)}.
    *
    * @throws IllegalArgumentException if an address doesn't have the form {@code host:port}
    */
   public NodeBuilder<S, M, A> peers(Map<String, String> addresses) {
-    peers.clear();
     addresses.forEach((peer, address) -> peers.put(peer, address(peer, address)));
     return this;
   }

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -218,7 +217,6 @@ class JsonCodecTest {
         new Tree("trunk", List.of(new Tree("branch", List.of()))),
         new Derived(2, 3),
         new Checked(1),
-        new Hidden(5),
         new Event.Begun(Instant.EPOCH),
         new Events(List.of(new Event.Begun(Instant.EPOCH), new Event.Ended())),
         TimeUnit.DAYS,
@@ -241,6 +239,8 @@ class JsonCodecTest {
     return List.of(
         arguments(Account.class, "Account: Account is not a record"),
         arguments(Accounts.class, "Accounts.accounts: Account is not a record"),
+        arguments(Hidden.class, "Hidden has @JsonIgnore"),
+        arguments(Forgetful.class, "Lenient has @JsonIgnoreProperties"),
         arguments(Atomic.class, "AtomicInteger is not a record"),
         arguments(Cart.class, "Cart is not a record"),
         arguments(Figure.class, "Number is not a record"),
@@ -249,13 +249,6 @@ class JsonCodecTest {
         arguments(Anything.class, "Anything.content: Object could be anything"),
         arguments(Pair.class, "Pair.first: Object could be anything"),
         arguments(List.class, "List: Object could be anything"));
-  }
-
-  @Test
-  void noAnnotationMakesARenamedFieldZero() {
-    byte[] stored = "{\"balance\":1000}".getBytes(StandardCharsets.UTF_8);
-    assertThatThrownBy(() -> Codec.json(Forgetful.class, Long.class).decodeState(stored))
-        .hasMessageContaining("balance");
   }
 
   private static final class Keeper<T> implements Application<T, T> {
