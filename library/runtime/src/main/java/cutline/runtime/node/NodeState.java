@@ -139,6 +139,8 @@ final class NodeState<S, M> {
       begun = true;
       undelivered.replay(clock::isOutOfTime);
       events.reportStart();
+      snapshots.abandonIfLarge();
+      initiator.abortIfLarge(now);
     }
   }
 

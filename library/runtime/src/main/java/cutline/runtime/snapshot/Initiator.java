@@ -52,7 +52,7 @@ public final class Initiator<S, M> {
    */
   private static final long SAVE_INTERVAL = Duration.ofMillis(100).toNanos();
 
-  /** Assembling a snapshot takes several copies of its reports. */
+  /** The limit for all undecided snapshots. Assembling one takes several copies of its reports. */
   private static final long MAX_REPORT_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   private final NodeContext<S, M> context;
@@ -82,10 +82,6 @@ public final class Initiator<S, M> {
 
     long deadline() {
       return startedAt + timeout.toNanos();
-    }
-
-    long reportBytes() {
-      return fragments.values().stream().mapToLong(Fragments::size).sum();
     }
 
     Undecided<S, M> dueAtOnce() {
@@ -194,7 +190,7 @@ public final class Initiator<S, M> {
     if (snapshot == null) {
       return;
     }
-    if (fragment.getFragments() > 1 && snapshot.reportBytes() > MAX_REPORT_BYTES) {
+    if (fragment.getFragments() > 1 && reportBytes() > MAX_REPORT_BYTES) {
       String reason =
           "the states and messages in flight need more than %d MiB, too much for the heap of %s"
               .formatted(MAX_REPORT_BYTES >> 20, context.name());
@@ -208,6 +204,20 @@ public final class Initiator<S, M> {
     SnapshotResult<S, M> result = report == null ? null : snapshot.assembly().report(report);
     if (result != null) {
       decide(id, result, now);
+    }
+  }
+
+  private long reportBytes() {
+    return undecided.values().stream()
+        .flatMap(snapshot -> snapshot.fragments().values().stream())
+        .mapToLong(Fragments::size)
+        .sum();
+  }
+
+  /** See {@link SnapshotParticipant#abandonIfLarge}. */
+  public void abortIfLarge(long now) {
+    if (reportBytes() > MAX_REPORT_BYTES / 8) {
+      abortAll(context.name() + " was restarted while it assembled large reports", now);
     }
   }
 
@@ -290,7 +300,10 @@ public final class Initiator<S, M> {
   }
 
   void abortAll(SnapshotId restored, long now) {
-    String reason = "a restore of snapshot %s has started".formatted(restored);
+    abortAll("a restore of snapshot %s has started".formatted(restored), now);
+  }
+
+  private void abortAll(String reason, long now) {
     new LinkedHashMap<>(undecided)
         .forEach((id, snapshot) -> decide(id, snapshot.assembly().abort(reason), now));
   }

@@ -56,7 +56,9 @@ public final class PartRecorder<S, M> {
    */
   private static final int KEPT = 16;
 
-  /** A part and its report keep up to eight copies of each message in memory. */
+  /**
+   * The limit for all parts in memory. A part and its report keep up to eight copies of a message.
+   */
   static final long MAX_MESSAGE_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 12);
 
   private final NodeContext<S, M> context;
@@ -74,6 +76,9 @@ public final class PartRecorder<S, M> {
   private final List<Part<S, M>> finished = new ArrayList<>();
 
   private @Nullable SnapshotId pinned;
+
+  /** The size of the messages in all parts that are in memory. */
+  private long messageBytes;
 
   private static final class Part<S, M> {
     /** The decoded content; {@code null} if it is only in the store. */
@@ -181,14 +186,21 @@ public final class PartRecorder<S, M> {
 
   void record(SnapshotId id, ArrivedMessage<M> arrival) {
     recording(id).add(arrival.from(), arrival.message(), arrival.bytes());
+    messageBytes += arrival.bytes().size();
     unsaved
         .computeIfAbsent(id, unused -> SavedInFlight.newBuilder())
         .addMessages(SavedMessage.newBuilder().setFrom(arrival.from()).setMessage(arrival.bytes()));
   }
 
-  boolean isTooLarge(SnapshotId id) {
-    Part<S, M> part = parts.get(id);
-    return part != null && part.messageBytes > MAX_MESSAGE_BYTES;
+  long messageBytes() {
+    return messageBytes;
+  }
+
+  private void release(@Nullable Part<S, M> part) {
+    if (part != null && part.local != null) {
+      part.local = null;
+      messageBytes -= part.messageBytes;
+    }
   }
 
   /** Returns what has been recorded so far for an undecided snapshot. */
@@ -264,7 +276,7 @@ public final class PartRecorder<S, M> {
 
   void drop(SnapshotId id) {
     check(!id.equals(pinned), "a part is kept while it may be restored");
-    parts.remove(id);
+    release(parts.remove(id));
     unsaved.remove(id);
     store.deletePrefix(key(id, ""));
   }
@@ -338,7 +350,7 @@ public final class PartRecorder<S, M> {
       store.put(key(id, BufferedStore.padded(part.chunks++, 9)), messages.build());
     });
     unsaved.clear();
-    finished.forEach(part -> part.local = null);
+    finished.forEach(this::release);
     finished.clear();
   }
 
@@ -357,9 +369,10 @@ public final class PartRecorder<S, M> {
       boolean isRecording = machine.recording(id) != null;
       part.isDecided &= !isRecording;
       part.isComplete = !isRecording || machine.isComplete(id);
+      messageBytes += part.messageBytes;
       if (part.isComplete) {
         part.reported();
-        part.local = null;
+        release(part);
       }
       parts.put(id, part);
     }

@@ -119,8 +119,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     if (undelivered.count(peer.name()) == waiting) {
       events.received(arrival);
     }
-    for (SnapshotId id : arrival.inFlight()) {
-      if (recorder.isTooLarge(id)) {
+    for (SnapshotId id : arrival.inFlight().reversed()) {
+      if (recorder.messageBytes() > PartRecorder.MAX_MESSAGE_BYTES) {
         machine.abandon(id, tooMuchInFlight());
       }
     }
@@ -185,7 +185,9 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             .formatted(new Channel(context.name(), peer.name()), peer.backlog());
       }
     }
-    return undelivered.bytes() > PartRecorder.MAX_MESSAGE_BYTES ? tooMuchInFlight() : null;
+    return recorder.messageBytes() + undelivered.bytes() > PartRecorder.MAX_MESSAGE_BYTES
+        ? tooMuchInFlight()
+        : null;
   }
 
   private String tooMuchInFlight() {
@@ -441,6 +443,18 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .forEach(this::expectDecision);
     recorder.load(machine);
     cuts.update(recorder::useOfCut);
+  }
+
+  /**
+   * A large snapshot may be why the process has crashed. If it continued after a restart, the
+   * process could run out of memory at every start.
+   */
+  public void abandonIfLarge() {
+    if (recorder.messageBytes() > PartRecorder.MAX_MESSAGE_BYTES / 8) {
+      for (SnapshotId id : List.copyOf(machine.undecided())) {
+        machine.abandon(id, context.name() + " was restarted while it recorded many messages");
+      }
+    }
   }
 
   public void checkInvariants() {

@@ -425,18 +425,32 @@ class FailingApplicationTest {
   }
 
   @Test
-  void aRecordingIsLimitedInBytes() {
+  void allRecordingsTogetherAreLimitedInBytes() {
     NodeUnderTest a = NodeUnderTest.named("A");
-    PlayedPeer b = PlayedPeer.connected(a, "B");
+    a.initiate("earlier", TIMEOUT);
     a.initiate("request", TIMEOUT);
-    for (int number = 1; number <= 1_200; number++) {
+    receiveLargeMessages(a, 600);
+    assertThat(a.told.decisionsOn("request").getFirst().reason())
+        .endsWith("MiB of messages are in flight to A");
+  }
+
+  @Test
+  void aLargeRecordingIsAbandonedAfterARestart() {
+    NodeUnderTest a = NodeUnderTest.named("A");
+    a.initiate("request", TIMEOUT);
+    receiveLargeMessages(a, 200);
+    NodeUnderTest again = a.restarted(NodeUnderTest.config("A", ChannelLimits.DEFAULT));
+    assertThat(again.told.decisionsOn("request").getFirst().reason()).contains("was restarted");
+  }
+
+  private static void receiveLargeMessages(NodeUnderTest a, int count) {
+    PlayedPeer b = PlayedPeer.connected(a, "B");
+    for (int number = 1; number <= count; number++) {
       byte[] large = new PurseCodec(0).encodeMessage(new Coins(number, 1, 60_000));
       b.says(
           PlayedPeer.entry(
               Entry.newBuilder().setNumber(number).setMessage(ByteString.copyFrom(large))));
     }
-    assertThat(a.told.decisionsOn("request").getFirst().reason())
-        .endsWith("MiB of messages are in flight to A");
   }
 
   @Test
