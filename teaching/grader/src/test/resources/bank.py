@@ -46,12 +46,14 @@ def spawn(task, *arguments):
 class Branch:
     def __init__(self, name, port, interval):
         self.name, self.interval, self.lock = name.encode(), interval / 1000, threading.Condition()
-        self.peers, self.links, self.snapshots = {}, {}, {}
+        self.peers, self.links, self.snapshots, self.greeted = {}, {}, {}, set()
         server = socket.create_server(("127.0.0.1", port), backlog=2 if "deaf" in V else 100)
         while True:
             while "deaf" in V and self.snapshots.get(1, {}).get("open") == set():
                 time.sleep(1)                        # accepts nothing once it has all markers
             link = server.accept()[0]
+            if "unclosed" in V:                      # never closes a connection that it has accepted
+                os.dup(link.fileno())
             self.read(link) if "serial" in V else spawn(self.read, link)   # "serial": one connection at a time
 
     def tell(self, peer, kind, value):
@@ -62,8 +64,14 @@ class Branch:
             self.links.pop(peer).close()
 
     def pay(self):
-        while True:
-            time.sleep(random.uniform(3, 5) if "seldom" in V else random.uniform(0, self.interval))
+        if "trusting" in V:                          # expects everyone's name within 3 s; its framing is right
+            time.sleep(3)
+            assert len(self.greeted) == len(self.peers), "a branch hasn't connected yet"
+            time.sleep(1)
+        for turn in range(10**9):
+            time.sleep(random.uniform(3, 5) if "seldom" in V else random.uniform(0, 5 if "ownpace" in V else self.interval))
+            if "unlucky" in V and self.name == b"branch1" and turn < 6:
+                continue                             # as if it had drawn its own name six times; then it pays
             if "quiet" in V and not .05 < time.time() % 2 < .5:
                 continue                             # never pays near a snapshot
             with self.lock:
@@ -84,6 +92,8 @@ class Branch:
             os._exit(1)
         if "greeting" in V and link.recv(6, socket.MSG_PEEK) == b"branch":
             link.recv(4096)                          # loses whatever arrives together with the sender's name
+        if "trusting" in V and link.recv(6, socket.MSG_PEEK | socket.MSG_WAITALL) == b"branch":
+            self.greeted.add(b"".join(iter(lambda: link.recv(1).strip(), b"")))   # reads the name and no more
         for kind, body in messages(link):
             with self.lock:
                 self.lock.wait_for(lambda: kind == 1 or self.peers)
@@ -96,7 +106,7 @@ class Branch:
             everyone = [dict(parse(v)) for n, v in fields if n == 2]
             self.balance = value
             self.peers = {b[1]: (b[2].decode(), b[3]) for b in everyone if b[1] != self.name}
-            for peer in self.peers if "greeting" in V else ():
+            for peer in self.peers if V & {"greeting", "trusting"} else ():
                 self.links[peer] = socket.create_connection(self.peers[peer])
                 self.links[peer].sendall(self.name + b"\n")
             threading.Timer(1, self.pay).start() if "calm" in V else spawn(self.pay)
@@ -128,6 +138,8 @@ class Branch:
             channels = list(s["channels"].values())[::-1 if "swap" in V else 1]
             if "tags" in V:                          # each amount follows the number of its sender; "minus": negated
                 channels = [x for peer, c in zip(self.peers, channels) for x in (int(peer[6:]) * (-1 if "minus" in V else 1) % 2**32, c)]
+            if "rotated" in V and value % 2:         # with "tags": the pairs' order varies, as in a hash map
+                channels = channels[2:] + channels[:2]
             send(link, 6, field(1, field(1, value) + field(2, s["balance"]) + b"".join(field(3, c) for c in channels)))
 
 
@@ -158,6 +170,7 @@ def control(total, file):
         for name in addresses:
             part = parse(parse(tell(name, 5, field(1, snapshot)))[0][1])
             channels = [v + 777 * ("inflate" in V) for n, v in part if n == 3]
+            channels = channels[-2:] + channels[:-2] if "rotated" in V and snapshot % 2 else channels
             channels = channels[1::2] if "tags" in V else channels
             text = ", ".join(f"{p}->{name}: {c}" for p, c in zip([p for p in addresses if p != name], channels))
             print(f"{name}: {dict(part)[2]}, {channels if 'list' in V else text}", flush=True)

@@ -131,7 +131,7 @@ public record ClassGrader(
               Grade.ungradable(
                   settings.rounds(), Report.printable(String.valueOf(e.getMessage()))));
     }
-    progress.accept(report.summary());
+    progress.accept(report.summary() + (report.grade().review() == null ? "" : " (needs review)"));
     return report.csvRow(name);
   }
 }

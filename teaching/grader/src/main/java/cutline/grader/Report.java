@@ -11,6 +11,7 @@ import cutline.trace.EventJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,6 +49,10 @@ public record Report(Grade grade) {
                 .formatted(sign, mark.property().title, mark.points(), mark.property().points));
         details(mark).forEach(line -> lines.add("    " + line));
       }
+      lines.add("Chances for a race between a transfer and a marker: " + grade.chances());
+      if (grade.review() != null) {
+        lines.add("A person should read this bank: " + grade.review());
+      }
     } else {
       lines.add(
           "A bank with any protocol can log its events for `cutline check`: see "
@@ -62,7 +67,9 @@ public record Report(Grade grade) {
     List<String> lines = new ArrayList<>();
     for (Finding finding : grade.mistakes()) {
       if (finding.property() == mark.property()) {
-        lines.add(finding.sentence());
+        lines.add(
+            "in the round \"%s\": %s"
+                .formatted(finding.rounds().getFirst().title, finding.sentence()));
         finding.output().forEach(line -> lines.add("  " + finding.program() + " | " + line));
       }
     }
@@ -131,7 +138,7 @@ public record Report(Grade grade) {
   static String csvHeader() {
     return Stream.of(Property.values())
         .map(Property::toString)
-        .collect(Collectors.joining(",", "submission,outcome,score,", ",summary"));
+        .collect(Collectors.joining(",", "submission,outcome,score,", ",summary,chances,review"));
   }
 
   /** If nothing was judged, the score is empty, so that nobody takes it for 0 points. */
@@ -145,13 +152,15 @@ public record Report(Grade grade) {
         Stream.of(Property.values())
             .map(each -> outcomes.getOrDefault(each, Outcome.NOT_JUDGED).toString())
             .collect(Collectors.joining(","));
-    return "%s,%s,%s,%s,%s"
+    return "%s,%s,%s,%s,%s,%d,%s"
         .formatted(
             cell(submission),
             grade.outcome(),
             hasScore ? grade.score() : "",
             properties,
-            cell(String.join(". ", remarks)));
+            cell(String.join(". ", remarks)),
+            grade.chances(),
+            Objects.requireNonNullElse(grade.review(), ""));
   }
 
   /**

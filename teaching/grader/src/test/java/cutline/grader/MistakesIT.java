@@ -3,12 +3,14 @@ package cutline.grader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.grader.judge.Grade;
-import cutline.grader.judge.Property;
+import cutline.grader.judge.Outcome;
 import cutline.grader.judge.Results;
 import cutline.grader.traffic.Round;
 import cutline.testing.Prerequisite;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -28,84 +30,94 @@ import org.junit.jupiter.api.TestFactory;
 class MistakesIT {
 
   /**
-   * A program, its variant, each property's outcome, and a pattern for the report. P is passed, F
-   * is failed, N is not judged, and a dot is any outcome. With any other sign, the property's own
-   * round isn't run: f is failed anyway, a dash is no outcome, and ? is either.
+   * A bank, the rounds to run, the verdict, and a pattern for the report. The verdict names the
+   * properties that the bank {@code fails}, that stay {@code unjudged}, and that {@code maybe}
+   * pass. It must pass all others.
    */
   private static final String VERDICTS =
       """
-      bank.py right PPPPPP 10 of 10 points$
-      bank.py serial,reconnect,hangup,timer PPPPPP points$
-      bank.py greeting,calm -P-F-P points: messages not read one by one$
-      bank.py greeting,lost,three -FFF-P : money in flight not recorded; marker missing; messages not read one by one$
-      bank.py serial,reconnect,hangup,timer,lost -FP--P points: money in flight not recorded$
-      bank.py timer,dawdle F----- points: snapshot returned before it is complete$
-      bank.py outgoing,lost,timer -F---P its messages call for
-      bank.py tags,minus -P---F points: not one amount for each channel$
-      bank.py deaf,hangup,reconnect fN---N : branch accepts no connections$
-      bank.py chop P----- points$
-      bank.py percent,lost -F---P points: money in flight not recorded$
-      bank.py json NNNNNN can't be graded
-      bank.py swap,list,ordered -P---F points: money in the wrong channel$
-      bank.py swap,list -P---P --ordered-channels
-      bank.py inflate -P---F points: controller prints wrong numbers$
-      bank.py typo F----- branch1 . NameError
-      java none PPPPPP points$
-      java does-not-confirm -?F-?- marker can overtake money
-      java sends-with-lock ?.f--. marker missing
-      pairs.py none PPPPPP points$
-      pairs.py ends -P---P points$
-      pairs.py does-not-wait -PP--P points$
-      pairs.py crashes F----- no more snapshots
-      pairs.py recv-is-a-message -PPF-P points: messages not read one by one$
-      pairs.py zero-is-unrecorded ?.f-?. marker repeated
-      pairs.py no-lock -??-F? balance doesn't match
-      pairs.py sends-before-subtracting -?f-.? marker between sending and subtracting
-      pairs.py delays-money-only -?f-.? marker between subtracting and sending
-      pairs.py needs-a-second-marker F----- snapshot never finished
-      pairs.py expects-two-markers -F---P money in flight not recorded
-      pairs.py init-overwrites -.--f. InitBranch overwrites money
-      pairs.py returns-current-balance -F---P recorded balance changes
-      pairs.py never-stops-recording -F---P channel recorded too long
-      pairs.py one-channel-per-address -F---P money in flight not recorded
-      pairs.py no-recording -F---P money in flight not recorded
-      pairs.py no-snapshot-id N-f--- its markers have no snapshot_id
-      pairs.py one-list-for-all-channels -P---F controller prints wrong numbers
-      pairs.py no-transfers F----- no transfers
-      pairs.py polls NNFNNN marker missing
-      pairs.py buffers-after-name -P-F-P messages not read one by one
-      pairs.py records-late -F---P money in flight not recorded
-      pairs.py applies-later -f?-.? money in flight not recorded
+      bank.py right | all | passes | 10 of 10 points$
+      bank.py serial,reconnect,hangup,timer | all | passes | points$
+      bank.py greeting,calm | late segments | fails framing | points: messages not read one by one$
+      bank.py greeting,lost,three | late overtaking segments | fails channels markers framing | : money in flight not recorded; marker missing; messages not read one by one$
+      bank.py serial,reconnect,hangup,timer,lost | late overtaking | fails channels | points: money in flight not recorded$
+      bank.py timer,dawdle | pair undisturbed | fails completion | points: snapshot returned before it is complete$
+      bank.py outgoing,lost,timer | late | fails channels | its messages call for
+      bank.py tags,minus | late | fails output | points: not one amount for each channel$
+      bank.py tags,minus,rotated | late | fails output | points: not one amount for each channel$
+      bank.py ownpace,timer | load | passes | 2 of 2 points$
+      bank.py timer,reconnect | overtaking | fails markers | marker can overtake money
+      bank.py outgoing,lost,timer,reconnect | overtaking | unjudged markers, maybe channels output | 2 not judged
+      bank.py deaf,hangup,reconnect | late | fails completion, unjudged channels output | : branch accepts no connections$
+      bank.py chop | pair undisturbed | passes | points$
+      bank.py percent,lost | late | fails channels | points: money in flight not recorded$
+      bank.py json | all | unjudged completion channels markers framing conservation output | can't be graded
+      bank.py swap,list,ordered | late | fails output | points: money in the wrong channel$
+      bank.py swap,list | late | passes | --ordered-channels
+      bank.py inflate | late | fails output | points: controller prints wrong numbers$
+      bank.py typo | pair undisturbed | fails completion | branch1 . NameError
+      java none | all | passes | points$
+      java does-not-confirm | overtaking | fails markers, maybe channels conservation | marker can overtake money
+      java sends-with-lock | late | fails markers, maybe completion channels output | marker missing
+      pairs.py none | all | passes | points$
+      pairs.py ends | late | passes | points$
+      pairs.py does-not-wait | late overtaking | passes | points$
+      pairs.py crashes | pair undisturbed | fails completion | no more snapshots
+      pairs.py recv-is-a-message | late overtaking segments | fails framing | points: messages not read one by one$
+      pairs.py zero-is-unrecorded | late | fails markers, maybe completion channels conservation output | marker repeated
+      pairs.py no-lock | load | fails conservation, maybe channels markers output | balance doesn't match
+      pairs.py sends-before-subtracting | load | fails markers, maybe channels conservation output | marker between sending and subtracting
+      pairs.py delays-money-only | load | fails markers, maybe channels conservation output | marker between subtracting and sending
+      pairs.py needs-a-second-marker | pair undisturbed | fails completion | snapshot never finished
+      pairs.py expects-two-markers | late | fails channels | money in flight not recorded
+      pairs.py init-overwrites | late | fails conservation, maybe channels output | InitBranch overwrites money
+      pairs.py returns-current-balance | late | fails channels | recorded balance changes
+      pairs.py never-stops-recording | late | fails channels | channel recorded too long
+      pairs.py one-channel-per-address | late | fails channels | money in flight not recorded
+      pairs.py no-recording | late | fails channels | money in flight not recorded
+      pairs.py no-snapshot-id | pair undisturbed | fails markers, unjudged completion | its markers have no snapshot_id
+      pairs.py one-list-for-all-channels | late | fails output | controller prints wrong numbers
+      pairs.py no-transfers | pair undisturbed | fails completion | no transfers
+      pairs.py polls | all | fails markers, unjudged completion channels framing conservation output | marker missing
+      pairs.py buffers-after-name | late segments | fails framing | messages not read one by one
+      pairs.py records-late | late | fails channels | money in flight not recorded
+      pairs.py applies-later | load | fails channels, maybe markers conservation output | money in flight not recorded
       """;
 
   /** Races, combinations and variations of the banks above, in all rounds. */
   private static final String VARIATIONS =
       """
-      bank.py unlocked PPFPPP points: marker between subtracting and sending$
-      bank.py unlocked,seldom PP.PNP transfers: .* of 300
-      bank.py nowait FPPPPP points: snapshot returned before it is complete$
-      bank.py timer,dawdle FPPPPP points: snapshot returned before it is complete$
-      bank.py greeting,calm PPPFPP points: messages not read one by one$
-      bank.py greeting,lost,three NFFFPP : money in flight not recorded; marker missing; messages not read one by one$
-      bank.py serial,reconnect,hangup,timer,onerecv,last PFPFPP points: money in flight not recorded; messages not read one by one$
-      bank.py serial,reconnect,hangup,timer,lost PFPPPP points: money in flight not recorded$
-      bank.py serial,reconnect,hangup,timer,sleepy FNNNNN : money arrives faster than it is read$
-      bank.py tags,minus PPPPPF points: not one amount for each channel$
-      bank.py outgoing,lost,timer PFPPPP points: wrong sum$
-      bank.py tags PPPPPF 2 entries for 1 channel
-      bank.py reconnect,seldom,slow PPFPNP : marker can overtake money$
-      bank.py reconnect,lost PFFPPP money in flight not recorded;.* marker can overtake money$
-      bank.py suffix,reconnect PPFFPP : marker can overtake money; messages not read one by one$
-      bank.py onerecv,seldom PPPFNP : messages not read one by one$
-      bank.py reconnect,seldom PPFPNP : marker can overtake money$
-      bank.py timer PPPPPP points$
-      bank.py even PPPPPP points$
-      bank.py relative PPPPPP points$
-      bank.py json,hangup NNNNNN can't be graded
-      bank.py fold PFPPPP points: recorded balance changes$
-      bank.py fold,list PFPPPP points: recorded balance changes$
-      bank.py quiet,lost PFPPPP points: money in flight not recorded$
-      pairs.py recv-is-a-message PPPFPP points: messages not read one by one$
+      bank.py unlocked | all | fails markers | points: marker between subtracting and sending$
+      bank.py unlocked,seldom | all | maybe markers | A person should read this bank
+      bank.py ownpace,timer | all | passes | 10 of 10 points$
+      bank.py unlocked,ownpace,timer | all | maybe markers | read this bank: too few chances
+      bank.py unlocked,outgoing,lost,timer | all | fails markers, maybe channels | marker between subtracting and sending
+      bank.py seldom,unlucky,timer | pair undisturbed | passes | points$
+      bank.py trusting | all | unjudged framing | a program gave up
+      bank.py serial,reconnect,hangup,timer,sleepy,unclosed | pair undisturbed | fails completion | : money arrives faster than it is read$
+      bank.py nowait | all | fails completion | points: snapshot returned before it is complete$
+      bank.py timer,dawdle | all | fails completion | points: snapshot returned before it is complete$
+      bank.py greeting,calm | all | fails framing | points: messages not read one by one$
+      bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion | : money in flight not recorded; marker missing; messages not read one by one$
+      bank.py serial,reconnect,hangup,timer,onerecv,last | all | fails channels framing | points: money in flight not recorded; messages not read one by one$
+      bank.py serial,reconnect,hangup,timer,lost | all | fails channels | points: money in flight not recorded$
+      bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation output | : money arrives faster than it is read$
+      bank.py tags,minus | all | fails output | points: not one amount for each channel$
+      bank.py outgoing,lost,timer | all | fails channels | points: wrong sum$
+      bank.py tags | all | fails output | 2 entries for 1 channel
+      bank.py reconnect,seldom,slow | all | fails markers | : marker can overtake money$
+      bank.py reconnect,lost | all | fails channels markers | money in flight not recorded;.* marker can overtake money$
+      bank.py suffix,reconnect | all | fails markers framing | : marker can overtake money; messages not read one by one$
+      bank.py onerecv,seldom | all | fails framing | : messages not read one by one$
+      bank.py reconnect,seldom | all | fails markers | : marker can overtake money$
+      bank.py timer | all | passes | points$
+      bank.py even | all | passes | points$
+      bank.py relative | all | passes | points$
+      bank.py json,hangup | all | unjudged completion channels markers framing conservation output | can't be graded
+      bank.py fold | all | fails channels | points: recorded balance changes$
+      bank.py fold,list | all | fails channels | points: recorded balance changes$
+      bank.py quiet,lost | all | fails channels | points: money in flight not recorded$
+      pairs.py recv-is-a-message | all | fails framing | points: messages not read one by one$
       """;
 
   /** The banks mostly wait, so several can run at the same time. */
@@ -130,7 +142,8 @@ class MistakesIT {
   }
 
   private static DynamicTest test(String line) {
-    String[] words = line.split(" ", 4);
+    String[] columns = line.split(" \\| ", 4);
+    String[] words = columns[0].split(" ", 2);
     String program =
         words[0].equals("java")
             ? "'%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' %s"
@@ -142,12 +155,7 @@ class MistakesIT {
     String command = "exec " + program + " " + words[1];
     List<Round> rounds =
         Stream.of(Round.values())
-            .filter(round ->
-                "-f?"
-                        .indexOf(
-                            words[2].charAt(
-                                Math.max(0, List.of(Round.values()).indexOf(round) - 1)))
-                    < 0)
+            .filter(round -> columns[1].equals("all") || columns[1].contains(round.toString()))
             .toList();
     Settings settings =
         new Settings(
@@ -158,24 +166,29 @@ class MistakesIT {
             words[1].endsWith("ordered"));
     Future<Results> results = POOL.submit(() -> new Grader(settings).grade((_, _) -> {}));
     return DynamicTest.dynamicTest(
-        words[0] + " " + words[1],
+        columns[0],
         () -> {
           // JUnit's default timeout doesn't apply to dynamic tests.
           Grade grade = results.get(1, TimeUnit.HOURS).grade();
           String report = String.join("\n", new Report(grade).lines());
-          StringBuilder outcomes = new StringBuilder("------");
-          grade
-              .properties()
-              .forEach(mark ->
-                  outcomes.setCharAt(
-                      List.of(Property.values()).indexOf(mark.property()),
-                      mark.outcome().name().charAt(0)));
-          assertThat(outcomes)
-              .as("%s%n%s", line, report)
-              .matches(words[2].replace('f', 'F').replace('?', '.'));
-          assertThat(report).as(line).containsPattern(words[3]);
+          Map<String, Outcome> outcomes = new TreeMap<>();
+          grade.properties().forEach(mark -> outcomes.put("" + mark.property(), mark.outcome()));
+          Map<String, Outcome> expected = new TreeMap<>(outcomes);
+          expected.replaceAll((_, _) -> Outcome.PASSED);
+          named("fails", columns[2]).forEach(each -> expected.put(each, Outcome.FAILED));
+          named("unjudged", columns[2]).forEach(each -> expected.put(each, Outcome.NOT_JUDGED));
+          named("maybe", columns[2]).forEach(expected::remove);
+          assertThat(outcomes).as("%s%n%s", line, report).containsAllEntriesOf(expected);
+          assertThat(report).as(line).containsPattern(columns[3]);
           assertThat(results.get().picture().log()).isNotNull();
         });
+  }
+
+  /** Returns the properties that follow this word in a verdict. */
+  private static Stream<String> named(String word, String verdict) {
+    return Stream.of(verdict.split(", "))
+        .filter(clause -> clause.startsWith(word))
+        .flatMap(clause -> Stream.of(clause.split(" ")).skip(1));
   }
 
   @AfterAll

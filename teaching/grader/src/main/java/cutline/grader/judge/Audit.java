@@ -122,6 +122,7 @@ final class Audit {
         faults.add(
             Explanation.of(part)
                 .flatMap(each -> each.fault(part))
+                .or(() -> Explanation.race(part))
                 .filter(fault -> isProven(fault, part))
                 .orElseGet(() -> plain(Mistake.WRONG_SUM, part)));
       }
@@ -147,6 +148,18 @@ final class Audit {
   private static boolean isProven(Fault fault, Part part) {
     return part.hasDistinctAmounts()
         || (fault.mistake() == Mistake.NOT_RECORDED && part.balance == rightBalance(part));
+  }
+
+  /**
+   * Whether a marker overtook money in a part that is wrong, and nothing shows that the bank
+   * handles its connections in order.
+   */
+  boolean mayHideOvertaking() {
+    return snapshots
+            .parts()
+            .anyMatch(part -> part.difference() != 0 && part.overtaken().findAny().isPresent())
+        && (snapshots.parts().anyMatch(Part::actedOnOvertaker)
+            || snapshots.parts().noneMatch(Part::waitedForMoney));
   }
 
   /** Whether every branch's balance matched its transfers in one of the last snapshots. */

@@ -30,11 +30,11 @@ final class Channels {
 
   Channels(Snapshots snapshots, boolean isOrdered) {
     int branches = snapshots.traffic.branches().size();
-    List<Integer> sizes = snapshots.parts().map(part -> part.entries.size()).distinct().toList();
+    List<Integer> sizes = snapshots.parts().map(part -> part.listed.size()).distinct().toList();
     this.isOrdered = isOrdered;
     this.hasPlaces =
         (sizes.equals(List.of(branches - 1)) || sizes.equals(List.of(branches)))
-            && snapshots.parts().anyMatch(part -> part.entries.contains(0L));
+            && snapshots.parts().anyMatch(part -> part.listed.contains(0L));
   }
 
   Optional<Fault> check(Part part) {

@@ -15,11 +15,8 @@ import java.util.function.ToLongFunction;
  */
 record Evidence(boolean isEnough, boolean isPlenty, String text) {
 
-  /** A load is this many transfers, however long they take. */
+  /** The round {@code load} waits for this many transfers, but judges a slower bank on fewer. */
   private static final int LOAD = 300;
-
-  /** In this many snapshots, a race that strikes in one of eight is missed in 1 run of 50. */
-  private static final int RACE_SNAPSHOTS = 30;
 
   private static final int SNAPSHOTS = 4;
 
@@ -41,7 +38,7 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
       case PAIR, UNDISTURBED ->
           new Evidence(
               transfers > 0,
-              complete >= (round == Round.PAIR ? SNAPSHOTS : RACE_SNAPSHOTS),
+              complete >= (round == Round.PAIR ? SNAPSHOTS : Grade.ENOUGH_CHANCES),
               "transfers: " + transfers);
       case LATE ->
           new Evidence(
@@ -73,12 +70,9 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
       }
       case LOAD ->
           new Evidence(
-              transfers >= LOAD,
-              complete >= RACE_SNAPSHOTS,
-              transfers < LOAD
-                  ? "transfers: %d of %d".formatted(transfers, LOAD)
-                  : "transfers: %d, chances for a race at a cut: %d"
-                      .formatted(transfers, snapshots.parts().count()));
+              transfers > 0,
+              complete >= Grade.ENOUGH_CHANCES && transfers >= LOAD,
+              "transfers: " + transfers);
     };
   }
 

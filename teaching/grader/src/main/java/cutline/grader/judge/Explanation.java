@@ -53,6 +53,13 @@ record Explanation(Set<Transfer> inBalance, Set<Transfer> inChannels) {
         .findFirst();
   }
 
+  /** Finds a race between a transfer and a marker, which the balance shows by itself. */
+  static Optional<Fault> race(Part part) {
+    return balance(part)
+        .flatMap(inBalance -> new Explanation(inBalance, Set.of()).fault(part))
+        .filter(fault -> fault.mistake().property() == Property.MARKERS);
+  }
+
   /** Returns what a branch without mistakes would have counted. */
   static Explanation right(Part part) {
     Set<Transfer> inBalance =

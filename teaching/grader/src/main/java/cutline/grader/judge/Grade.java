@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param score the points of the properties that passed
  * @param maxScore the points of all properties that were tested
  * @param reason why the bank can't be graded, or {@code null} if it can
+ * @param chances how often a branch sent money right before or after its cut
+ * @param review why a person should read the bank's code, or {@code null} if nobody needs to
  */
 public record Grade(
     String schema,
@@ -21,7 +23,12 @@ public record Grade(
     List<Mark> properties,
     List<Row> rounds,
     List<Finding> mistakes,
+    long chances,
+    @Nullable String review,
     List<String> notes) {
+
+  /** In this many chances, a race that strikes in one of eight is missed in 1 run of 50. */
+  static final int ENOUGH_CHANCES = 30;
 
   static final String UNGRADABLE = "the bank can't be graded";
 
@@ -60,10 +67,17 @@ public record Grade(
       List<Mark> properties,
       List<Row> rounds,
       List<Finding> mistakes,
+      long chances,
       List<String> notes) {
     int score = properties.stream().mapToInt(Mark::points).sum();
     int maxScore = properties.stream().mapToInt(mark -> mark.property.points).sum();
     Outcome otherwise = score == maxScore && score > 0 ? Outcome.PASSED : Outcome.NOT_JUDGED;
+    String review = null;
+    if (properties.stream().anyMatch(mark -> mark.outcome == Outcome.NOT_JUDGED)) {
+      review = "some points weren't judged";
+    } else if (chances < ENOUGH_CHANCES) {
+      review = "too few chances to catch a race";
+    }
     return new Grade(
         "cutline.grade/3",
         mistakes.isEmpty() ? otherwise : Outcome.FAILED,
@@ -73,12 +87,14 @@ public record Grade(
         properties,
         rounds,
         mistakes,
+        chances,
+        review,
         notes);
   }
 
   /** Returns the grade of a bank for which none of these rounds could run. */
   public static Grade ungradable(List<Round> rounds, String reason) {
-    return of(reason, new Results(rounds).grade().properties, List.of(), List.of(), List.of());
+    return of(reason, new Results(rounds).grade().properties, List.of(), List.of(), 0, List.of());
   }
 
   /** Returns this grade with one more note. */
@@ -88,6 +104,7 @@ public record Grade(
         properties,
         rounds,
         mistakes,
+        chances,
         Stream.concat(notes.stream(), Stream.of(note)).toList());
   }
 }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,6 +55,9 @@ final class Part {
       return dollars(amount()) + (isArrival() ? " from " : " to ") + peer();
     }
   }
+
+  /** The milliseconds before and after a cut in which a transfer counts as a chance for a race. */
+  private static final int RACE_WINDOW = 20;
 
   final String branch;
   final long snapshot;
@@ -147,12 +151,12 @@ final class Part {
    * amount.
    */
   private boolean hasLabels() {
-    List<Long> labels = everyOther(listed, 0);
-    return sum(labels) != 0
+    Set<Long> labels = Set.copyOf(everyOther(listed, 0));
+    return labels.stream().anyMatch(label -> label != 0)
         && positions(each -> each.kind() == Kind.RETURN_SNAPSHOT)
             .mapToObj(index -> message(index).content().channels())
-            .allMatch(
-                list -> list.size() == 2 * peers.size() && everyOther(list, 0).equals(labels));
+            .allMatch(list ->
+                list.size() == 2 * peers.size() && Set.copyOf(everyOther(list, 0)).equals(labels));
   }
 
   private static List<Long> everyOther(List<Long> list, int first) {
@@ -219,6 +223,20 @@ final class Part {
     return positions(Kind.INIT_SNAPSHOT).findAny().isEmpty()
         && !early.isEmpty()
         && inFlight().map(Transfer::peer).toList().containsAll(early);
+  }
+
+  /** Whether the branch's first marker overtook money, and the branch's cut waited for it. */
+  boolean waitedForMoney() {
+    List<Transfer> money =
+        overtaken().filter(each -> markersFrom.getOrDefault(each.peer(), -1) == trigger).toList();
+    return !money.isEmpty() && money.getLast().index() < cut;
+  }
+
+  /** Whether the branch sent money so close to its cut that a race could have mixed them up. */
+  boolean hadChanceForRace() {
+    return transfers.stream()
+        .anyMatch(
+            each -> !each.isArrival() && Math.abs(each.event().at() - time(cut)) <= RACE_WINDOW);
   }
 
   /** Whether the amounts vary enough for a sum to show which transfers it includes. */

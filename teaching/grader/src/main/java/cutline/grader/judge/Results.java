@@ -6,6 +6,7 @@ import cutline.grader.judge.Grade.Row;
 import cutline.grader.traffic.Round;
 import cutline.trace.EventLog;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Combines the results of a bank's rounds. */
 public final class Results {
@@ -22,6 +24,9 @@ public final class Results {
 
   private final List<Round> rounds;
   private final Map<Round, RoundResult> results = new EnumMap<>(Round.class);
+
+  /** The first runs that were replaced, but showed a race. */
+  private final List<RoundResult> replaced = new ArrayList<>();
 
   /** Each of these rounds is "not judged" until it has a result. */
   public Results(List<Round> rounds) {
@@ -34,17 +39,27 @@ public final class Results {
    */
   public void add(RoundResult result) {
     RoundResult first = results.putIfAbsent(result.round, result);
-    if (first != null
-        && result.doubt().isEmpty()
-        && result.mistakes().size() <= first.mistakes().size()) {
-      // No disturbance explains a race between a branch's transfer and its own marker.
-      first.faults.stream()
-          .filter(each ->
-              each.mistake().namesTransfer() && each.mistake().property() == Property.MARKERS)
-          .forEach(each ->
-              result.faults.add(new Fault(each.mistake(), each.program(), null, each.sentence())));
-      results.put(result.round, result);
+    if (first == null) {
+      return;
     }
+    if (result.round == Round.SEGMENTS) {
+      // This run held the greeting again, but joined and split nothing. So the hold broke the bank.
+      misreading(result).ifPresent(_ -> first.excuse());
+    } else if (result.doubt().isEmpty() && result.mistakes().size() <= first.mistakes().size()) {
+      results.put(result.round, result);
+      // No disturbance explains a race between a branch's transfer and its own marker.
+      first.faults.removeIf(
+          each -> !each.mistake().namesTransfer() || each.mistake().property() != Property.MARKERS);
+      if (!first.faults.isEmpty()) {
+        replaced.add(first);
+      }
+    }
+  }
+
+  private List<RoundResult> runs() {
+    return Stream.concat(replaced.stream(), results.values().stream())
+        .sorted(Comparator.comparing(each -> each.round))
+        .toList();
   }
 
   private boolean in(Round round, Predicate<RoundResult> condition) {
@@ -80,8 +95,11 @@ public final class Results {
    */
   public boolean deservesSecondRun(Round round) {
     RoundResult result = results.get(round);
-    if (result == null || result.faults.isEmpty() || round == Round.SEGMENTS) {
+    if (result == null || result.faults.isEmpty()) {
       return false;
+    }
+    if (round == Round.SEGMENTS) {
+      return result.hasHeldGreeting() && misreading(result).isPresent();
     }
     return mayHaveStalled(round)
         || (!round.isDisturbed()
@@ -92,8 +110,9 @@ public final class Results {
 
   /** Whether a round's second run must keep all messages apart. */
   public boolean needsCare(Round round) {
-    return !mayHaveStalled(round)
-        && in(Round.SEGMENTS, each -> each.stop.isPresent() || each.shows(Mistake.MONEY_LOST));
+    return round == Round.SEGMENTS
+        || (!mayHaveStalled(round)
+            && in(Round.SEGMENTS, each -> each.stop.isPresent() || each.shows(Mistake.MONEY_LOST)));
   }
 
   /** Whether a stall of the machine may have used up the controller's pause. */
@@ -121,7 +140,7 @@ public final class Results {
     Map<Mistake, Finding> findings = new EnumMap<>(Mistake.class);
     Set<String> notes = new LinkedHashSet<>();
     String reason = null;
-    for (RoundResult result : results.values()) {
+    for (RoundResult result : runs()) {
       for (Fault fault : faults(result)) {
         Finding finding =
             new Finding(
@@ -164,7 +183,12 @@ public final class Results {
         marks.add(new Mark(property, doubt == null ? Outcome.PASSED : Outcome.NOT_JUDGED, doubt));
       }
     }
-    return Grade.of(reason, marks, rows, mistakes, List.copyOf(notes));
+    long chances =
+        runs().stream()
+            .flatMap(run -> run.audit.snapshots.parts())
+            .filter(Part::hadChanceForRace)
+            .count();
+    return Grade.of(reason, marks, rows, mistakes, chances, List.copyOf(notes));
   }
 
   private Optional<String> doubt(Property property) {
@@ -172,28 +196,31 @@ public final class Results {
     if (result == null) {
       return Optional.of("grading stopped before its round");
     }
-    if (property != Property.OUTPUT) {
-      boolean isHidden =
-          switch (property) {
-            case CHANNELS -> !result.audit.hasRecordedMoney;
-            case FRAMING ->
-                result.shows(Mistake.MONEY_LOST) || result.shows(Mistake.MARKER_REPEATED);
-            case CONSERVATION ->
-                result.shows(Mistake.MONEY_LOST) || !result.audit.endsWithRightBalances();
-            default -> false;
-          };
+    if (property == Property.OUTPUT && count(each -> each.isOutputChecked) == 0) {
       return result
           .doubt()
           .or(() ->
-              Optional.of("another mistake kept Cutline from checking this").filter(_ -> isHidden));
+              Optional.of(
+                  "the controller didn't print what the branches returned; does it flush its output?"));
     }
-    return count(each -> each.isOutputChecked) > 0
-        ? Optional.empty()
-        : result
-            .doubt()
-            .or(() ->
-                Optional.of(
-                    "the controller didn't print what the branches returned; does it flush its output?"));
+    return result
+        .doubt()
+        .filter(_ -> property != Property.OUTPUT)
+        .or(() ->
+            Optional.of("another mistake kept Cutline from checking this")
+                .filter(_ -> isHidden(property, result)));
+  }
+
+  /** Whether another mistake may hide one against this property, given the property's own round. */
+  private static boolean isHidden(Property property, RoundResult result) {
+    return switch (property) {
+      case COMPLETION -> false;
+      case CHANNELS -> !result.audit.hasRecordedMoney || result.violates(property);
+      case MARKERS -> result.audit.mayHideOvertaking();
+      case FRAMING -> result.shows(Mistake.MONEY_LOST) || result.shows(Mistake.MARKER_REPEATED);
+      case CONSERVATION -> !result.audit.endsWithRightBalances() || result.violates(property);
+      case OUTPUT -> result.violates(property);
+    };
   }
 
   /**
@@ -235,7 +262,7 @@ public final class Results {
    */
   public Picture picture() {
     for (Mistake mistake : Mistake.values()) {
-      for (RoundResult result : results.values()) {
+      for (RoundResult result : runs()) {
         for (Fault fault : faults(result)) {
           Long snapshot = fault.snapshot();
           if (fault.mistake() == mistake && snapshot != null) {

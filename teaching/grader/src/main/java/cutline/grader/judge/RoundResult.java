@@ -4,6 +4,7 @@ import static cutline.grader.traffic.Route.CONTROLLER;
 import static cutline.trace.EventText.dollars;
 
 import cutline.grader.traffic.BankMessage.Kind;
+import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Program;
 import cutline.grader.traffic.Round;
 import cutline.grader.traffic.Traffic;
@@ -38,7 +39,7 @@ public final class RoundResult {
   final Optional<String> ungradable;
 
   /** Why the bank crashed or got stuck, if it did. */
-  final Optional<Fault> stop;
+  Optional<Fault> stop;
 
   /**
    * Whether the controller's output was compared with a whole snapshot that had money in flight.
@@ -53,7 +54,7 @@ public final class RoundResult {
   private final boolean hasStopped;
 
   /** Whether a program gave up waiting, which a delay of ours may have caused. */
-  private final boolean hasTimedOut;
+  private boolean hasTimedOut;
 
   /**
    * Judges a round, which may still be running.
@@ -75,7 +76,7 @@ public final class RoundResult {
     this.timeout = timeout;
     this.evidence = Evidence.of(round, snapshots);
     this.standstill = new Standstill(snapshots, programs);
-    Optional<Fault> stop = standstill.fault(Math.max(MIN_ANSWER_TIMEOUT, timeout.toMillis() / 3));
+    Optional<Fault> stop = standstill.fault(answerTimeout());
     this.hasStopped = stop.isPresent() || standstill.hasEnded() || standstill.hasBacklog();
     faults.addAll(audit.faults);
     stop.ifPresent(faults::add);
@@ -88,9 +89,11 @@ public final class RoundResult {
             && Stream.concat(traffic.branches().stream(), faults.stream().map(Fault::program))
                 .flatMap(program -> lastLines(program).stream())
                 .anyMatch(TIMEOUT.asPredicate());
-    this.stop = stop.filter(_ -> !isExcused && !standstill.hasBacklog());
-    this.hasTimedOut = isExcused || standstill.hasControllerGivenUp();
-    if (ungradable.isPresent() || isExcused) {
+    this.stop = stop.filter(_ -> !standstill.hasBacklog());
+    this.hasTimedOut = standstill.hasControllerGivenUp();
+    if (isExcused) {
+      excuse();
+    } else if (ungradable.isPresent()) {
       faults.clear();
     } else if (standstill.hasBacklog()) {
       faults.clear();
@@ -100,6 +103,22 @@ public final class RoundResult {
     } else if (audit.exact() > 0) {
       addNotes();
     }
+  }
+
+  private long answerTimeout() {
+    return Math.max(MIN_ANSWER_TIMEOUT, timeout.toMillis() / 3);
+  }
+
+  /** Withdraws this round's faults, because a delay of ours may have caused them. */
+  void excuse() {
+    hasTimedOut = true;
+    stop = Optional.empty();
+    faults.clear();
+  }
+
+  boolean hasHeldGreeting() {
+    return traffic.occurrences().stream()
+        .anyMatch(each -> each.type() == Occurrence.Type.GREETING_HELD);
   }
 
   private void checkController(Program controller) {
@@ -177,7 +196,11 @@ public final class RoundResult {
       return Optional.of("the bank stopped before the end of the round");
     }
     if (evidence.isEnough() && (isOver() || isSteady())) {
-      return Optional.empty();
+      return standstill
+          .silent()
+          .filter(part -> !isOver() && traffic.now() - part.time(part.cut) > answerTimeout())
+          .map(part ->
+              part.branch + " sent no money after the first snapshot; try a longer --timeout");
     }
     if (traffic.isFull()) {
       return Optional.of(

@@ -88,20 +88,22 @@ final class Standstill {
                             && (!part.has(part.asked) || part.time(part.asked) > end)));
   }
 
-  /** {@code timeout} is how long a branch may take to do something. */
+  /**
+   * {@code timeout} is how long a branch may take to answer. It may pause twice as long between two
+   * transfers, because it chooses their times at random.
+   */
   Optional<Fault> fault(long timeout) {
     if (hasEnded()) {
       return hasControllerGivenUp() ? Optional.empty() : blameEnd();
     }
-    long limit = traffic.now() - timeout;
+    if (isNear()) {
+      return overdue(traffic.now() - timeout);
+    }
+    long limit = traffic.now() - 2 * timeout;
     List<Event> transfers = traffic.sent(Kind.TRANSFER);
     List<Event> activity = transfers.isEmpty() ? traffic.sent(Kind.INIT_BRANCH) : transfers;
-    if (activity.isEmpty() || activity.getLast().at() >= limit || isNear()) {
-      return overdue(limit)
-          .or(() ->
-              silent()
-                  .filter(part -> !isNear() && part.time(part.cut) < limit)
-                  .map(Standstill::stopped));
+    if (activity.isEmpty() || activity.getLast().at() >= limit) {
+      return silent().filter(part -> part.time(part.cut) < limit).map(Standstill::stopped);
     }
     String branch = traffic.branches().getFirst();
     return Optional.of(

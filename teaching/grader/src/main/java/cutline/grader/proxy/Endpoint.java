@@ -24,6 +24,7 @@ final class Endpoint implements Piece.Target {
   private ByteString unsent = ByteString.EMPTY;
   private boolean isOutputEnded;
   private long writtenAt;
+  private boolean isUnread;
   boolean isInputEnded;
 
   /** If {@code socket} is {@code null}, {@link #connect} connects to {@code address}. */
@@ -71,6 +72,13 @@ final class Endpoint implements Piece.Target {
    */
   long sinceEnd() {
     return isOutputEnded ? recording.now - writtenAt : 0;
+  }
+
+  /** Whether the program has caught up with this connection since the previous call. */
+  boolean hasJustBeenRead(ReceiveQueues queues) {
+    boolean wasUnread = isUnread;
+    isUnread = queues.hasBytesFrom(requireNonNull(socket).socket());
+    return wasUnread && !isUnread;
   }
 
   boolean isReadable() {

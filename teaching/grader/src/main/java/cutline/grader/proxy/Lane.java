@@ -65,6 +65,9 @@ final class Lane {
     }
     if (piece.role() == Role.NAME && round == Round.SEGMENTS) {
       holdsGreeting = schedule.holdGreeting();
+      if (holdsGreeting) {
+        recording.note(Occurrence.Type.GREETING_HELD);
+      }
     }
   }
 
@@ -110,7 +113,9 @@ final class Lane {
             isFollowed(piece) ? Occurrence.Type.GREETING_JOINED : Occurrence.Type.GREETING_ALONE);
         schedule.releaseGreeting(recording.now);
       }
-      if (round == Round.SEGMENTS && (piece.role() == Role.MESSAGE || piece.role() == Role.NAME)) {
+      if (round == Round.SEGMENTS
+          && !schedule.isCareful
+          && (piece.role() == Role.MESSAGE || piece.role() == Role.NAME)) {
         piece = joinAndSplit(piece);
       }
       write(piece);

@@ -42,6 +42,7 @@ public final class Proxy implements AutoCloseable {
   private static final int BACKLOG = 1_000;
   private static final int MAX_SOCKETS = 8_000;
   private static final int MAX_READ_DELAY = 8_000;
+  private static final int QUEUE_INTERVAL = 500;
   private static final int TICK = 10;
 
   /** If the machine stalls, the round's clock advances only this much, so no program is blamed. */
@@ -75,8 +76,8 @@ public final class Proxy implements AutoCloseable {
    * @param branches an unused connection to each branch. It becomes the controller's, because some
    *     branches expect the controller to connect first.
    * @param takesInterval whether the branches were told how often to send money
-   * @param isCareful whether to keep a greeting apart from a message, even if they were read
-   *     together
+   * @param isCareful whether to join and split nothing, and to keep a greeting apart from a message
+   *     even if they were read together
    */
   public Proxy(
       Round round, Map<String, SocketChannel> branches, boolean takesInterval, boolean isCareful)
@@ -151,6 +152,9 @@ public final class Proxy implements AutoCloseable {
   }
 
   private synchronized void step(long now) throws IOException {
+    if (now / QUEUE_INTERVAL > recording.now / QUEUE_INTERVAL) {
+      findLateReads();
+    }
     recording.now = now;
     for (Source source : sources) {
       if (source.socket.isReadable() && !recording.isFull()) {
@@ -170,6 +174,23 @@ public final class Proxy implements AutoCloseable {
       if (socket.flush()) {
         socket.close();
         all.remove();
+      }
+    }
+  }
+
+  /** Usually, a branch shows that it has read a connection by closing it. Some never do. */
+  private void findLateReads() throws IOException {
+    List<Endpoint> unclosed =
+        sources.stream()
+            .filter(each -> each.flow.route.isChannel() && each.socket.sinceEnd() > MAX_READ_DELAY)
+            .map(Source::socket)
+            .toList();
+    if (!unclosed.isEmpty()) {
+      ReceiveQueues queues = new ReceiveQueues();
+      for (Endpoint socket : unclosed) {
+        if (socket.hasJustBeenRead(queues)) {
+          recording.note(Occurrence.Type.READ_LATE);
+        }
       }
     }
   }

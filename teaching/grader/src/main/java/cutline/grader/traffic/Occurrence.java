@@ -12,9 +12,11 @@ public record Occurrence(long at, Type type) {
     SPLIT,
     /** A receiver finished with a connection many seconds after its last bytes had arrived. */
     READ_LATE,
-    /** A greeting, such as the sender's name, arrived together with a message. */
+    /** A greeting, such as the sender's name, began to wait for a message. */
+    GREETING_HELD,
+    /** That greeting arrived together with a message. */
     GREETING_JOINED,
-    /** A greeting waited in vain for a message to be joined with. */
+    /** That greeting waited in vain for a message to be joined with. */
     GREETING_ALONE,
     /** A marker caught up with money, and overtook it if it had another connection. */
     MARKER_CAUGHT_UP,

@@ -3,6 +3,7 @@ package cutline.grader.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.grader.Report;
+import cutline.grader.traffic.Message;
 import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Program;
 import cutline.grader.traffic.Round;
@@ -39,7 +40,7 @@ class ResultsTest {
         .returned("A", 1, 1_040, 0)
         .returned("B", 1, 960, 0);
     Stream.of(Round.values()).map(bank::result).forEach(results::add);
-    assertThat(summary()).isEqualTo("1 of 10 points, 9 not judged");
+    assertThat(summary()).isEqualTo("3 of 10 points, 7 not judged");
     assertThat(results.grade().outcome()).isEqualTo(Outcome.NOT_JUDGED);
   }
 
@@ -47,7 +48,7 @@ class ResultsTest {
   void eachRoundNeedsItsOwnEvidence() {
     Script bank = recording(40);
     assertThat(bank.result(Round.LATE).doubt()).isEmpty();
-    assertThat(bank.result(Round.LOAD).doubt()).get().asString().contains("1 of 300");
+    assertThat(bank.result(Round.LOAD).doubt()).isEmpty();
     assertThat(bank.result(Round.OVERTAKING).doubt()).isPresent();
     assertThat(bank.had(Occurrence.Type.MARKER_CAUGHT_UP).result(Round.OVERTAKING).doubt())
         .isEmpty();
@@ -60,6 +61,9 @@ class ResultsTest {
   void everyBranchMustKeepPayingAfterASnapshot() {
     Script bank = recording(40).sleep(5);
     assertThat(bank.arrive(bank.pay("A", "B", 1)).result(Round.SEGMENTS).isOver()).isFalse();
+    RoundResult slow = bank.sleep(20).arrive(bank.pay("A", "B", 1)).result(Round.LATE);
+    assertThat(slow.faults).isEmpty();
+    assertThat(slow.doubt()).get().asString().startsWith("B sent no money");
     assertThat(bank.sleep(20).arrive(bank.pay("A", "B", 1)).result(Round.SEGMENTS).faults)
         .extracting(Fault::sentence)
         .containsExactly("B sent no money after snapshot 1");
@@ -105,7 +109,7 @@ class ResultsTest {
             .had(Occurrence.Type.SPLIT)
             .had(Occurrence.Type.JOINED);
     Stream.of(Round.values()).map(bank::result).forEach(results::add);
-    assertThat(summary()).isEqualTo("4 of 10 points, 3 not judged: money in flight not recorded");
+    assertThat(summary()).isEqualTo("6 of 10 points, 1 not judged: money in flight not recorded");
   }
 
   @Test
@@ -127,6 +131,47 @@ class ResultsTest {
   }
 
   @Test
+  void aBankThatFailsWheneverAGreetingIsHeldIsNotBlamedForItsFraming() {
+    Script bank = stuck().had(Occurrence.Type.GREETING_HELD);
+    results.add(recording(40).result(Round.LATE));
+    results.add(bank.result(Round.SEGMENTS));
+    assertThat(results.deservesSecondRun(Round.SEGMENTS)).isTrue();
+    results.add(recording(40).result(Round.SEGMENTS));
+    assertThat(summary()).endsWith("messages not read one by one");
+    results.add(bank.result(Round.SEGMENTS));
+    assertThat(results.grade().mistakes()).isEmpty();
+  }
+
+  @Test
+  void aSurplusDoesNotEarnThePointsForMarkers() {
+    Script bank = new Script("A", "B").had(Occurrence.Type.MARKER_CAUGHT_UP);
+    Message money = bank.pay("B", "A", 40);
+    bank.snapshot(1).arrive(money).returned("A", 1, 1_000, 70).returned("B", 1, 960, 0);
+    results.add(bank.result(Round.OVERTAKING));
+    assertThat(results.grade().score()).isZero();
+  }
+
+  @Test
+  void aRaceKeepsItsRunInTheTableAfterABetterOne() {
+    Script bank = new Script("A", "B").snapshot(1);
+    bank.arrive(bank.pay("A", "B", 40)).returned("A", 1, 960, 0).returned("B", 1, 1_000, 0);
+    results.add(bank.result(Round.LATE));
+    results.add(recording(40).result(Round.LATE));
+    assertThat(results.grade().rounds()).extracting(Grade.Row::exact).containsExactly(0, 1);
+    assertThat(new Report(results.grade()).lines())
+        .anyMatch(line -> line.contains("round \"money arrives late\": A sent $40 to B after its"));
+  }
+
+  @Test
+  void fullMarksWithFewChancesAreMarkedForReview() {
+    Results load = new Results(List.of(Round.LOAD));
+    load.add(recording(40).result(Round.LOAD));
+    assertThat(load.grade().outcome()).isEqualTo(Outcome.PASSED);
+    assertThat(load.grade().chances()).isOne();
+    assertThat(load.grade().review()).startsWith("too few chances");
+  }
+
+  @Test
   void aTimeoutIsTheBanksFaultOnlyIfNothingWasDelayed() {
     Script bank = stuck();
     bank.programs.add(new Program("A", null, "", List.of("TimeoutError: timed out")));
@@ -137,7 +182,7 @@ class ResultsTest {
   @Test
   void aBankThatIsAlwaysStuckDoesNotMisread() {
     Stream.of(Round.values()).map(stuck()::result).forEach(results::add);
-    assertThat(summary()).isEqualTo("3 of 10 points, 5 not judged: marker missing");
+    assertThat(summary()).isEqualTo("5 of 10 points, 3 not judged: marker missing");
   }
 
   @Test

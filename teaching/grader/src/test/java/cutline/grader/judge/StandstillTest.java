@@ -36,7 +36,8 @@ class StandstillTest {
   @Test
   void branchesMustKeepSendingMoney() {
     bank.arrive(bank.pay("A", "B", 1)).sleep(30);
-    assertThat(bank.result(Round.LATE).faults)
+    assertThat(bank.result(Round.LATE).faults).isEmpty();
+    assertThat(bank.sleep(15).result(Round.LATE).faults)
         .extracting(Fault::mistake)
         .containsExactly(Mistake.STOPPED);
   }
