@@ -68,7 +68,7 @@ class Branch:
             time.sleep(3)
             assert len(self.greeted) == len(self.peers), "a branch hasn't connected yet"
             time.sleep(1)
-        for turn in range(10**9):
+        for turn in range(50 if "tires" in V else 10**9):
             time.sleep(random.uniform(3, 5) if "seldom" in V else random.uniform(0, 5 if "ownpace" in V else self.interval))
             if "unlucky" in V and self.name == b"branch1" and turn < 6:
                 continue                             # as if it had drawn its own name six times; then it pays

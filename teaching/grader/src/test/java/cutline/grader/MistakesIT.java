@@ -93,6 +93,8 @@ class MistakesIT {
       bank.py unlocked,ownpace,timer | all | maybe markers | read this bank: too few chances
       bank.py unlocked,outgoing,lost,timer | all | fails markers, maybe channels | marker between subtracting and sending
       bank.py seldom,unlucky,timer | pair undisturbed | passes | points$
+      bank.py reconnect,timer,dawdle,lost | late overtaking | fails channels, unjudged markers | 2 not judged
+      bank.py timer,tires | undisturbed | fails completion | points: transfers stop$
       bank.py trusting | all | unjudged framing | a program gave up
       bank.py serial,reconnect,hangup,timer,sleepy,unclosed | pair undisturbed | fails completion | : money arrives faster than it is read$
       bank.py nowait | all | fails completion | points: snapshot returned before it is complete$

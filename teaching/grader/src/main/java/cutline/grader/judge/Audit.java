@@ -114,7 +114,7 @@ final class Audit {
         channels.check(part).ifPresentOrElse(faults::add, () -> rightParts.add(part));
         hasRecordedMoney |=
             part.inFlight().findAny().isPresent()
-                && (rightParts.contains(part) || part.balance == rightBalance(part));
+                && (rightParts.contains(part) || part.balance == part.rightBalance());
       } else if (isOffForGood(parts.subList(index, parts.size()))) {
         faults.add(loss(part));
         return;
@@ -122,7 +122,7 @@ final class Audit {
         faults.add(
             Explanation.of(part)
                 .flatMap(each -> each.fault(part))
-                .or(() -> Explanation.race(part))
+                .or(() -> Explanation.balanceFault(part))
                 .filter(fault -> isProven(fault, part))
                 .orElseGet(() -> plain(Mistake.WRONG_SUM, part)));
       }
@@ -136,7 +136,7 @@ final class Audit {
   private static boolean isOffForGood(List<Part> parts) {
     return parts.size() > 1
         && parts.stream()
-            .noneMatch(each -> each.difference() == 0 || each.balance == rightBalance(each))
+            .noneMatch(each -> each.difference() == 0 || each.balance == each.rightBalance())
         && (parts.reversed().stream().limit(2).allMatch(each -> Explanation.balance(each).isEmpty())
             || (parts.size() > 2 && parts.stream().map(Part::difference).distinct().count() == 1));
   }
@@ -147,7 +147,7 @@ final class Audit {
    */
   private static boolean isProven(Fault fault, Part part) {
     return part.hasDistinctAmounts()
-        || (fault.mistake() == Mistake.NOT_RECORDED && part.balance == rightBalance(part));
+        || (fault.mistake() == Mistake.NOT_RECORDED && part.balance == part.rightBalance());
   }
 
   /**
@@ -169,7 +169,7 @@ final class Audit {
         .flatMap(List::stream)
         .filter(part ->
             part.difference() == 0
-                || part.balance == rightBalance(part)
+                || part.balance == part.rightBalance()
                 || (part.hasDistinctAmounts() && Explanation.balance(part).isPresent()))
         .map(part -> part.branch)
         .toList()
@@ -198,7 +198,7 @@ final class Audit {
 
   /** Says what was returned and what was expected, without naming a cause. */
   private static Fault plain(Mistake mistake, Part part) {
-    long balance = rightBalance(part);
+    long balance = part.rightBalance();
     return Fault.of(
         mistake,
         part,
@@ -209,10 +209,6 @@ final class Audit {
                 part.snapshot,
                 dollars(balance),
                 dollars(part.expected - balance)));
-  }
-
-  private static long rightBalance(Part part) {
-    return part.expected - part.inFlight().mapToLong(Transfer::amount).sum();
   }
 
   /** Returns the transfer that the branch lost, if only one has the right amount. */

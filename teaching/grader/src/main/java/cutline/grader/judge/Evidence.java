@@ -18,6 +18,9 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
   /** The round {@code load} waits for this many transfers, but judges a slower bank on fewer. */
   private static final int LOAD = 300;
 
+  /** In this many snapshots, a race that strikes in one of eight is missed in 1 run of 50. */
+  private static final int RACE_SNAPSHOTS = 30;
+
   private static final int SNAPSHOTS = 4;
 
   static Evidence of(Round round, Snapshots snapshots) {
@@ -38,7 +41,7 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
       case PAIR, UNDISTURBED ->
           new Evidence(
               transfers > 0,
-              complete >= (round == Round.PAIR ? SNAPSHOTS : Grade.ENOUGH_CHANCES),
+              complete >= (round == Round.PAIR ? SNAPSHOTS : RACE_SNAPSHOTS),
               "transfers: " + transfers);
       case LATE ->
           new Evidence(
@@ -71,7 +74,7 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
       case LOAD ->
           new Evidence(
               transfers > 0,
-              complete >= Grade.ENOUGH_CHANCES && transfers >= LOAD,
+              complete >= RACE_SNAPSHOTS && transfers >= LOAD,
               "transfers: " + transfers);
     };
   }

@@ -53,11 +53,11 @@ record Explanation(Set<Transfer> inBalance, Set<Transfer> inChannels) {
         .findFirst();
   }
 
-  /** Finds a race between a transfer and a marker, which the balance shows by itself. */
-  static Optional<Fault> race(Part part) {
+  /** Finds a mistake that the balance shows by itself, whatever the channels contain. */
+  static Optional<Fault> balanceFault(Part part) {
     return balance(part)
         .flatMap(inBalance -> new Explanation(inBalance, Set.of()).fault(part))
-        .filter(fault -> fault.mistake().property() == Property.MARKERS);
+        .filter(fault -> fault.mistake() != Mistake.NOT_RECORDED);
   }
 
   /** Returns what a branch without mistakes would have counted. */

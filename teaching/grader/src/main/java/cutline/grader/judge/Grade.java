@@ -27,8 +27,8 @@ public record Grade(
     @Nullable String review,
     List<String> notes) {
 
-  /** In this many chances, a race that strikes in one of eight is missed in 1 run of 50. */
-  static final int ENOUGH_CHANCES = 30;
+  /** With fewer chances, a race that lasts a millisecond is missed in more than 1 run of 5. */
+  private static final int ENOUGH_CHANCES = 30;
 
   static final String UNGRADABLE = "the bank can't be graded";
 

@@ -57,7 +57,7 @@ final class Part {
   }
 
   /** The milliseconds before and after a cut in which a transfer counts as a chance for a race. */
-  private static final int RACE_WINDOW = 20;
+  private static final int RACE_WINDOW = 10;
 
   final String branch;
   final long snapshot;
@@ -198,6 +198,10 @@ final class Part {
     return balance + channels - expected;
   }
 
+  long rightBalance() {
+    return expected - inFlight().mapToLong(Transfer::amount).sum();
+  }
+
   /** Returns the money that was sent to this branch before the markers. */
   Stream<Transfer> incoming() {
     return transfers.stream().filter(each -> each.isArrival() && each.isBeforeMarker());
@@ -225,11 +229,11 @@ final class Part {
         && inFlight().map(Transfer::peer).toList().containsAll(early);
   }
 
-  /** Whether the branch's first marker overtook money, and the branch's cut waited for it. */
+  /** Whether the branch's first marker overtook money, and its balance includes that money. */
   boolean waitedForMoney() {
     List<Transfer> money =
         overtaken().filter(each -> markersFrom.getOrDefault(each.peer(), -1) == trigger).toList();
-    return !money.isEmpty() && money.getLast().index() < cut;
+    return !money.isEmpty() && money.getLast().index() < cut && balance == rightBalance();
   }
 
   /** Whether the branch sent money so close to its cut that a race could have mixed them up. */

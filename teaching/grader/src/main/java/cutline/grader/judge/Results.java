@@ -43,8 +43,13 @@ public final class Results {
       return;
     }
     if (result.round == Round.SEGMENTS) {
-      // This run held the greeting again, but joined and split nothing. So the hold broke the bank.
-      misreading(result).ifPresent(_ -> first.excuse());
+      // This run held the greeting, too, but joined and split nothing. Unless it has worked, the
+      // hold may have broken the bank.
+      if (misreading(result).isPresent()
+          || result.shows(Mistake.MONEY_LOST)
+          || result.audit.snapshots.complete.isEmpty()) {
+        first.excuse();
+      }
     } else if (result.doubt().isEmpty() && result.mistakes().size() <= first.mistakes().size()) {
       results.put(result.round, result);
       // No disturbance explains a race between a branch's transfer and its own marker.
@@ -196,19 +201,18 @@ public final class Results {
     if (result == null) {
       return Optional.of("grading stopped before its round");
     }
-    if (property == Property.OUTPUT && count(each -> each.isOutputChecked) == 0) {
-      return result
-          .doubt()
-          .or(() ->
-              Optional.of(
-                  "the controller didn't print what the branches returned; does it flush its output?"));
+    Optional<String> doubt = result.doubt();
+    if (property == Property.OUTPUT) { // Any round can check the output.
+      doubt =
+          count(each -> each.isOutputChecked) > 0
+              ? Optional.empty()
+              : Optional.of(
+                  doubt.orElse(
+                      "the controller didn't print what the branches returned; does it flush its output?"));
     }
-    return result
-        .doubt()
-        .filter(_ -> property != Property.OUTPUT)
-        .or(() ->
-            Optional.of("another mistake kept Cutline from checking this")
-                .filter(_ -> isHidden(property, result)));
+    return doubt.isEmpty() && isHidden(property, result)
+        ? Optional.of("another mistake kept Cutline from checking this")
+        : doubt;
   }
 
   /** Whether another mistake may hide one against this property, given the property's own round. */

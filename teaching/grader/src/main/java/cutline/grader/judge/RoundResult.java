@@ -171,7 +171,11 @@ public final class RoundResult {
     return evidence.isEnough()
         && snapshots.complete.size() > 1
         && (evidence.isPlenty() || traffic.now() > timeout.toMillis() / 2)
-        && (!faults.isEmpty() || (isSteady() && standstill.silent().isEmpty()));
+        && (!faults.isEmpty() || (isSteady() && standstill.silent().isEmpty() && !isQuiet()));
+  }
+
+  private boolean isQuiet() {
+    return standstill.isQuietSince(traffic.now() - answerTimeout());
   }
 
   private boolean isSteady() {

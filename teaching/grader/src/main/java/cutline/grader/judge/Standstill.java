@@ -100,16 +100,21 @@ final class Standstill {
       return overdue(traffic.now() - timeout);
     }
     long limit = traffic.now() - 2 * timeout;
-    List<Event> transfers = traffic.sent(Kind.TRANSFER);
-    List<Event> activity = transfers.isEmpty() ? traffic.sent(Kind.INIT_BRANCH) : transfers;
-    if (activity.isEmpty() || activity.getLast().at() >= limit) {
+    if (!isQuietSince(limit)) {
       return silent().filter(part -> part.time(part.cut) < limit).map(Standstill::stopped);
     }
     String branch = traffic.branches().getFirst();
     return Optional.of(
-        transfers.isEmpty()
+        traffic.sent(Kind.TRANSFER).isEmpty()
             ? new Fault(Mistake.NO_TRANSFERS, branch, null, "the branches sent no money")
             : new Fault(Mistake.STOPPED, branch, null, "the branches stopped sending money"));
+  }
+
+  /** Whether the bank was open by this time, and no branch has sent money since. */
+  boolean isQuietSince(long time) {
+    List<Event> transfers = traffic.sent(Kind.TRANSFER);
+    List<Event> activity = transfers.isEmpty() ? traffic.sent(Kind.INIT_BRANCH) : transfers;
+    return !activity.isEmpty() && activity.getLast().at() < time;
   }
 
   /** Returns the first part of a branch that hasn't sent any money since that snapshot. */

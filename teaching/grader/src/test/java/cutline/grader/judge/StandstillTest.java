@@ -43,6 +43,15 @@ class StandstillTest {
   }
 
   @Test
+  void aRoundDoesNotEndWhileAllBranchesAreQuiet() {
+    bank.returned("A", 1, 1_000, 0).returned("B", 1, 1_000, 0);
+    bank.arrive(bank.pay("A", "B", 1), bank.pay("B", "A", 1));
+    bank.snapshot(2).returned("A", 2, 1_000, 0).returned("B", 2, 1_000, 0).sleep(30);
+    assertThat(bank.result(Round.UNDISTURBED).isOver()).isFalse();
+    assertThat(bank.arrive(bank.pay("A", "B", 1)).result(Round.UNDISTURBED).isOver()).isTrue();
+  }
+
+  @Test
   void aBranchThatWaitsForAMarkerIsNotBlamed() {
     bank.start("A", 2).ask("A", 2).arrive(bank.mark("A", "B", 2));
     assertThat(cause(30)).isEqualTo("B never sent A a marker for snapshot 2");
