@@ -91,7 +91,7 @@ class MistakesIT {
       bank.py unlocked,seldom | all | maybe markers | A person should read this bank
       bank.py ownpace,timer | all | passes | 10 of 10 points$
       bank.py unlocked,ownpace,timer | all | maybe markers | read this bank: too few chances
-      bank.py unlocked,outgoing,lost,timer | all | fails markers, maybe channels | marker between subtracting and sending
+      bank.py unlocked,outgoing,lost,timer | all | fails markers, maybe channels | 5 of 10 points.*marker between subtracting and sending
       bank.py seldom,unlucky,timer | pair undisturbed | passes | points$
       bank.py reconnect,timer,dawdle,lost | late overtaking | fails channels, unjudged markers | 2 not judged
       bank.py timer,tires | undisturbed | fails completion | points: transfers stop$

@@ -23,6 +23,8 @@ public final class RoundResult {
   /** This is well above the proxy's delays, so a short timeout can't make a branch fail. */
   private static final long MIN_ANSWER_TIMEOUT = 15_000;
 
+  private static final long HARMLESS_HOLD = 1_000;
+
   private static final String BACKLOG =
       "a branch reads more slowly than money arrives, and has fallen many seconds behind";
 
@@ -116,9 +118,20 @@ public final class RoundResult {
     faults.clear();
   }
 
+  /** Whether the proxy held a greeting for so long that its receiver may have given up. */
   boolean hasHeldGreeting() {
+    long released =
+        Math.min(first(Occurrence.Type.GREETING_JOINED), first(Occurrence.Type.GREETING_ALONE));
+    return released - first(Occurrence.Type.GREETING_HELD) > HARMLESS_HOLD;
+  }
+
+  /** Returns the time of the first such occurrence, or the current time if there is none. */
+  private long first(Occurrence.Type type) {
     return traffic.occurrences().stream()
-        .anyMatch(each -> each.type() == Occurrence.Type.GREETING_HELD);
+        .filter(each -> each.type() == type)
+        .mapToLong(Occurrence::at)
+        .min()
+        .orElse(traffic.now());
   }
 
   private void checkController(Program controller) {
