@@ -35,7 +35,7 @@ public final class Results {
 
   /**
    * Adds a result. A second run replaces the first only if it has its evidence, and no more kinds
-   * of mistakes.
+   * of mistakes, or if it shows a backlog.
    */
   public void add(RoundResult result) {
     RoundResult first = results.putIfAbsent(result.round, result);
@@ -50,7 +50,8 @@ public final class Results {
           || result.audit.snapshots.complete.isEmpty()) {
         first.excuse();
       }
-    } else if (result.doubt().isEmpty() && result.mistakes().size() <= first.mistakes().size()) {
+    } else if (result.shows(Mistake.TOO_SLOW)
+        || (result.doubt().isEmpty() && result.mistakes().size() <= first.mistakes().size())) {
       results.put(result.round, result);
       // No disturbance explains a race between a branch's transfer and its own marker.
       first.faults.removeIf(

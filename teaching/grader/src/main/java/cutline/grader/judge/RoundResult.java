@@ -26,7 +26,7 @@ public final class RoundResult {
   private static final long HARMLESS_HOLD = 1_000;
 
   private static final String BACKLOG =
-      "a branch reads more slowly than money arrives, and has fallen many seconds behind";
+      "a branch reads more slowly than money arrives, and has fallen seconds behind";
 
   private static final Pattern TIMEOUT =
       Pattern.compile("(?i)timed ?out|timeout(error|exception)|i/o timeout");
@@ -53,6 +53,7 @@ public final class RoundResult {
   private final Snapshots snapshots;
   private final List<Program> programs;
   private final Standstill standstill;
+  private final boolean hasBacklog;
   private final boolean hasStopped;
 
   /** Whether a program gave up waiting, which a delay of ours may have caused. */
@@ -79,10 +80,12 @@ public final class RoundResult {
     this.evidence = Evidence.of(round, snapshots);
     this.standstill = new Standstill(snapshots, programs);
     Optional<Fault> stop = standstill.fault(answerTimeout());
-    this.hasStopped = stop.isPresent() || standstill.hasEnded() || standstill.hasBacklog();
     faults.addAll(audit.faults);
     stop.ifPresent(faults::add);
     programs.stream().filter(each -> each.name().equals(CONTROLLER)).forEach(this::checkController);
+    // Without a disturbance, a backlog is short, and matters only if it explains a fault.
+    this.hasBacklog = standstill.hasBacklog() && (round.isDisturbed() || !faults.isEmpty());
+    this.hasStopped = stop.isPresent() || standstill.hasEnded() || hasBacklog;
     this.ungradable = Gradability.reason(round, audit, programs, faults);
     // A timeout can explain why a bank got stuck, but not why it miscounted.
     boolean isExcused =
@@ -91,13 +94,13 @@ public final class RoundResult {
             && Stream.concat(traffic.branches().stream(), faults.stream().map(Fault::program))
                 .flatMap(program -> lastLines(program).stream())
                 .anyMatch(TIMEOUT.asPredicate());
-    this.stop = stop.filter(_ -> !standstill.hasBacklog());
+    this.stop = stop.filter(_ -> !hasBacklog);
     this.hasTimedOut = standstill.hasControllerGivenUp();
     if (isExcused) {
       excuse();
     } else if (ungradable.isPresent()) {
       faults.clear();
-    } else if (standstill.hasBacklog()) {
+    } else if (hasBacklog) {
       faults.clear();
       if (round != Round.LOAD) { // There, a busy machine may be to blame.
         faults.add(new Fault(Mistake.TOO_SLOW, traffic.branches().getFirst(), null, BACKLOG));
@@ -200,7 +203,7 @@ public final class RoundResult {
     if (ungradable.isPresent()) {
       return ungradable.map(_ -> Grade.UNGRADABLE);
     }
-    if (standstill.hasBacklog()) {
+    if (hasBacklog) {
       return Optional.of(BACKLOG);
     }
     if (hasTimedOut) {

@@ -41,7 +41,6 @@ public final class Proxy implements AutoCloseable {
 
   private static final int BACKLOG = 1_000;
   private static final int MAX_SOCKETS = 8_000;
-  private static final int MAX_READ_DELAY = 8_000;
   private static final int QUEUE_INTERVAL = 500;
   private static final int TICK = 10;
 
@@ -182,7 +181,8 @@ public final class Proxy implements AutoCloseable {
   private void findLateReads() throws IOException {
     List<Endpoint> unclosed =
         sources.stream()
-            .filter(each -> each.flow.route.isChannel() && each.socket.sinceEnd() > MAX_READ_DELAY)
+            .filter(each ->
+                each.flow.route.isChannel() && each.socket.sinceEnd() > schedule.maxReadDelay())
             .map(Source::socket)
             .toList();
     if (!unclosed.isEmpty()) {
@@ -234,7 +234,7 @@ public final class Proxy implements AutoCloseable {
     busy.add(flow.lane);
     if (bytes == null) {
       flow.end(source.ports.rest());
-      if (flow.route.isChannel() && source.socket.sinceEnd() > MAX_READ_DELAY) {
+      if (flow.route.isChannel() && source.socket.sinceEnd() > schedule.maxReadDelay()) {
         recording.note(Occurrence.Type.READ_LATE);
       }
       if (flow.route.to().equals(CONTROLLER) && !source.other.isInputEnded) {

@@ -115,6 +115,13 @@ final class Schedule {
     return hasMoneyMoved ? 3 * GREETING_TIMEOUT : GREETING_TIMEOUT;
   }
 
+  /**
+   * Returns after how many milliseconds a read is late, even if the proxy has held up the reader.
+   */
+  int maxReadDelay() {
+    return 2_000 + (round.isDisturbed() ? MAX_DELAY + CUT_TIMEOUT : 0);
+  }
+
   void releaseGreeting(long now) {
     earliestStart = now + WARM_UP;
   }

@@ -10,7 +10,7 @@ public record Occurrence(long at, Type type) {
     /** A message arrived together with the next one, or with its start. */
     JOINED,
     SPLIT,
-    /** A receiver finished with a connection many seconds after its last bytes had arrived. */
+    /** A receiver finished with a connection seconds after its last bytes had arrived. */
     READ_LATE,
     /** A greeting, such as the sender's name, began to wait for a message. */
     GREETING_HELD,
