@@ -47,7 +47,7 @@ class MistakesIT {
       bank.py tags,minus,rotated | late | fails output | points: not one amount for each channel$
       bank.py ownpace,timer | load | passes | 2 of 2 points$
       bank.py timer,reconnect | overtaking | fails markers | marker can overtake money
-      bank.py outgoing,lost,timer,reconnect | overtaking | unjudged markers, maybe channels output | 2 not judged
+      bank.py outgoing,lost,timer,reconnect | overtaking | maybe channels markers output | [✗?] markers are right
       bank.py deaf,hangup,reconnect | late | fails completion, unjudged channels output | : branch accepts no connections$
       bank.py chop | pair undisturbed | passes | points$
       bank.py percent,lost | late | fails channels | points: money in flight not recorded$
