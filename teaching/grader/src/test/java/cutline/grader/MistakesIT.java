@@ -99,9 +99,9 @@ class MistakesIT {
       bank.py serial,reconnect,hangup,timer,sleepy,unclosed | pair undisturbed | fails completion | : money arrives faster than it is read$
       bank.py nowait | all | fails completion | points: snapshot returned before it is complete$
       bank.py timer,dawdle | all | fails completion | points: snapshot returned before it is complete$
-      bank.py greeting,calm | all | fails framing | points: messages not read one by one$
-      bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion | : money in flight not recorded; marker missing; messages not read one by one$
-      bank.py serial,reconnect,hangup,timer,onerecv,last | all | fails channels framing | points: money in flight not recorded; messages not read one by one$
+      bank.py greeting,calm | all | fails framing, maybe conservation | : messages not read one by one$
+      bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion, maybe conservation | : money in flight not recorded; marker missing; messages not read one by one$
+      bank.py serial,reconnect,hangup,timer,onerecv,last | all | fails channels framing, maybe conservation | : money in flight not recorded; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,lost | all | fails channels | points: money in flight not recorded$
       bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation output | : money arrives faster than it is read$
       bank.py tags,minus | all | fails output | points: not one amount for each channel$
@@ -109,8 +109,8 @@ class MistakesIT {
       bank.py tags | all | fails output | 2 entries for 1 channel
       bank.py reconnect,seldom,slow | all | fails markers | : marker can overtake money$
       bank.py reconnect,lost | all | fails channels markers | money in flight not recorded;.* marker can overtake money$
-      bank.py suffix,reconnect | all | fails markers framing | : marker can overtake money; messages not read one by one$
-      bank.py onerecv,seldom | all | fails framing | : messages not read one by one$
+      bank.py suffix,reconnect | all | fails markers framing, maybe conservation | : marker can overtake money; messages not read one by one$
+      bank.py onerecv,seldom | all | fails framing, maybe conservation | : messages not read one by one$
       bank.py reconnect,seldom | all | fails markers | : marker can overtake money$
       bank.py timer | all | passes | points$
       bank.py even | all | passes | points$
@@ -119,7 +119,7 @@ class MistakesIT {
       bank.py fold | all | fails channels | points: recorded balance changes$
       bank.py fold,list | all | fails channels | points: recorded balance changes$
       bank.py quiet,lost | all | fails channels | points: money in flight not recorded$
-      pairs.py recv-is-a-message | all | fails framing | points: messages not read one by one$
+      pairs.py recv-is-a-message | all | fails framing, maybe conservation | : messages not read one by one$
       """;
 
   /** The banks mostly wait, so several can run at the same time. */

@@ -28,6 +28,9 @@ public final class Results {
   /** The first runs that were replaced, but showed a race. */
   private final List<RoundResult> replaced = new ArrayList<>();
 
+  /** Whether {@code load} counts only from its second run, which is too slow to provoke races. */
+  private boolean isLoadSlowed;
+
   /** Each of these rounds is "not judged" until it has a result. */
   public Results(List<Round> rounds) {
     this.rounds = rounds;
@@ -53,6 +56,7 @@ public final class Results {
     } else if (result.shows(Mistake.TOO_SLOW)
         || (result.doubt().isEmpty() && result.mistakes().size() <= first.mistakes().size())) {
       results.put(result.round, result);
+      isLoadSlowed |= result.round == Round.LOAD;
       // No disturbance explains a race between a branch's transfer and its own marker.
       first.faults.removeIf(
           each -> !each.mistake().namesTransfer() || each.mistake().property() != Property.MARKERS);
@@ -217,13 +221,14 @@ public final class Results {
   }
 
   /** Whether another mistake may hide one against this property, given the property's own round. */
-  private static boolean isHidden(Property property, RoundResult result) {
+  private boolean isHidden(Property property, RoundResult result) {
     return switch (property) {
       case COMPLETION -> false;
       case CHANNELS -> !result.audit.hasRecordedMoney || result.violates(property);
       case MARKERS -> result.audit.mayHideOvertaking();
       case FRAMING -> result.shows(Mistake.MONEY_LOST) || result.shows(Mistake.MARKER_REPEATED);
-      case CONSERVATION -> !result.audit.endsWithRightBalances() || result.violates(property);
+      case CONSERVATION ->
+          isLoadSlowed || !result.audit.endsWithRightBalances() || result.violates(property);
       case OUTPUT -> result.violates(property);
     };
   }

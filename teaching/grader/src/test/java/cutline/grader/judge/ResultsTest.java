@@ -152,6 +152,14 @@ class ResultsTest {
   }
 
   @Test
+  void aSlowerSecondRunDoesNotEarnThePointsForLoad() {
+    results.add(stuck().result(Round.LOAD));
+    results.add(recording(40).result(Round.LOAD));
+    assertThat(results.grade().mistakes()).isEmpty();
+    assertThat(results.grade().score()).isZero();
+  }
+
+  @Test
   void aRaceKeepsItsRunInTheTableAfterABetterOne() {
     Script bank = new Script("A", "B").snapshot(1);
     bank.arrive(bank.pay("A", "B", 40)).returned("A", 1, 960, 0).returned("B", 1, 1_000, 0);
