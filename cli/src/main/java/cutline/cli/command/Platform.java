@@ -4,7 +4,6 @@ package cutline.cli.command;
 public final class Platform {
 
   public static final boolean IS_WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
-  public static final boolean IS_MAC = System.getProperty("os.name", "").startsWith("Mac");
 
   private Platform() {}
 

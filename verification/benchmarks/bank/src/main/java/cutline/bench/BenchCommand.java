@@ -57,10 +57,6 @@ public final class BenchCommand implements Callable<Integer> {
               "time until a transfer is durable",
               SteadyTransfers::measure),
           new Benchmark(
-              List.of("pause", "stop-the-world"),
-              "how long a snapshot or a halt holds up a branch with many accounts",
-              PauseTimes::measure),
-          new Benchmark(
               List.of("audit"),
               "transfers prevented by a snapshot or a halt, by the channels' delay",
               HaltComparison::measure),
@@ -68,12 +64,6 @@ public final class BenchCommand implements Callable<Integer> {
               List.of("growth"),
               "a snapshot's time, messages and memory, with 2 to 128 branches",
               Growth::measure),
-          new Benchmark(
-              List.of("recovery"),
-              "time until a killed branch is running again",
-              StartUp::recovery),
-          new Benchmark(
-              List.of("start-up"), "duration of a command that does nothing", StartUp::measure),
           new Benchmark(
               List.of("peers.postgresql"),
               "durable transfers compared with PostgreSQL",

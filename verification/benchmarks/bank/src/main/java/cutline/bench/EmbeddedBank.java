@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -42,7 +43,6 @@ final class EmbeddedBank implements AutoCloseable {
 
   final List<Client> branches = new ArrayList<>();
   final FrameCounter frames = new FrameCounter();
-  final StepTimer steps = new StepTimer();
 
   private final List<Network> networks = new ArrayList<>();
   private final List<Store> stores = new ArrayList<>();
@@ -96,16 +96,17 @@ final class EmbeddedBank implements AutoCloseable {
     stores.add(
         directory == null
             ? new MemoryStore()
-            : steps.observing(
-                RocksDbStore.open(
-                    Files.createTempDirectory(directory, "branch"), System.err::println)));
+            : RocksDbStore.open(
+                Files.createTempDirectory(directory, "branch"), System.err::println));
     return new MemberEnvironment(
         bank -> frames.counting(network.transport(bank.address().sockets())),
         network.order(),
         stores.getLast(),
         Ticker.system(),
         Clock.systemUTC(),
-        directory == null ? network.executor() : steps.newThread(),
+        directory == null
+            ? network.executor()
+            : Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory()),
         new SecureRandom()::nextLong,
         new Log(received == null ? _ -> {} : received),
         received != null,

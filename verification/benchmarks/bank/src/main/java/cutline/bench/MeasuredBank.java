@@ -19,8 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +31,7 @@ final class MeasuredBank implements AutoCloseable {
       TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 1);
   static final TrafficSettings FULL_LOAD =
       TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
-  static final TrafficSettings BUSY =
-      TrafficSettings.irregular(Duration.ofNanos(100_000), DurationRange.NONE, 1, 1);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final Duration POLL_TIMEOUT = Duration.ofMillis(10);
   private static final long SHARE = 500_000_000L;
 
   private final Setting setting;
@@ -48,37 +43,19 @@ final class MeasuredBank implements AutoCloseable {
   /** If {@code directory} is {@code null}, the branches keep their state in memory. */
   MeasuredBank(Setting setting, int branches, @Nullable Path directory, TrafficSettings traffic)
       throws Exception {
-    this(setting, branches, branches, directory, 1, traffic);
-  }
-
-  MeasuredBank(
-      Setting setting,
-      int branches,
-      int jvms,
-      @Nullable Path directory,
-      int accounts,
-      TrafficSettings traffic)
-      throws Exception {
     this.setting = setting;
     this.directory = directory == null ? null : Files.createTempDirectory(directory, "bank");
     network = setting.tls().open(setting.protocol());
     try {
-      for (int jvm = 0; jvm < jvms; jvm++) {
-        String names =
-            IntStream.iterate(jvm, branch -> branch < branches, branch -> branch + jvms)
-                .mapToObj(branch -> "B" + branch)
-                .collect(Collectors.joining(","));
-        processes.add(start(names, 0));
+      for (int branch = 0; branch < branches; branch++) {
+        processes.add(start("B" + branch));
       }
       List<Member> members = new ArrayList<>();
       for (BranchSubprocess process : processes) {
-        int port = process.awaitPort(TIMEOUT);
-        for (String name : process.name().split(",", -1)) {
-          members.add(new Member(name, "127.0.0.1", port));
-        }
+        members.add(new Member(process.name(), "127.0.0.1", process.awaitPort(TIMEOUT)));
       }
       BankDefinition bank =
-          BankDefinition.ofBranches(SHARE * branches, members, accounts, traffic)
+          BankDefinition.ofBranches(SHARE * branches, members, 1, traffic)
               .withOrder(setting.protocol().order());
       LocalBank.initBranches(bank, network);
       connection = new RemoteBank(network, bank.address(), null, TIMEOUT).connect(TIMEOUT);
@@ -88,16 +65,16 @@ final class MeasuredBank implements AutoCloseable {
     }
   }
 
-  private BranchSubprocess start(String names, int port) throws IOException {
+  private BranchSubprocess start(String name) throws IOException {
     List<String> options = new ArrayList<>();
     options.addAll(
         directory == null
             ? List.of("--store", "memory")
-            : List.of("--data", directory.resolve(names).toString()));
+            : List.of("--data", directory.resolve(name).toString()));
     if (setting.tls().isGiven()) {
       options.addAll(List.of("--tls", "" + setting.tls().directory()));
     }
-    return BranchSubprocess.start(ThisProgram.command(), names, port, setting.protocol(), options);
+    return BranchSubprocess.start(ThisProgram.command(), name, 0, setting.protocol(), options);
   }
 
   long received() throws InterruptedException {
@@ -149,22 +126,6 @@ final class MeasuredBank implements AutoCloseable {
       throw new IllegalStateException("a snapshot is not exact: " + snapshot);
     }
     return took;
-  }
-
-  Duration recover() throws Exception {
-    BranchSubprocess killed = processes.removeFirst();
-    killed.kill();
-    long start = System.nanoTime();
-    processes.addFirst(start(killed.name(), killed.awaitPort(TIMEOUT)));
-    @Nullable Status status = null;
-    while (status == null || status.getReceived() == 0) {
-      if (!processes.getFirst().isAlive()) {
-        throw new IOException(killed.name() + " stopped while it was recovering");
-      }
-      Thread.sleep(1);
-      status = connection.statuses(POLL_TIMEOUT, false).get(killed.name());
-    }
-    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   @Override

@@ -77,14 +77,6 @@ class BenchIT {
 
   @Test
   @Tag("endurance")
-  void measuresThePauseOfASnapshotAndOfAHaltedBank() throws Exception {
-    assertThat(figures("stop-the-world.1.p99"))
-        .containsKeys("pause.1.p99", "pause.1.without-snapshot.p99", "stop-the-world.1.p99")
-        .allSatisfy((_, value) -> assertThat(value).isPositive());
-  }
-
-  @Test
-  @Tag("endurance")
   void measuresTransfersAtASteadyRate() throws Exception {
     assertThat(figures("transfer.steady", "--transport", "udp"))
         .containsOnlyKeys(
@@ -103,10 +95,8 @@ class BenchIT {
     "transfers.udp-ratio, transfers.udp-ratio transfers.udp-ratio.total transfers.udp-ratio.baseline",
     "snapshot.loaded, snapshot.loaded.4.p50 snapshot.loaded.4.p99 snapshot.loaded.4.max",
     "snapshot.durable.4.p50, snapshot.durable.4.p50 snapshot.durable.4.p99 snapshot.durable.4.max",
-    "recovery, recovery.1000000",
     "cold, cold.start cold.memory cold.first cold.median cold.floor.start cold.floor.memory"
-        + " cold.floor.first cold.floor.median",
-    "start-up.p50, start-up.p50"
+        + " cold.floor.first cold.floor.median"
   })
   @Tag("endurance")
   void measuresOnlyWhatIsWanted(String name, String wanted) throws Exception {
