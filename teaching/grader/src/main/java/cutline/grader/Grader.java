@@ -62,8 +62,8 @@ public final class Grader {
           fileEnd = "";
         }
       }
-      if (result.isUngradable() && result.hasOpened()) {
-        // A bank that got stuck by bad luck also lacks some kinds of messages.
+      if (result.endsGrading() && result.hasOpened()) {
+        // By bad luck, a bank can fall behind, or get stuck and so lack some kinds of messages.
         result = run(round, false);
       }
       results.add(result);

@@ -36,10 +36,7 @@ public final class Results {
     this.rounds = rounds;
   }
 
-  /**
-   * Adds a result. A second run replaces the first only if it has its evidence, and no more kinds
-   * of mistakes, or if it shows a backlog.
-   */
+  /** Adds a result. A second run replaces the first only if it is better, or shows a backlog. */
   public void add(RoundResult result) {
     RoundResult first = results.putIfAbsent(result.round, result);
     if (first == null) {
@@ -53,8 +50,7 @@ public final class Results {
           || result.audit.snapshots.complete.isEmpty()) {
         first.excuse();
       }
-    } else if (result.shows(Mistake.TOO_SLOW)
-        || (result.doubt().isEmpty() && result.mistakes().size() <= first.mistakes().size())) {
+    } else if (result.shows(Mistake.TOO_SLOW) || isBetter(result, first)) {
       results.put(result.round, result);
       isLoadSlowed |= result.round == Round.LOAD;
       // No disturbance explains a race between a branch's transfer and its own marker.
@@ -64,6 +60,12 @@ public final class Results {
         replaced.add(first);
       }
     }
+  }
+
+  /** A tie goes to the second run, except in {@code load}, where that run is slower. */
+  private static boolean isBetter(RoundResult second, RoundResult first) {
+    int fewer = first.mistakes().size() - second.mistakes().size();
+    return second.doubt().isEmpty() && (fewer > 0 || (fewer == 0 && second.round != Round.LOAD));
   }
 
   private List<RoundResult> runs() {

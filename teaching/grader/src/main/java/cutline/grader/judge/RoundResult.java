@@ -210,9 +210,9 @@ public final class RoundResult {
       return Optional.of(
           "a program gave up while Cutline was delaying a message; let it wait longer for answers");
     }
-    // What was checked before a stop still counts, unless the round is there to find a stop.
+    // What was checked before a stop still counts, unless the round looks for stops or for races.
     if (stop.isPresent()
-        && (!evidence.isEnough() || !round.isDisturbed() || round == Round.SEGMENTS)) {
+        && (!evidence.isEnough() || !round.holdsMoney() || round == Round.SEGMENTS)) {
       return Optional.of("the bank stopped before the end of the round");
     }
     if (evidence.isEnough() && (isOver() || isSteady())) {

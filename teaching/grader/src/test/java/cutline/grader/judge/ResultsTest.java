@@ -160,6 +160,18 @@ class ResultsTest {
   }
 
   @Test
+  void aSlowerSecondRunThatIsNoBetterCostsNoPoints() {
+    results.add(recording(0).result(Round.LOAD));
+    results.add(recording(0).result(Round.LOAD));
+    assertThat(results.grade().score()).isEqualTo(2);
+  }
+
+  @Test
+  void aStopUnderLoadMayHideARace() {
+    assertThat(stuck().result(Round.LOAD).doubt()).isPresent();
+  }
+
+  @Test
   void aRaceKeepsItsRunInTheTableAfterABetterOne() {
     Script bank = new Script("A", "B").snapshot(1);
     bank.arrive(bank.pay("A", "B", 40)).returned("A", 1, 960, 0).returned("B", 1, 1_000, 0);
@@ -190,7 +202,7 @@ class ResultsTest {
   @Test
   void aBankThatIsAlwaysStuckDoesNotMisread() {
     Stream.of(Round.values()).map(stuck()::result).forEach(results::add);
-    assertThat(summary()).isEqualTo("5 of 10 points, 3 not judged: marker missing");
+    assertThat(summary()).isEqualTo("3 of 10 points, 5 not judged: marker missing");
   }
 
   @Test
