@@ -32,6 +32,9 @@ final class Audit {
    */
   boolean hasRecordedMoney;
 
+  /** Whether a balance is wrong for no known cause, while its branch was sending money. */
+  boolean mayHideRace;
+
   private final Map<Part, Explanation> explanations = new HashMap<>();
 
   Audit(Snapshots snapshots, boolean orderedChannels) {
@@ -119,12 +122,14 @@ final class Audit {
         faults.add(loss(part));
         return;
       } else {
-        faults.add(
+        Optional<Fault> cause =
             Explanation.of(part)
                 .flatMap(each -> each.fault(part))
                 .or(() -> Explanation.balanceFault(part))
-                .filter(fault -> isProven(fault, part))
-                .orElseGet(() -> plain(Mistake.WRONG_SUM, part)));
+                .filter(fault -> isProven(fault, part));
+        faults.add(cause.orElseGet(() -> plain(Mistake.WRONG_SUM, part)));
+        mayHideRace |=
+            cause.isEmpty() && part.balance != part.rightBalance() && part.hadChanceForRace();
       }
     }
   }

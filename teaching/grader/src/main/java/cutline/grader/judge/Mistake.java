@@ -85,7 +85,6 @@ public enum Mistake {
 
   /** Whether a bank with this mistake also seems to make the other one. */
   boolean explains(Mistake other) {
-
     return switch (other) {
       case WRONG_SUM -> namesTransfer() || this == MONEY_LOST || this == MARKER_OVERTAKES;
       case MONEY_LOST -> this == BALANCE_CHANGED || this == OVERWRITTEN;

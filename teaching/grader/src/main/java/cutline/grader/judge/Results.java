@@ -215,23 +215,30 @@ public final class Results {
               ? Optional.empty()
               : Optional.of(
                   doubt.orElse(
-                      "the controller didn't print what the branches returned; does it flush its output?"));
+                      "the controller didn't print what the branches returned; does it flush its standard output?"));
     }
     return doubt.isEmpty() && isHidden(property, result)
         ? Optional.of("another mistake kept Cutline from checking this")
         : doubt;
   }
 
-  /** Whether another mistake may hide one against this property, given the property's own round. */
-  private boolean isHidden(Property property, RoundResult result) {
+  /**
+   * Whether another mistake may hide one against this property. A fault that was put down to
+   * another mistake still keeps its property from passing, if it occurred in the property's own
+   * round, or in one that looks for races.
+   */
+  private boolean isHidden(Property property, RoundResult own) {
+    if (count(each -> (each == own || !each.round.holdsMoney()) && each.violates(property)) > 0) {
+      return true;
+    }
     return switch (property) {
-      case COMPLETION -> false;
-      case CHANNELS -> !result.audit.hasRecordedMoney || result.violates(property);
-      case MARKERS -> result.audit.mayHideOvertaking();
-      case FRAMING -> result.shows(Mistake.MONEY_LOST) || result.shows(Mistake.MARKER_REPEATED);
-      case CONSERVATION ->
-          isLoadSlowed || !result.audit.endsWithRightBalances() || result.violates(property);
-      case OUTPUT -> result.violates(property);
+      case COMPLETION, OUTPUT -> false;
+      case CHANNELS -> !own.audit.hasRecordedMoney;
+      case MARKERS ->
+          own.audit.mayHideOvertaking()
+              || count(each -> each.round != Round.SEGMENTS && each.audit.mayHideRace) > 0;
+      case FRAMING -> own.shows(Mistake.MONEY_LOST) || own.shows(Mistake.MARKER_REPEATED);
+      case CONSERVATION -> isLoadSlowed || !own.audit.endsWithRightBalances();
     };
   }
 

@@ -28,6 +28,10 @@ class ResultsTest {
     return recording(40).start("A", 2).sleep(30);
   }
 
+  private Outcome outcome(Property property) {
+    return results.grade().properties().get(property.ordinal()).outcome();
+  }
+
   private String summary() {
     return new Report(results.grade()).lines().getLast();
   }
@@ -164,6 +168,27 @@ class ResultsTest {
     results.add(recording(0).result(Round.LOAD));
     results.add(recording(0).result(Round.LOAD));
     assertThat(results.grade().score()).isEqualTo(2);
+  }
+
+  @Test
+  void aWrongSumThatARaceMayExplainDoesNotLetChannelsPass() {
+    Script racing = new Script("A", "B").snapshot(1);
+    racing.arrive(racing.pay("A", "B", 40)).returned("A", 1, 960, 0).returned("B", 1, 1_000, 0);
+    results.add(recording(40).result(Round.LATE));
+    results.add(racing.result(Round.LOAD));
+    assertThat(outcome(Property.CHANNELS)).isEqualTo(Outcome.PASSED);
+    results.add(recording(41).result(Round.UNDISTURBED));
+    assertThat(outcome(Property.CHANNELS)).isEqualTo(Outcome.NOT_JUDGED);
+  }
+
+  @Test
+  void aWrongBalanceBesideATransferDoesNotLetMarkersPass() {
+    results.add(recording(40).had(Occurrence.Type.MARKER_CAUGHT_UP).result(Round.OVERTAKING));
+    assertThat(outcome(Property.MARKERS)).isEqualTo(Outcome.PASSED);
+    Script bank = new Script("A", "B").snapshot(1);
+    bank.arrive(bank.pay("A", "B", 40)).returned("A", 1, 953, 0).returned("B", 1, 1_000, 0);
+    results.add(bank.result(Round.LOAD));
+    assertThat(outcome(Property.MARKERS)).isEqualTo(Outcome.NOT_JUDGED);
   }
 
   @Test
