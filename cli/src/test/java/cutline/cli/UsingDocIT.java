@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import cutline.cli.testing.ClientBank;
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
+import cutline.cli.testing.SocketBank;
 import cutline.cli.testing.Tmux;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,9 +40,6 @@ class UsingDocIT {
       Pattern.compile("<!-- (\\w+) -->\n```\n\\$ (.*)\n((?s:.*?))```\n");
 
   private static final Pattern SNAPSHOT = Pattern.compile("Snapshot (\\S+) from");
-
-  /** Longer than the demo waits for a restarted branch, so that a failure shows its own error. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   @TempDir private Path directory;
 
@@ -118,7 +115,7 @@ class UsingDocIT {
     String wanted = shape(line);
     try {
       await()
-          .atMost(TIMEOUT)
+          .atMost(SocketBank.TIMEOUT)
           .until(() -> {
             repeatIfNoBranchIsReady(terminal);
             return find(terminal, wanted, from) >= 0;

@@ -181,6 +181,9 @@ export class CutState {
           if (parts.size === this.processes.length && [...parts.values()].every((p) => p.complete)) {
             this.decided(String(event.snapshot));
           }
+        } else {
+          // The decision has overtaken this event, and perhaps another process's "record", too.
+          this.decided(String(event.snapshot));
         }
         return null;
       }

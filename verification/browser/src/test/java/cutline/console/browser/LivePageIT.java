@@ -112,6 +112,26 @@ class LivePageIT {
     assertShowsTheState(page);
   }
 
+  @Test
+  void aRecordingEndsEvenIfTheDecisionHasOvertakenIt() {
+    Page page = browser.page();
+    page.navigate(console.launchLink());
+    Browser.awaitText(page.locator("#total"), "\\$4,000");
+    String script =
+        """
+        async (json) => {
+          const { CutState } = await import(new URL("cut-state.js", location.href));
+          const state = new CutState(JSON.parse(json), [], new Map());
+          const snapshot = "A.1.1";
+          state.apply({ type: "record", process: "A", snapshot });
+          state.decided(snapshot);
+          state.apply({ type: "record", process: "D", snapshot });
+          state.apply({ type: "complete", process: "A", snapshot });
+          return state.recording("D");
+        }""";
+    assertThat(page.evaluate(script, state(page).toString())).isNull();
+  }
+
   /**
    * The event in which B receives $40 is missing from the log, so the total is uncertain. After B's
    * next event, the server knows that the $40 has arrived. The page must then show the server's
