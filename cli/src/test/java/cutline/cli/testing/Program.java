@@ -130,21 +130,20 @@ public final class Program implements AutoCloseable {
   }
 
   public Program awaitErr(String regex) {
-    await(() -> allErr().stream().anyMatch(l -> l.matches(regex)));
-    return this;
+    return await(this::allErr, regex);
   }
 
   public Program awaitOut(String regex) {
-    await(() -> out().stream().anyMatch(l -> l.matches(regex)));
-    return this;
+    return await(this::out, regex);
   }
 
-  private static void await(Callable<Boolean> condition) {
+  private Program await(Callable<List<String>> lines, String regex) {
     Awaitility.await()
         .atMost(SocketBank.TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(POLL_INTERVAL)
-        .until(condition);
+        .untilAsserted(() -> assertThat(lines.call()).anyMatch(l -> l.matches(regex), regex));
+    return this;
   }
 
   public Program type(String... lines) throws IOException {

@@ -39,7 +39,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 public final class SocketBank implements AutoCloseable {
 
-  public static final Duration TIMEOUT = Duration.ofSeconds(60);
+  /** Longer than the programs wait for a branch to start, so that a failure shows their error. */
+  public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** Transfers are frequent, so that money is always in flight. */
   public static final TrafficSettings TRAFFIC =
