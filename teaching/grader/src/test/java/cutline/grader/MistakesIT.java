@@ -88,6 +88,8 @@ class MistakesIT {
   private static final String VARIATIONS =
       """
       bank.py unlocked | all | fails markers | points: marker between subtracting and sending$
+      bank.py percent,unlocked | all | fails channels, unjudged markers | 2 not judged: wrong sum$
+      bank.py percent,unlocked,reconnect | all | fails markers, unjudged channels | 3 not judged
       bank.py unlocked,seldom | all | maybe markers | A person should read this bank
       bank.py ownpace,timer | all | passes | 10 of 10 points$
       bank.py unlocked,ownpace,timer | all | maybe markers | read this bank: too few chances

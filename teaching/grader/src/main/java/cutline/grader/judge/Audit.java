@@ -32,7 +32,10 @@ final class Audit {
    */
   boolean hasRecordedMoney;
 
-  /** Whether a balance is wrong for no known cause, while its branch was sending money. */
+  /**
+   * Whether a balance is wrong right beside a transfer, and the amounts repeat too often to show
+   * why.
+   */
   boolean mayHideRace;
 
   private final Map<Part, Explanation> explanations = new HashMap<>();
@@ -122,14 +125,16 @@ final class Audit {
         faults.add(loss(part));
         return;
       } else {
-        Optional<Fault> cause =
+        faults.add(
             Explanation.of(part)
                 .flatMap(each -> each.fault(part))
                 .or(() -> Explanation.balanceFault(part))
-                .filter(fault -> isProven(fault, part));
-        faults.add(cause.orElseGet(() -> plain(Mistake.WRONG_SUM, part)));
+                .filter(fault -> isProven(fault, part))
+                .orElseGet(() -> plain(Mistake.WRONG_SUM, part)));
         mayHideRace |=
-            cause.isEmpty() && part.balance != part.rightBalance() && part.hadChanceForRace();
+            !part.hasDistinctAmounts()
+                && part.balance != part.rightBalance()
+                && part.hadChanceForRace();
       }
     }
   }

@@ -6,6 +6,7 @@ import cutline.grader.judge.Grade.Row;
 import cutline.grader.traffic.Round;
 import cutline.trace.EventLog;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -222,24 +223,32 @@ public final class Results {
         : doubt;
   }
 
-  /**
-   * Whether another mistake may hide one against this property. A fault that was put down to
-   * another mistake still keeps its property from passing, if it occurred in the property's own
-   * round, or in one that looks for races.
-   */
+  /** Whether another mistake may hide one against this property, given the property's own round. */
   private boolean isHidden(Property property, RoundResult own) {
-    if (count(each -> (each == own || !each.round.holdsMoney()) && each.violates(property)) > 0) {
-      return true;
-    }
     return switch (property) {
-      case COMPLETION, OUTPUT -> false;
-      case CHANNELS -> !own.audit.hasRecordedMoney;
-      case MARKERS ->
-          own.audit.mayHideOvertaking()
-              || count(each -> each.round != Round.SEGMENTS && each.audit.mayHideRace) > 0;
+      case COMPLETION -> false;
+      case CHANNELS ->
+          !own.audit.hasRecordedMoney || own.violates(property) || areMostFaultsInChannels();
+      case MARKERS -> own.audit.mayHideOvertaking() || count(each -> each.audit.mayHideRace) > 0;
       case FRAMING -> own.shows(Mistake.MONEY_LOST) || own.shows(Mistake.MARKER_REPEATED);
-      case CONSERVATION -> isLoadSlowed || !own.audit.endsWithRightBalances();
+      case CONSERVATION ->
+          isLoadSlowed || !own.audit.endsWithRightBalances() || own.violates(property);
+      case OUTPUT -> own.violates(property);
     };
+  }
+
+  /**
+   * Whether most faults concern channels, in the rounds that hold no money back. Another mistake
+   * explains a few such faults, but not most.
+   */
+  private boolean areMostFaultsInChannels() {
+    List<Property> violated =
+        runs().stream()
+            .filter(run -> !run.round.holdsMoney())
+            .flatMap(run -> run.faults.stream())
+            .map(fault -> fault.mistake().property())
+            .toList();
+    return 2 * Collections.frequency(violated, Property.CHANNELS) > violated.size();
   }
 
   /**

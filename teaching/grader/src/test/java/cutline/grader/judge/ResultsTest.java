@@ -171,22 +171,24 @@ class ResultsTest {
   }
 
   @Test
-  void aWrongSumThatARaceMayExplainDoesNotLetChannelsPass() {
+  void aRaceDoesNotExcuseMoreWrongSumsThanItExplains() {
     Script racing = new Script("A", "B").snapshot(1);
     racing.arrive(racing.pay("A", "B", 40)).returned("A", 1, 960, 0).returned("B", 1, 1_000, 0);
     results.add(recording(40).result(Round.LATE));
     results.add(racing.result(Round.LOAD));
-    assertThat(outcome(Property.CHANNELS)).isEqualTo(Outcome.PASSED);
     results.add(recording(41).result(Round.UNDISTURBED));
+    assertThat(outcome(Property.CHANNELS)).isEqualTo(Outcome.PASSED);
+    results.add(recording(41).result(Round.PAIR));
     assertThat(outcome(Property.CHANNELS)).isEqualTo(Outcome.NOT_JUDGED);
   }
 
   @Test
-  void aWrongBalanceBesideATransferDoesNotLetMarkersPass() {
+  void aRaceThatRepeatedAmountsHideDoesNotLetMarkersPass() {
     results.add(recording(40).had(Occurrence.Type.MARKER_CAUGHT_UP).result(Round.OVERTAKING));
     assertThat(outcome(Property.MARKERS)).isEqualTo(Outcome.PASSED);
     Script bank = new Script("A", "B").snapshot(1);
-    bank.arrive(bank.pay("A", "B", 40)).returned("A", 1, 953, 0).returned("B", 1, 1_000, 0);
+    bank.arrive(bank.pay("A", "B", 40)).arrive(bank.pay("A", "B", 40));
+    bank.returned("A", 1, 960, 0).returned("B", 1, 1_000, 0);
     results.add(bank.result(Round.LOAD));
     assertThat(outcome(Property.MARKERS)).isEqualTo(Outcome.NOT_JUDGED);
   }
