@@ -29,7 +29,11 @@ class ResultsTest {
   }
 
   private Outcome outcome(Property property) {
-    return results.grade().properties().get(property.ordinal()).outcome();
+    return results.grade().properties().stream()
+        .filter(mark -> mark.property() == property)
+        .findFirst()
+        .orElseThrow()
+        .outcome();
   }
 
   private String summary() {

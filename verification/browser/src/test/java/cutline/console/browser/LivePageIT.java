@@ -128,7 +128,8 @@ class LivePageIT {
           state.apply({ type: "record", process: "D", snapshot });
           state.apply({ type: "complete", process: "A", snapshot });
           return state.recording("D");
-        }""";
+        }\
+        """;
     assertThat(page.evaluate(script, state(page).toString())).isNull();
   }
 
