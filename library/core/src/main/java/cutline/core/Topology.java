@@ -55,8 +55,8 @@ public final class Topology {
   }
 
   /**
-   * Returns a topology with exactly these channels. A name has 1 to 64 characters, without spaces
-   * or control characters.
+   * Returns a topology with exactly these channels. A name has 1 to 64 characters, without spaces,
+   * control characters or invisible formatting characters.
    *
    * @throws IllegalArgumentException if a name or channel is invalid, or a process can't reach
    *     another
@@ -102,8 +102,8 @@ public final class Topology {
   /**
    * Checks the name of a process.
    *
-   * @throws IllegalArgumentException unless it has 1 to 64 characters, without spaces or control
-   *     characters
+   * @throws IllegalArgumentException unless it has 1 to 64 characters, without spaces, control
+   *     characters or invisible formatting characters
    */
   public static void requireValidName(String name) {
     if (name.isEmpty()
@@ -111,7 +111,7 @@ public final class Topology {
         || name.codePoints().anyMatch(Topology::isInvisible)) {
       throw new IllegalArgumentException(
           "'%s' is not a valid name: use 1 to %d characters, no spaces or control characters"
-              .formatted(name, MAX_NAME_LENGTH));
+              .formatted(name.replaceAll("\\p{Cf}", "<invisible>"), MAX_NAME_LENGTH));
     }
   }
 

@@ -109,13 +109,19 @@ class TopologyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "A B", "A\t", "A\n", "A\0", "A\uFEFF"})
+  @ValueSource(strings = {"", "A B", "A\t", "A\n", "A\0"})
   void invalidNameIsRejected(String name) {
     assertThatThrownBy(() -> Topology.complete(List.of("A", name), FIFO))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             "'%s' is not a valid name: use 1 to 64 characters, no spaces or control characters"
                 .formatted(name));
+  }
+
+  @Test
+  void errorShowsWhereAnInvisibleCharacterIs() {
+    assertThatThrownBy(() -> Topology.requireValidName("A\uFEFFB"))
+        .hasMessageStartingWith("'A<invisible>B' is not a valid name");
   }
 
   @Test

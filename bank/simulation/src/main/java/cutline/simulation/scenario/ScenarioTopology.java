@@ -65,10 +65,9 @@ public record ScenarioTopology(Topology topology, SortedMap<String, Long> tokens
       line.requireCount(2, 2, "NAME TOKENS, a process and its initial tokens");
       LineWords.Word name = line.get(0);
       try {
-        Topology.complete(List.of(name.text()), ChannelOrder.FIFO);
-      } catch (IllegalArgumentException _) {
-        throw name.error(
-            name.quoted() + " is not a valid name: use 1 to 64 characters, no control characters");
+        Topology.requireValidName(name.text());
+      } catch (IllegalArgumentException e) {
+        throw name.error(String.valueOf(e.getMessage()));
       }
       long amount = line.get(1).number("the number of tokens", 0, Long.MAX_VALUE);
       if (tokens.putIfAbsent(name.text(), amount) != null) {
