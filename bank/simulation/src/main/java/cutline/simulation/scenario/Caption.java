@@ -14,13 +14,20 @@ public sealed interface Caption {
     public Say {
       if (say == null || say.isBlank() || !say.equals(Untrusted.line(say))) {
         throw new IllegalArgumentException(
-            "\"say\" needs one line of at most 1,000 characters, without control characters");
+            "\"say\" needs one line of 1 to 1,000 characters, without control characters");
       }
     }
   }
 
   /** Asks a process for its balance, to show what adding up the answers leads to. */
-  record Read(String read) implements Caption {}
+  record Read(String read) implements Caption {
+
+    public Read {
+      if (read == null) {
+        throw new IllegalArgumentException("\"read\" needs the name of a process");
+      }
+    }
+  }
 
   /**
    * A question to answer before the scenario continues.

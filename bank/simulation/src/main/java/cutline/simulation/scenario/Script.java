@@ -66,9 +66,7 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
       if (extension.stripLeading().startsWith("{")) {
         Caption caption = WorldFile.json(file, number, extension, Caption.class);
         if (caption instanceof Caption.Read(String process)) {
-          LineWords name = LineWords.of(file, number, 1, process);
-          name.requireCount(1, 1, "the name of a process");
-          var _ = topology.process(name.get(0));
+          var _ = topology.process(new LineWords.Word(process, new FilePosition(file, number, 1)));
         }
         steps.add(new Step.ShowCaption(caption));
       } else if (line.startsWith(EXTENSION)) {

@@ -77,6 +77,8 @@ class ScenarioFilesTest {
         "tick\\n#: {\"say\": 3, \"x\": 1} | 2:",
         "#: {\"say\": \"\\u001b[2J\"} | 1:",
         "#: {\"say\": null} | 1:",
+        "#: {\"read\": null} | 1:",
+        "#: {\"read\": \"A \"} | 1:1: unknown process 'A '",
         "#: {\"ask\": \"?\", \"answers\": [\"a\"], \"right\": 0, \"because\": \"b\"} | 1:",
       })
   void invalidScriptIsRejected(String text, String message) throws Exception {
