@@ -20,8 +20,7 @@ import picocli.CommandLine.Spec;
     name = "generate",
     description = {
       "Generates tests for the snapshot assignment of Princeton's COS418.",
-      "Each test is a scenario with the snapshots that a correct solution takes.",
-      "Solutions with one of the common mistakes fail all tests."
+      "Each test is a scenario with the snapshots that a correct solution takes."
     },
     mixinStandardHelpOptions = true)
 public final class GenerateCommand implements Callable<Integer> {
