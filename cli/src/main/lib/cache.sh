@@ -2,11 +2,11 @@
 # code, so it lives beside the jars, where only their owner can change it. Source launch.sh first.
 
 # Prints the name that the cache $1 must have. The JVM would crash on a damaged cache, and some versions
-# would run the old code in a stale one. So the name is a checksum of the cache, the JDK and the jars.
-# The dependencies are too large to read, so their names and sizes must do.
+# would run the old code in a stale one. So the name is a checksum of the cache, the JDK, these scripts
+# and the jars. The dependencies are too large to read, so their names and sizes must do.
 cache_name() (
   cd "$lib"
-  sum=$({ cksum <"$1"; cat "$JAVA_HOME/release" launch.sh cutline*.jar; wc -c ./*.jar | sed '$d'; } | cksum)
+  sum=$({ cksum <"$1"; cat "$JAVA_HOME/release" launch.sh cache.sh cutline*.jar; wc -c ./*.jar | sed '$d'; } | cksum)
   echo "start-up-${sum%% *}.aot"
 )
 
@@ -41,7 +41,7 @@ create_cache() {
     "$JAVA_HOME/bin/java" $defaults -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
     -XX:-AOTRecordTraining -XX:AOTCacheOutput=new.aot -cp "$lib/cutline.jar" cutline.cli.StartUpTraining >log 2>&1 &&
     [ -s new.aot ] ||
-    { tail log >&2; echo "cutline: the start-up cache could not be created, so commands start more slowly" >&2; exit 5; }
+    { tail log >&2; echo "cutline: the start-up cache could not be created, so branches start more slowly" >&2; exit 5; }
   chmod 644 new.aot
   rm -f "$lib"/start-up-*.aot
   cache=$lib/$(cache_name "$work/new.aot")
