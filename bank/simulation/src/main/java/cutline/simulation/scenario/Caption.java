@@ -12,7 +12,7 @@ public sealed interface Caption {
   record Say(String say) implements Caption {
 
     public Say {
-      if (say == null || say.isBlank() || !say.equals(Untrusted.line(say))) {
+      if (say.isBlank() || !say.equals(Untrusted.line(say))) {
         throw new IllegalArgumentException(
             "\"say\" needs one line of 1 to 1,000 characters, without control characters");
       }
@@ -20,14 +20,7 @@ public sealed interface Caption {
   }
 
   /** Asks a process for its balance, to show what adding up the answers leads to. */
-  record Read(String read) implements Caption {
-
-    public Read {
-      if (read == null) {
-        throw new IllegalArgumentException("\"read\" needs the name of a process");
-      }
-    }
-  }
+  record Read(String read) implements Caption {}
 
   /**
    * A question to answer before the scenario continues.

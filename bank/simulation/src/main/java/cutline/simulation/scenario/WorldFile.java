@@ -1,5 +1,7 @@
 package cutline.simulation.scenario;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.FilePosition;
 import cutline.bank.config.TextFile;
@@ -31,6 +33,7 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.exc.InvalidTypeIdException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -47,8 +50,8 @@ public record WorldFile(
     NetworkFaults weather,
     @Millis long end,
     List<Operation> operations,
-    @Nullable Bug bug,
-    @Nullable BrokenLaw broken,
+    @JsonSetter(nulls = Nulls.SET) @Nullable Bug bug,
+    @JsonSetter(nulls = Nulls.SET) @Nullable BrokenLaw broken,
     List<TimedCaption> captions) {
 
   public record TimedCaption(@Millis long at, Caption caption) {}
@@ -59,6 +62,8 @@ public record WorldFile(
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+          .changeDefaultNullHandling(_ -> JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
           .build();
 
   public static WorldFile of(
@@ -129,6 +134,9 @@ public record WorldFile(
 
   static <T> T json(String file, int line, String text, Class<T> type)
       throws ConfigurationException {
+    if (text.strip().equals("null")) {
+      throw new FilePosition(file, line, 1).error("expected a JSON object");
+    }
     try {
       return JSON.readValue(text, type);
     } catch (JacksonException e) {
@@ -144,6 +152,9 @@ public record WorldFile(
 
   /** Returns Jackson's message without class names and other details that help only programmers. */
   private static String message(JacksonException e) {
+    if (e instanceof InvalidTypeIdException type && type.getBaseType().hasRawClass(Caption.class)) {
+      return "a caption needs the key \"say\", \"ask\" or \"read\"";
+    }
     return e.getCause() instanceof IllegalArgumentException cause
         ? String.valueOf(cause.getMessage())
         : e.getOriginalMessage().replaceAll("`[\\w.]+[.$](\\w+)`", "$1").replaceAll(" ?[(;].*", "");

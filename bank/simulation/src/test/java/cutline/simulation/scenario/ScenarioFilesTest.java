@@ -78,6 +78,8 @@ class ScenarioFilesTest {
         "#: {\"say\": \"\\u001b[2J\"} | 1:",
         "#: {\"say\": null} | 1:",
         "#: {\"read\": null} | 1:",
+        "#: {\"ask\": null, \"answers\": [\"a\", \"b\"], \"right\": 0, \"because\": \"c\"} | 1:",
+        "#: {\"Say\": \"a\"} | 1:13: a caption needs the key",
         "#: {\"read\": \"A \"} | 1:1: unknown process 'A '",
         "#: {\"ask\": \"?\", \"answers\": [\"a\"], \"right\": 0, \"because\": \"b\"} | 1:",
       })
