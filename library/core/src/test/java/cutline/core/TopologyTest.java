@@ -121,6 +121,7 @@ class TopologyTest {
   @Test
   void errorShowsWhereAnInvisibleCharacterIs() {
     assertThatThrownBy(() -> Topology.requireValidName("A\uFEFFB"))
+        .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("'A<invisible>B' is not a valid name");
   }
 

@@ -91,6 +91,8 @@ class WorldFileTest {
         "\"seed\": 10 | \"seed\": 10, \"seed\": 11 | 7:21: Duplicate",
         "\"process\":\"C\" | \"process\":\"X\" | 1:1: Crash[",
         "\"to\":\"C\" | \"to\":\"X\" | 1:1: Pay[",
+        "\"amount\":33 | \"amount\":3.5 | 17:65: Cannot coerce Floating-point value",
+        "\"to\":\"C\" | \"to\":null | 18:52: Invalid `null` value",
         "\"amount\":33 | \"amount\":-1 | 17:84: the amount is too small",
         "WHILE_SENDING | SLEEPING | 19:57: Cannot deserialize value of type CrashPoint from String"
             + " \"SLEEPING\"",
@@ -107,5 +109,12 @@ class WorldFileTest {
     assertThatThrownBy(() -> WorldFile.parse("w", changed))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageStartingWith("w:" + message);
+  }
+
+  @Test
+  void nullIsNotAWorld() {
+    assertThatThrownBy(() -> WorldFile.parse("w", "null"))
+        .isInstanceOf(ConfigurationException.class)
+        .hasMessage("w:1:1: expected a JSON object");
   }
 }
