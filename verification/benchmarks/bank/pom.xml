@@ -29,10 +29,6 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>dev.cutline</groupId>
-      <artifactId>cutline-backup-servers</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>

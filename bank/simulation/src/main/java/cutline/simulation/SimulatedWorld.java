@@ -77,7 +77,7 @@ public final class SimulatedWorld {
     this.trace = trace;
     this.oracle = new Oracle(plan.topology(), plan.openingBalances());
     oracle.hasKeyedState = injector.allowsKeyedState();
-    this.bank = new Bank(Bank.Mode.CONTROLLER, plan.opening(), 1);
+    this.bank = new Bank(Bank.Mode.CONTROLLER, plan.opening());
     this.codec = new TracedCodec(oracle.total, oracle);
     this.network = new SimulatedNetwork(eventQueue, plan, injector);
     for (int process = 0; process < plan.topology().size(); process++) {

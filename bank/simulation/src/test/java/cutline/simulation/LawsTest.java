@@ -131,7 +131,7 @@ class LawsTest {
     LinkedHashMap<String, Long> opening = new LinkedHashMap<>();
     opening.put("A", balance);
     opening.put("B", 50L);
-    return new TracedBranch(0, new Bank(Bank.Mode.CONTROLLER, opening, 1), oracle);
+    return new TracedBranch(0, new Bank(Bank.Mode.CONTROLLER, opening), oracle);
   }
 
   private static Operation.Pay transfer(Operation.Manner manner) {

@@ -6,7 +6,6 @@ import cutline.bank.config.BranchesFile;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.controller.ControllerException;
 import cutline.bank.controller.ControllerSettings;
-import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
@@ -100,13 +99,6 @@ public final class ControllerCommand implements Callable<Integer> {
   private long maxAmount;
 
   @Option(
-      names = "--accounts",
-      paramLabel = "N",
-      defaultValue = "1",
-      description = "Number of accounts per branch (default: ${DEFAULT-VALUE}).")
-  private int accounts = 1;
-
-  @Option(
       names = "--from",
       paramLabel = "ID",
       description = "Start a new bank with the money in this archived snapshot.")
@@ -139,10 +131,6 @@ public final class ControllerCommand implements Callable<Integer> {
     UsageErrors.require(spec, count == null || count >= 1, "--count must be at least 1");
     UsageErrors.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
     UsageErrors.require(spec, maxAmount >= 1, "--max-amount must be at least 1");
-    UsageErrors.require(
-        spec,
-        accounts >= 1 && accounts <= Bank.MAX_ACCOUNTS,
-        "--accounts must be between 1 and " + Bank.MAX_ACCOUNTS);
     UsageErrors.require(spec, from != null || heirs.isEmpty(), "--heir needs --from");
     Interrupts interrupts = new Interrupts();
     long chosen = seed == null ? new SecureRandom().nextLong() : seed;
@@ -150,7 +138,6 @@ public final class ControllerCommand implements Callable<Integer> {
         BankDefinition.ofBranches(
                 total,
                 BranchesFile.read(file),
-                accounts,
                 TrafficSettings.irregular(every, delay, maxAmount, chosen))
             .withOrder(protocol.order());
     BankDefinition bank = from == null ? listed : startFrom(from, listed);

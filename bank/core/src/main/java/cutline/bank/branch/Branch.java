@@ -219,7 +219,7 @@ public final class Branch implements AutoCloseable {
       bank = BankRequests.bank(previous.getBank());
     } catch (MalformedException e) {
       throw new Store.StoreException(
-          "the branch's saved settings are corrupt: " + e.getMessage(), e);
+          "the branch's saved settings can't be used: " + e.getMessage(), e);
     }
     if (!previous.getBank().getYou().equals(name)) {
       throw new Store.StoreException(

@@ -94,14 +94,7 @@ public final class Client implements AutoCloseable {
 
   /** C2: sends {@code amount} dollars to another client. The result is empty, or says why not. */
   public CompletableFuture<Optional<TransferRefusal>> transfer(String to, long amount) {
-    return transfer(to, 0, 0, amount);
-  }
-
-  /** For the benchmarks, whose clients have many accounts. See {@link BankApplication#transfer}. */
-  public CompletableFuture<Optional<TransferRefusal>> transfer(
-      String to, int fromAccount, int toAccount, long amount) {
-    return node.call(
-        access -> node.application().transfer(to, fromAccount, toAccount, amount, access));
+    return node.call(access -> node.application().transfer(to, amount, access));
   }
 
   /** Changes the settings, such as the delay. Money that is in flight keeps its delay. */

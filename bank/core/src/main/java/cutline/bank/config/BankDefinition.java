@@ -45,27 +45,21 @@ public record BankDefinition(
     }
   }
 
-  public static BankDefinition ofBranches(
-      long total, List<Member> members, TrafficSettings traffic) {
-    return ofBranches(total, members, 1, traffic);
-  }
-
   /**
    * Returns a new bank with a random id, whose branches share {@code total} dollars equally.
    *
-   * @param accounts the number of accounts in each branch, from 1 to {@link Bank#MAX_ACCOUNTS}
    * @throws IllegalArgumentException if the total is negative, two members have the same name, or
    *     there aren't 1 to {@link Bank#MAX_MEMBERS} members
    */
   public static BankDefinition ofBranches(
-      long total, List<Member> members, int accounts, TrafficSettings traffic) {
+      long total, List<Member> members, TrafficSettings traffic) {
     requireValid(members);
     SecureRandom random = new SecureRandom();
     List<Long> shares = Bank.shares(total, members.size());
     return new BankDefinition(
         "%016x%016x".formatted(random.nextLong(), random.nextLong()),
         members,
-        bank(Bank.Mode.CONTROLLER, members, shares, accounts),
+        bank(Bank.Mode.CONTROLLER, members, shares),
         traffic,
         ChannelOrder.FIFO,
         "");
@@ -75,7 +69,7 @@ public record BankDefinition(
   public static BankDefinition ofClients(
       List<Member> members, List<Long> balances, TrafficSettings traffic) {
     requireValid(members);
-    Bank bank = bank(Bank.Mode.CLIENTS, members, balances, 1);
+    Bank bank = bank(Bank.Mode.CLIENTS, members, balances);
     return new BankDefinition(idOfClients(bank), members, bank, traffic, ChannelOrder.FIFO, "");
   }
 
@@ -112,8 +106,7 @@ public record BankDefinition(
     }
     return bank.equals(wanted.bank) && origin.equals(wanted.origin)
         ? Optional.empty()
-        : Optional.of(
-            "this bank has a different number of accounts, or started with different balances");
+        : Optional.of("this bank started with different balances");
   }
 
   /**
@@ -163,21 +156,15 @@ public record BankDefinition(
   /** Returns this bank with other opening balances, which come from the named snapshot. */
   public BankDefinition withOrigin(String snapshot, List<Long> balances) {
     return new BankDefinition(
-        id,
-        members,
-        bank(bank.mode(), members, balances, bank.accounts()),
-        traffic,
-        order,
-        snapshot);
+        id, members, bank(bank.mode(), members, balances), traffic, order, snapshot);
   }
 
-  private static Bank bank(
-      Bank.Mode mode, List<Member> members, List<Long> balances, int accounts) {
+  private static Bank bank(Bank.Mode mode, List<Member> members, List<Long> balances) {
     LinkedHashMap<String, Long> opening = new LinkedHashMap<>();
     for (int member = 0; member < members.size(); member++) {
       opening.put(members.get(member).name(), balances.get(member));
     }
-    return new Bank(mode, opening, accounts);
+    return new Bank(mode, opening);
   }
 
   private static void requireValid(List<Member> members) {

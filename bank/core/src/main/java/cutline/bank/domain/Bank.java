@@ -6,16 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/**
- * The members of a bank and their opening balances in dollars. Each opening balance is divided
- * equally among {@code accounts} accounts.
- */
-public record Bank(Mode mode, SequencedMap<String, Long> openingBalances, int accounts) {
+/** The members of a bank and their opening balances in dollars. */
+public record Bank(Mode mode, SequencedMap<String, Long> openingBalances) {
 
   /** Each member is connected to all others, so the number of connections grows quadratically. */
   public static final int MAX_MEMBERS = 256;
-
-  public static final int MAX_ACCOUNTS = 10_000_000;
 
   /** Whether the members are branches, which have a controller, or clients. */
   public enum Mode {
@@ -35,10 +30,6 @@ public record Bank(Mode mode, SequencedMap<String, Long> openingBalances, int ac
 
   public Bank {
     openingBalances = new LinkedHashMap<>(openingBalances);
-    if (accounts < 1 || accounts > MAX_ACCOUNTS) {
-      throw new IllegalArgumentException(
-          "%d accounts, but a branch can have 1 to %d".formatted(accounts, MAX_ACCOUNTS));
-    }
     long sum = 0;
     for (Map.Entry<String, Long> opening : openingBalances.entrySet()) {
       if (opening.getValue() < 0) {

@@ -5,7 +5,6 @@ import cutline.runtime.Application;
 import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +37,6 @@ public final class BankApplication implements Application<BranchState, Transfer>
 
   private static final int MIN_PER_CHANNEL = 16;
 
-  /** How many random accounts to try in the search for one with money. */
-  private static final int MAX_ATTEMPTS = 8;
-
   private static final long UNPLANNED = Long.MIN_VALUE;
 
   private final String name;
@@ -52,7 +48,7 @@ public final class BankApplication implements Application<BranchState, Transfer>
   private final @Nullable Ledger ledger;
 
   private TrafficSettings traffic;
-  private final Accounts accounts;
+  private long balance;
   private long sent;
   private long received;
   private boolean started;
@@ -79,7 +75,7 @@ public final class BankApplication implements Application<BranchState, Transfer>
     this.others.remove(name);
     this.onlyToConnected = bank.mode() == Bank.Mode.CLIENTS;
     this.total = bank.total();
-    this.accounts = new Accounts(bank.openingBalance(name), bank.accounts());
+    this.balance = bank.openingBalance(name);
     this.traffic = traffic;
     this.random = random;
     this.listener = listener;
@@ -126,9 +122,9 @@ public final class BankApplication implements Application<BranchState, Transfer>
     nextTransfer = UNPLANNED;
   }
 
-  /** Returns the sum of this member's accounts, in dollars. */
+  /** Returns this member's balance, in dollars. */
   public long balance() {
-    return accounts.sum();
+    return balance;
   }
 
   /** Returns the number of transfers sent since this object was created. */
@@ -146,51 +142,39 @@ public final class BankApplication implements Application<BranchState, Transfer>
     return ledger;
   }
 
-  /** Sends {@code amount} dollars from this member's account 0 to the receiver's account 0. */
-  public Optional<TransferRefusal> transfer(String to, long amount, Sender<Transfer> sender) {
-    return transfer(to, 0, 0, amount, sender);
-  }
-
   /**
-   * Sends money to another member. Accounts are numbered from 0.
+   * Sends money to another member.
    *
-   * @param amount from $1 to the balance of {@code fromAccount}
+   * @param amount from $1 to the balance
    * @return empty if the money is in flight; otherwise, why nothing was sent
-   * @throws IndexOutOfBoundsException if there is no account with one of these numbers
    */
-  public Optional<TransferRefusal> transfer(
-      String to, int fromAccount, int toAccount, long amount, Sender<Transfer> sender) {
-    Objects.checkIndex(fromAccount, accounts.size());
-    Objects.checkIndex(toAccount, accounts.size());
-    return refusal(to, fromAccount, amount, sender)
-        .or(() -> send(to, fromAccount, toAccount, amount, sender));
+  public Optional<TransferRefusal> transfer(String to, long amount, Sender<Transfer> sender) {
+    return refusal(to, amount, sender).or(() -> send(to, amount, sender));
   }
 
   /**
    * The debit and the message are committed together, so that a crash can't lose or create money.
    */
-  private Optional<TransferRefusal> send(
-      String to, int fromAccount, int toAccount, long amount, Sender<Transfer> sender) {
+  private Optional<TransferRefusal> send(String to, long amount, Sender<Transfer> sender) {
     long number = ledger == null ? 0 : ledger.next(to, sender);
     try {
-      sender.send(to, new Transfer(amount, fromAccount, toAccount, number));
+      sender.send(to, new Transfer(amount, number));
     } catch (RefusedException e) {
       return Optional.of(new TransferRefusal.NotNow(String.valueOf(e.getMessage())));
     }
     if (ledger != null) {
       ledger.sent(to, sender);
     }
-    accounts.add(fromAccount, -amount, sender);
+    balance -= amount;
     sent++;
     if (listener != null) {
-      long after = balance();
+      long after = balance;
       sender.afterCommit(() -> listener.sent(to, amount, after));
     }
     return Optional.empty();
   }
 
-  private Optional<TransferRefusal> refusal(
-      String to, int fromAccount, long amount, Sender<Transfer> sender) {
+  private Optional<TransferRefusal> refusal(String to, long amount, Sender<Transfer> sender) {
     if (amount < 1) {
       return Optional.of(new TransferRefusal.InvalidAmount(amount));
     }
@@ -203,7 +187,6 @@ public final class BankApplication implements Application<BranchState, Transfer>
     if (onlyToConnected && !sender.isConnected(to)) {
       return Optional.of(new TransferRefusal.NotConnected(to));
     }
-    long balance = accounts.balance(fromAccount, sender);
     return amount > balance
         ? Optional.of(new TransferRefusal.InsufficientFunds(balance, amount))
         : Optional.empty();
@@ -211,27 +194,22 @@ public final class BankApplication implements Application<BranchState, Transfer>
 
   @Override
   public Optional<String> rejectionReason(String from, Transfer transfer) {
-    if (transfer.toAccount() >= accounts.size()) {
-      return Optional.of(
-          "a transfer to account %d, but the last account is %d"
-              .formatted(transfer.toAccount(), accounts.size() - 1));
-    }
-    return transfer.amount() <= total - balance()
+    return transfer.amount() <= total - balance
         ? Optional.empty()
         : Optional.of(
             "a transfer of $%,d would raise the balance of $%,d above the bank's total of $%,d"
-                .formatted(transfer.amount(), balance(), total));
+                .formatted(transfer.amount(), balance, total));
   }
 
   @Override
   public void deliver(String from, Transfer transfer, Sender<Transfer> sender) {
-    accounts.add(transfer.toAccount(), transfer.amount(), sender);
+    balance = Math.addExact(balance, transfer.amount());
     if (ledger != null) {
       ledger.applied(from, transfer.number(), sender);
     }
     received++;
     if (listener != null) {
-      long after = balance();
+      long after = balance;
       sender.afterCommit(() -> listener.received(from, transfer.amount(), after));
     }
   }
@@ -260,19 +238,12 @@ public final class BankApplication implements Application<BranchState, Transfer>
 
   /** Sends a random amount to a random member, and returns whether that was possible. */
   private boolean transferAtRandom(Sender<Transfer> sender) {
-    int from = 0;
-    long balance = 0;
-    for (int attempt = 0; attempt < MAX_ATTEMPTS && balance == 0; attempt++) {
-      from = randomAccount();
-      balance = accounts.balance(from, sender);
-    }
     long max = Math.min(balance, traffic.maxAmount());
     if (max < 1) {
       return false;
     }
     String to = receiverWithRoom(random.nextInt(others.size()), sender);
-    return to != null
-        && send(to, from, randomAccount(), random.nextLong(max) + 1, sender).isEmpty();
+    return to != null && send(to, random.nextLong(max) + 1, sender).isEmpty();
   }
 
   /**
@@ -291,10 +262,6 @@ public final class BankApplication implements Application<BranchState, Transfer>
     return null;
   }
 
-  private int randomAccount() {
-    return accounts.size() == 1 ? 0 : random.nextInt(accounts.size());
-  }
-
   @Override
   public long nextTick() {
     return isActive() ? nextTransfer : Long.MAX_VALUE;
@@ -303,11 +270,11 @@ public final class BankApplication implements Application<BranchState, Transfer>
   /** B8: returns what a snapshot records of this member. The runtime records the channels. */
   @Override
   public BranchState capture() {
-    return new BranchState(balance());
+    return new BranchState(balance);
   }
 
   @Override
   public void restore(BranchState state) {
-    accounts.restore(state.balance());
+    balance = state.balance();
   }
 }

@@ -1,19 +1,15 @@
 package cutline.bank.domain;
 
 /**
- * The message that carries money from one member to another. {@code amount} is in dollars. Accounts
- * are numbered from 0. The transfers in a channel are numbered from 1. If the branches keep no
- * {@link Ledger}, {@code number} is 0.
+ * The message that carries money from one member to another. {@code amount} is in dollars. The
+ * transfers in a channel are numbered from 1. If the branches keep no {@link Ledger}, {@code
+ * number} is 0.
  */
-public record Transfer(long amount, int fromAccount, int toAccount, long number) {
+public record Transfer(long amount, long number) {
 
   public Transfer {
     if (amount < 1) {
       throw new IllegalArgumentException("a transfer can't be $" + amount);
-    }
-    if (fromAccount < 0 || toAccount < 0) {
-      throw new IllegalArgumentException(
-          "account numbers can't be negative: from %d to %d".formatted(fromAccount, toAccount));
     }
     if (number < 0) {
       throw new IllegalArgumentException("a transfer can't have the number " + number);
@@ -21,6 +17,6 @@ public record Transfer(long amount, int fromAccount, int toAccount, long number)
   }
 
   public Transfer(long amount) {
-    this(amount, 0, 0, 0);
+    this(amount, 0);
   }
 }

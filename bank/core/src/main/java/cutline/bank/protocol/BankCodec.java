@@ -34,8 +34,6 @@ public final class BankCodec implements MessageCodec<BranchState, Transfer> {
   public byte[] encodeMessage(Transfer transfer) {
     return cutline.bank.wire.Transfer.newBuilder()
         .setAmount(transfer.amount())
-        .setFromAccount(transfer.fromAccount())
-        .setToAccount(transfer.toAccount())
         .setNumber(transfer.number())
         .build()
         .toByteArray();
@@ -45,17 +43,10 @@ public final class BankCodec implements MessageCodec<BranchState, Transfer> {
   public Transfer decodeMessage(byte[] bytes) throws MalformedException {
     var transfer = Untrusted.parse(cutline.bank.wire.Transfer.parser(), bytes);
     requireAmount(transfer.getAmount());
-    if (transfer.getFromAccount() < 0 || transfer.getToAccount() < 0) {
-      throw new MalformedException("a transfer with a negative account number");
-    }
     if (transfer.getNumber() < 0) {
       throw new MalformedException("a transfer can't have the number " + transfer.getNumber());
     }
-    return new Transfer(
-        transfer.getAmount(),
-        transfer.getFromAccount(),
-        transfer.getToAccount(),
-        transfer.getNumber());
+    return new Transfer(transfer.getAmount(), transfer.getNumber());
   }
 
   public void requireAmount(long amount) throws MalformedException {

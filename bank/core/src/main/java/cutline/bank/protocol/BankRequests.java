@@ -55,7 +55,6 @@ public final class BankRequests {
         .setYou(you)
         .setTotal(bank.total())
         .addAllMembers(members(bank))
-        .setAccounts(bank.bank().accounts())
         .setOrigin(bank.origin())
         .setTraffic(traffic(bank.traffic()))
         .setNonFifo(isNonFifo(bank.order()))
@@ -64,16 +63,17 @@ public final class BankRequests {
 
   /** Returns the bank that an {@link #initBranch} message describes, if that bank is possible. */
   public static BankDefinition bank(InitBranch request) throws MalformedException {
+    // A value above 1 in this reserved field would give the balances another meaning.
+    if (request.getUnknownFields().getField(6).getVarintList().stream().anyMatch(n -> n > 1)) {
+      throw new MalformedException("a branch can have only one balance");
+    }
     List<Long> shares =
         request.getMembersList().stream().map(cutline.bank.wire.Member::getShare).toList();
     BankDefinition bank;
     try {
-      // Controllers that don't support accounts leave that field at 0, which stands for one.
-      int accounts = request.getAccounts() == 0 ? 1 : request.getAccounts();
       List<Member> members = members(request.getMembersList());
       bank =
-          BankDefinition.ofBranches(
-                  request.getTotal(), members, accounts, traffic(request.getTraffic()))
+          BankDefinition.ofBranches(request.getTotal(), members, traffic(request.getTraffic()))
               .withOrder(order(request.getNonFifo()))
               .withId(request.getBank());
       if (!request.getOrigin().isEmpty()) {

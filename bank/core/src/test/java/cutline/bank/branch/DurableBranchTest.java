@@ -150,15 +150,14 @@ class DurableBranchTest {
   }
 
   @Test
-  void allAccountsSurviveRestartsAndRestores() throws Exception {
-    BankDefinition many = BankDefinition.ofBranches(400_000, bank.members(), 1_000, bank.traffic());
-    branches.take(many, 5).assertExact(5).assertMoneyInFlightIn(0.3);
+  void theMoneySurvivesRestartsAndRestores() throws Exception {
+    branches.take(bank, 5).assertExact(5).assertMoneyInFlightIn(0.3);
     branches.kill("C");
     branches.restart("C");
-    branches.take(many, 3).assertExact(3);
-    try (BankConnection connection = branches.connection(many, MemoryBank.TIMEOUT)) {
+    branches.take(bank, 3).assertExact(3);
+    try (BankConnection connection = branches.connection(bank, MemoryBank.TIMEOUT)) {
       SnapshotId id = Objects.requireNonNull(connection.snapshot("B", null).snapshot().id());
-      branches.take(many, 3).assertExact(3);
+      branches.take(bank, 3).assertExact(3);
       await()
           .atMost(MemoryBank.TIMEOUT)
           .until(() -> connection.restore("A", id, MemoryBank.TIMEOUT).failure() == null);
@@ -170,7 +169,7 @@ class DurableBranchTest {
     }
     branches.kill("D");
     branches.restart("D");
-    branches.take(many, 5).assertExact(5).assertMoneyInFlightIn(0.3);
+    branches.take(bank, 5).assertExact(5).assertMoneyInFlightIn(0.3);
     assertThat(branches.halted).isEmpty();
   }
 }

@@ -128,15 +128,6 @@ class BankDefinitionTest {
   }
 
   @Test
-  void accountsAreInTheRequestAndTellBanksApart() throws Exception {
-    BankDefinition bank = BankDefinition.ofBranches(4_001, MEMBERS, 1_000, TRAFFIC);
-    assertThat(BankRequests.bank(BankRequests.initBranch(bank, "C"))).isEqualTo(bank);
-    assertThat(bank.difference(BANK)).isPresent();
-    InitBranch silent = BankRequests.initBranch(BANK, "C").toBuilder().clearAccounts().build();
-    assertThat(BankRequests.bank(silent)).isEqualTo(BANK);
-  }
-
-  @Test
   void aRegularScheduleIsInTheRequest() throws Exception {
     TrafficSettings regular =
         new TrafficSettings(
@@ -171,11 +162,10 @@ class BankDefinitionTest {
         change("no id", "not 32 hexadecimal digits", r -> r.clearBank()),
         change("another total", unfit, r -> r.setTotal(4_000)),
         change("a negative total", "can't split $-1 among 3 branches", r -> r.setTotal(-1)),
-        change("no accounts", "-1 accounts, but a branch can have 1 to", r -> r.setAccounts(-1)),
         change(
-            "too many accounts",
-            "10000001 accounts, but a branch can have 1 to",
-            r -> r.setAccounts(10_000_001)),
+            "several balances",
+            "a branch can have only one balance",
+            r -> r.setUnknownFields(UnknownFieldSet.newBuilder().mergeVarintField(6, 2).build())),
         change("a share too high", unfit, r -> r.getMembersBuilder(0).setShare(1_335)),
         change("a negative share", unfit, r -> r.getMembersBuilder(2).setShare(-1)),
         change("the highest share", unfit, r -> r.getMembersBuilder(2).setShare(Long.MAX_VALUE)),

@@ -77,8 +77,8 @@ class SecondControllerTest {
     differences.put("this bank also has a branch D", branches.of(4_000, List.of("A", "B", "C")));
     differences.put("this bank has no branch E", branches.of(4_000));
     differences.put(
-        "this bank has a different number of accounts, or started with different balances",
-        BankDefinition.ofBranches(4_000, bank.members(), 2, OTHER_TRAFFIC));
+        "this bank started with different balances",
+        bank.withOrigin("00000000-A.1.1", List.of(4_000L, 0L, 0L, 0L)));
     differences.forEach((difference, other) ->
         assertRefused(Kind.OTHER_SETTINGS, ": " + difference, () -> branches.take(other, 1)));
   }

@@ -19,6 +19,6 @@ final class Banks {
     for (int member = 0; member < balances.length; member++) {
       opening.put(String.valueOf((char) ('A' + member)), balances[member]);
     }
-    return new Bank(mode, opening, 1);
+    return new Bank(mode, opening);
   }
 }

@@ -28,7 +28,7 @@ class LedgerTest {
 
   private void deliver(long... numbers) {
     for (long number : numbers) {
-      branch.deliver("B", new Transfer(1, 0, 0, number), sender);
+      branch.deliver("B", new Transfer(1, number), sender);
     }
   }
 

@@ -11,12 +11,7 @@ import java.util.TreeSet;
 
 final class RecordingSender implements Sender<Transfer> {
 
-  record Sent(String to, long amount, int fromAccount, int toAccount) {
-
-    Sent(String to, long amount) {
-      this(to, amount, 0, 0);
-    }
-  }
+  record Sent(String to, long amount) {}
 
   final List<Sent> sent = new ArrayList<>();
   final List<Long> numbers = new ArrayList<>();
@@ -31,7 +26,7 @@ final class RecordingSender implements Sender<Transfer> {
     if (full.contains(to)) {
       throw new RefusedException(RefusedException.Kind.CHANNEL_FULL, "the channel is full");
     }
-    sent.add(new Sent(to, transfer.amount(), transfer.fromAccount(), transfer.toAccount()));
+    sent.add(new Sent(to, transfer.amount()));
     numbers.add(transfer.number());
   }
 

@@ -382,23 +382,4 @@ class TrafficTest {
           .hasMessageContaining("transfers can't be made every");
     }
   }
-
-  @Test
-  void allAccountsTransferMoney() {
-    BankApplication branch =
-        new BankApplication(
-            "A",
-            new Bank(Bank.Mode.CONTROLLER, Banks.ofBranches(10_000, 0, 0).openingBalances(), 10),
-            TrafficSettings.irregular(EVERY, DurationRange.NONE, 100, 1),
-            new SplittableRandom(1),
-            null,
-            false,
-            ChannelOrder.FIFO);
-    branch.start(0);
-    act(branch, 500);
-    assertThat(sender.sent).extracting(Sent::fromAccount).contains(0, 9).allMatch(a -> a < 10);
-    assertThat(sender.sent).extracting(Sent::toAccount).contains(0, 9).allMatch(a -> a < 10);
-    assertThat(branch.rejectionReason("B", new Transfer(1, 0, 10, 0)))
-        .hasValue("a transfer to account 10, but the last account is 9");
-  }
 }

@@ -20,11 +20,7 @@ class BankCodecTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 127, 128, 4_000})
   void transfersCanBeReadBack(long amount) throws MalformedException {
-    for (Transfer transfer :
-        List.of(
-            new Transfer(amount),
-            new Transfer(amount, Integer.MAX_VALUE, 0, Long.MAX_VALUE),
-            new Transfer(amount, 0, Integer.MAX_VALUE, 1))) {
+    for (Transfer transfer : List.of(new Transfer(amount), new Transfer(amount, Long.MAX_VALUE))) {
       assertThat(CODEC.decodeMessage(CODEC.encodeMessage(transfer))).isEqualTo(transfer);
     }
   }
@@ -54,8 +50,6 @@ class BankCodecTest {
     "0800,                   a transfer of $0 in a bank that holds $4000",
     "08ffffffffffffffffff01, a transfer of $-1 in a bank that holds $4000",
     "1005,                   a transfer of $0 in a bank that holds $4000",
-    "080510ffffffffffffffffff01, a transfer with a negative account number",
-    "080518ffffffffffffffffff01, a transfer with a negative account number",
     "080520ffffffffffffffffff01, a transfer can't have the number -1",
     "08,                     not a valid protocol buffer",
     "08ffffffffffffffffffff01, not a valid protocol buffer",

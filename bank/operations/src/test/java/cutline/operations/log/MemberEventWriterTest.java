@@ -49,7 +49,7 @@ class MemberEventWriterTest {
   }
 
   private static ProcessEvent<BranchState, Transfer> sent(long number) {
-    return new ProcessEvent.Sent<>("B", "A>B" + number, new Transfer(1, 0, 0, 0));
+    return new ProcessEvent.Sent<>("B", "A>B" + number, new Transfer(1));
   }
 
   static boolean hasFullDevice() {

@@ -65,10 +65,6 @@ public final class BenchCommand implements Callable<Integer> {
               "a snapshot's time, messages and memory, with 2 to 128 branches",
               Growth::measure),
           new Benchmark(
-              List.of("peers.postgresql"),
-              "durable transfers compared with PostgreSQL",
-              PostgresComparison::measure),
-          new Benchmark(
               List.of("peers.flink"),
               "snapshots compared with Apache Flink's checkpoints",
               FlinkComparison::measure),

@@ -63,10 +63,7 @@ final class ColdStart {
       double start = perProcess(began);
       BankDefinition bank =
           BankDefinition.ofBranches(
-                  4_000,
-                  members,
-                  1,
-                  TrafficSettings.irregular(INTERVAL, DurationRange.NONE, 100, 1))
+                  4_000, members, TrafficSettings.irregular(INTERVAL, DurationRange.NONE, 100, 1))
               .withOrder(setting.protocol().order());
       LocalBank.initBranches(bank, network);
       try (BankConnection client =

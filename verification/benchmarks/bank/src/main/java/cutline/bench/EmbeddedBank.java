@@ -47,12 +47,9 @@ final class EmbeddedBank implements AutoCloseable {
   private final List<Network> networks = new ArrayList<>();
   private final List<Store> stores = new ArrayList<>();
 
-  /**
-   * An idle bank with one account per branch. If {@code directory} is {@code null}, it has no
-   * files.
-   */
+  /** An idle bank . If {@code directory} is {@code null}, it has no files. */
   EmbeddedBank(TransportProtocol protocol, int size, @Nullable Path directory) throws Exception {
-    this(protocol, size, directory, 1, null);
+    this(protocol, size, directory, null);
   }
 
   /** {@code received} gets the amount of each transfer, after the receiver has committed it. */
@@ -60,7 +57,6 @@ final class EmbeddedBank implements AutoCloseable {
       TransportProtocol protocol,
       int size,
       @Nullable Path directory,
-      int accounts,
       @Nullable LongConsumer received)
       throws Exception {
     List<Member> members = new ArrayList<>();
@@ -78,8 +74,7 @@ final class EmbeddedBank implements AutoCloseable {
       members.add(new Member("B%03d".formatted(i), "127.0.0.1", server.address().getPort()));
     }
     BankDefinition bank =
-        BankDefinition.ofBranches(TOTAL, members, accounts, MeasuredBank.IDLE)
-            .withOrder(protocol.order());
+        BankDefinition.ofBranches(TOTAL, members, MeasuredBank.IDLE).withOrder(protocol.order());
     for (int i = 0; i < size; i++) {
       branches.add(
           new Client(

@@ -55,7 +55,7 @@ final class MeasuredBank implements AutoCloseable {
         members.add(new Member(process.name(), "127.0.0.1", process.awaitPort(TIMEOUT)));
       }
       BankDefinition bank =
-          BankDefinition.ofBranches(SHARE * branches, members, 1, traffic)
+          BankDefinition.ofBranches(SHARE * branches, members, traffic)
               .withOrder(setting.protocol().order());
       LocalBank.initBranches(bank, network);
       connection = new RemoteBank(network, bank.address(), null, TIMEOUT).connect(TIMEOUT);

@@ -39,7 +39,7 @@ final class SteadyTransfers {
           missing.countDown();
         };
     try (EmbeddedBank bank =
-        new EmbeddedBank(setting.protocol(), 2, setting.directory(), 1, received)) {
+        new EmbeddedBank(setting.protocol(), 2, setting.directory(), received)) {
       Client a = bank.branches.get(0);
       Client b = bank.branches.get(1);
       long start = System.nanoTime();

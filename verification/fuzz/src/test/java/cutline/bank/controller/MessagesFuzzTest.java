@@ -88,7 +88,7 @@ class MessagesFuzzTest {
             .build()
             .toByteArray(),
         WholeSnapshot.newBuilder().putBalances("A\u0005\n".repeat(9_000), 1).build().toByteArray(),
-        CODEC.encodeMessage(new Transfer(9, 1, 2, 3)),
+        CODEC.encodeMessage(new Transfer(9, 3)),
         CODEC.encodeState(new BranchState(9)));
   }
 

@@ -48,7 +48,7 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
   AttackedNode(Store store) throws Store.StoreException {
     LinkedHashMap<String, Long> balances = new LinkedHashMap<>();
     NAMES.forEach(name -> balances.put(name, SHARE));
-    Bank bank = new Bank(Bank.Mode.CONTROLLER, balances, 1);
+    Bank bank = new Bank(Bank.Mode.CONTROLLER, balances);
     branch =
         new BankApplication("B", bank, NO_TRAFFIC, new Random(1), null, false, ChannelOrder.FIFO);
     NodeConfig config =
