@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import cutline.core.ChannelOrder;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -76,15 +75,6 @@ public final class EventJson {
     StringBuilder text = new StringBuilder(line(log.header())).append('\n');
     log.events().forEach(event -> text.append(text(event)).append('\n'));
     return text.toString();
-  }
-
-  public static String document(EventLog log) {
-    String header = line(log.header());
-    return log.events().stream()
-        .map(EventJson::text)
-        .collect(
-            Collectors.joining(
-                ",\n", header.substring(0, header.length() - 1) + ",\"events\":[\n", "\n]}\n"));
   }
 
   /** Returns a line with the violations that concern the log itself, not a snapshot. */

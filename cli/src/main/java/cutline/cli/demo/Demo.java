@@ -11,13 +11,10 @@ import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.Prompt;
 import cutline.console.log.Notice;
 import cutline.console.log.WatchedLog;
-import cutline.operations.log.SavedRun;
 import cutline.operations.remote.BankCommands;
 import cutline.operations.remote.CommandText;
 import cutline.operations.supervisor.LocalBank;
 import cutline.operations.supervisor.Supervisor;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -28,15 +25,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the interactive demo: passes the user's commands to a {@link LocalBank}, prints the results,
- * and saves the run.
+ * Runs the interactive demo: passes the user's commands to a {@link LocalBank}, and prints the
+ * results.
  */
 final class Demo implements BankCommands.Listener {
 
   /** How long a snapshot waits for a dead branch, unless the user cancels it. */
   private static final Duration MAX_WAIT = Duration.ofDays(1);
-
-  private static final Path RUNS = Path.of("cutline-runs");
 
   private final LocalBank bank;
   private final @Nullable Prompt prompt;
@@ -68,10 +63,9 @@ final class Demo implements BankCommands.Listener {
   /**
    * Carries out the user's commands until the user quits. Returns the exit code.
    *
-   * @param name the name of the directory in which to save the run
    * @param commandToRepeat the command line that reproduces the run
    */
-  int runPrompt(Interrupts interrupts, List<String> head, String name, String commandToRepeat)
+  int runPrompt(Interrupts interrupts, List<String> head, String commandToRepeat)
       throws ControllerException, InterruptedException {
     DependencyLog.to(this::printText);
     print(head.subList(0, 1));
@@ -93,7 +87,7 @@ final class Demo implements BankCommands.Listener {
       interrupted = true;
     }
     if (!tally.isEmpty()) {
-      save(name, commandToRepeat);
+      print(List.of("Reproduce: " + commandToRepeat));
     }
     return interrupted ? tally.exitCode(interrupts.exitCode()) : tally.exitCode();
   }
@@ -128,15 +122,6 @@ final class Demo implements BankCommands.Listener {
     if (notice != null) {
       printText(notice.text());
     }
-  }
-
-  private void save(String name, String commandToRepeat) {
-    try {
-      print(List.of("Saved %s (see ./cutline check)".formatted(SavedRun.save(RUNS, name, log))));
-    } catch (IOException e) {
-      print(List.of("The run could not be saved: " + e));
-    }
-    print(List.of("Reproduce: " + commandToRepeat));
   }
 
   private void printText(String text) {

@@ -175,7 +175,7 @@ public final class DemoCommand implements Callable<Integer> {
       }
       try (Prompt prompt = new Prompt(NullCompleter.INSTANCE)) {
         return new Demo(processes, prompt, Colors.chosen(spec), shown, archive)
-            .runPrompt(interrupts, head, "" + chosen, commandToRepeat(chosen));
+            .runPrompt(interrupts, head, commandToRepeat(chosen));
       }
     } catch (InterruptedException e) {
       return interrupts.exitCode();

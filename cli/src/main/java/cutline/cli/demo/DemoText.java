@@ -31,7 +31,7 @@ final class DemoText {
           " k NAME    kill a branch's process, like kill -9",
           " r NAME    restart a killed branch",
           " p         pause or resume the transfers",
-          " q         quit and save the run (also Ctrl-D and Ctrl-C)");
+          " q         quit (also Ctrl-D and Ctrl-C)");
 
   private static final int WIDTH = 80;
   private static final Pattern VERDICT = Pattern.compile("✓ exact|✗.*");

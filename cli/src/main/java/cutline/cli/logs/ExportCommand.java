@@ -5,12 +5,10 @@ import cutline.cli.command.ExitCode;
 import cutline.console.web.StaticSiteExport;
 import cutline.operations.log.LogFile;
 import cutline.operations.log.OutputFiles;
-import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogException;
 import cutline.trace.EventLogReader;
 import cutline.trace.export.ShiVizLog;
-import cutline.trace.export.SvgDiagram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +20,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "export",
-    description = "Draws an event log, or converts it for another program.",
+    description = "Converts an event log to a web site, or for ShiViz.",
     mixinStandardHelpOptions = true)
 public final class ExportCommand implements Callable<Integer> {
 
   enum Format {
-    svg,
-    json,
     shiviz,
     site
   }
@@ -38,19 +34,13 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Option(
       names = "--format",
-      paramLabel = "svg|json|shiviz|site",
+      paramLabel = "shiviz|site",
       required = true,
       description = {
-        "svg: a space-time diagram. json: the log as one document. shiviz: a log for ShiViz.",
+        "shiviz: a log for ShiViz.",
         "site: the web page with all lessons, as files that need no server."
       })
-  private Format format = Format.svg;
-
-  @Option(
-      names = "--snapshot",
-      paramLabel = "ID",
-      description = "The snapshot to show if the whole log doesn't fit (default: the first).")
-  private @Nullable String snapshot;
+  private Format format = Format.site;
 
   @Option(
       names = "--output",
@@ -62,9 +52,6 @@ public final class ExportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws ConfigurationException, EventLogException {
     EventLog log = EventLogReader.read(file);
-    if (snapshot != null && !log.mentions(snapshot)) {
-      throw new ConfigurationException(file + ": no snapshot " + snapshot);
-    }
     if (format == Format.site) {
       Path directory = output == null ? Path.of("site") : output;
       if (Files.exists(directory) && !Files.exists(directory.resolve("data/index.js"))) {
@@ -80,13 +67,7 @@ public final class ExportCommand implements Callable<Integer> {
       }
       return ExitCode.OK;
     }
-    String text =
-        switch (format) {
-          case svg -> SvgDiagram.of(log, snapshot);
-          case json -> EventJson.document(log);
-          case shiviz -> ShiVizLog.of(log);
-          case site -> throw new IllegalStateException("a site is not a single text");
-        };
+    String text = ShiVizLog.of(log);
     if (output == null) {
       System.out.print(text);
     } else {

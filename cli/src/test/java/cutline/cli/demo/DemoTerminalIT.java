@@ -69,7 +69,6 @@ class DemoTerminalIT {
       assertThat(tmux.screen())
           .anyMatch(line -> line.startsWith("Snapshot B.1.1 from B took"))
           .contains(
-              "Saved ./cutline-runs/7/: cut.svg events.ndjson (see ./cutline check)",
               "Reproduce: ./cutline demo --branches 2 --seed 7 --every 50ms --web off"
                   + " --delay");
     }
@@ -81,7 +80,6 @@ class DemoTerminalIT {
       tmux.line("s").awaitLine("markers \\d+/2   \\d+\\.\\d s$");
       tmux.keys("C-c").awaitLine("^Waiting for 1 snapshot\\. Press Ctrl-C to quit now\\.$");
       tmux.keys("C-c").awaitLine("^(\\^C)?\\(exit 130\\)$");
-      assertThat(directory.resolve("cutline-runs")).doesNotExist();
     }
   }
 

@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import cutline.fuzz.Texts;
 import cutline.trace.export.ShiVizLog;
-import cutline.trace.export.SvgDiagram;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -59,9 +57,8 @@ class EventLogFuzzTest {
     LogVerifier verification = LogVerifier.of(log);
     verification.violations().forEach(violation -> Texts.requireLine(violation.sentence()));
     log.events().forEach(event -> Texts.requireLine(EventText.line(event)));
-    for (String text : List.of(ShiVizLog.of(log), SvgDiagram.of(log, null))) {
-      assertThat(text).isNotBlank().doesNotContainPattern("[\\p{Cc}&&[^\n]]");
-    }
+
+    assertThat(ShiVizLog.of(log)).isNotBlank().doesNotContainPattern("[\\p{Cc}&&[^\n]]");
   }
 
   private static EventLog read(byte[] bytes) throws EventLogException, IOException {

@@ -1,7 +1,5 @@
 package cutline.trace.export;
 
-import static java.util.stream.Collectors.toMap;
-
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import cutline.trace.Cut;
@@ -174,9 +172,5 @@ public record SpaceTimeDiagram(
 
   private static List<String> snapshots(List<Cut> cuts, Predicate<Cut> wanted) {
     return cuts.stream().filter(wanted).map(Cut::snapshot).toList();
-  }
-
-  Map<Long, Integer> places() {
-    return events.stream().collect(toMap(place -> place.event().seq(), Place::column));
   }
 }

@@ -9,20 +9,15 @@ import cutline.trace.EventLog;
 import cutline.trace.EventText;
 import cutline.trace.Histories;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import javax.xml.parsers.DocumentBuilder;
-import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.w3c.dom.Document;
-import org.xml.sax.InputSource;
 
 /**
  * Compares the exports of a log with the expected files, byte by byte. To update these files, run
@@ -76,14 +71,12 @@ class ExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"log.svg", "log.json", "log.shiviz", "log.ndjson", "log.txt"})
+  @ValueSource(strings = {"log.shiviz", "log.ndjson", "log.txt"})
   void exportsMatchTheGoldenFiles(String name) throws IOException {
     EventLog log = log();
     compare(
         name,
         switch (name) {
-          case "log.svg" -> SvgDiagram.of(log, null);
-          case "log.json" -> EventJson.document(log);
           case "log.shiviz" -> ShiVizLog.of(log);
           case "log.ndjson" -> EventJson.lines(log);
           default ->
@@ -93,29 +86,21 @@ class ExportTest {
         });
   }
 
-  private static Document parsed(String svg) throws Exception {
-    DocumentBuilder builder = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-    return builder.parse(new InputSource(new StringReader(svg)));
-  }
-
-  @Test
-  void namesCannotInjectMarkup() throws Exception {
-    Document svg = parsed(SvgDiagram.of(log(), null));
-    assertThat(svg.getElementsByTagName("script").getLength()).isZero();
-    assertThat(svg.getElementsByTagName("title").item(0).getTextContent()).contains("test");
-    assertThat(svg.getElementsByTagName("desc").item(0).getTextContent())
-        .contains(
-            "The cut of snapshot 0 is INCONSISTENT",
-            HOSTILE + " counted $20 that A sent after A's cut (m4).");
-  }
-
   @Test
   void messagesAreDrawnByHowTheyCrossTheCut() {
-    assertThat(SvgDiagram.of(log(), null))
-        .containsPattern("class=\"forward\".*A→B \\$40 \\(m1\\)")
-        .containsPattern("class=\"forward\".*B→A \\$7 \\(m2\\)")
-        .containsPattern("class=\"backward\".*A→.* \\$20 \\(m4\\)")
-        .containsPattern("class=\"marker\".*A→B marker \\(x1\\)");
+    var arrows = SpaceTimeDiagram.of(log(), 1, Long.MAX_VALUE, null, false).messages();
+    assertThat(arrows)
+        .filteredOn(arrow -> !arrow.forward().isEmpty())
+        .extracting(SpaceTimeDiagram.Arrow::message)
+        .containsExactlyInAnyOrder("m1", "m2");
+    assertThat(arrows)
+        .filteredOn(arrow -> !arrow.backward().isEmpty())
+        .extracting(SpaceTimeDiagram.Arrow::message)
+        .containsExactly("m4");
+    assertThat(arrows)
+        .filteredOn(arrow -> arrow.snapshot() != null)
+        .extracting(SpaceTimeDiagram.Arrow::message)
+        .contains("x1");
   }
 
   /** If a transfer overtakes the markers of two snapshots, its arrow ends at the first cut. */
@@ -148,25 +133,5 @@ class ExportTest {
       found++;
     }
     assertThat(found).isEqualTo(log().events().size());
-  }
-
-  @Test
-  void onlyThePartAroundTheCutOfALongLogIsDrawn() throws Exception {
-    Histories history = new Histories().with("A", 100_000).with("B", 0);
-    for (int i = 0; i < 3_000; i++) {
-      String id = history.send("A", "B", 1);
-      if (i == 2_500) {
-        history.record("A", "late").record("B", "late").receive("A", "B", id, 1, "late");
-      } else {
-        history.receive("A", "B", id, 1);
-      }
-    }
-    history.complete("late", "A", "B");
-    EventLog log = Histories.log(List.of("A", "B"), 100_000L, history.events());
-    String svg = SvgDiagram.of(log, "late");
-    assertThat(svg).contains("cut late").contains("class=\"forward\"");
-    assertThat(parsed(svg).getElementsByTagName("circle").getLength()).isLessThan(2_100);
-    assertThat(log.mentions("late")).isTrue();
-    assertThat(log.mentions("later")).isFalse();
   }
 }
