@@ -43,7 +43,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The contract tests for every transport. -->
+            <!-- The contract tests for every transport, and a network without sockets. -->
             <id>contract</id>
             <goals>
               <goal>test-jar</goal>
@@ -56,6 +56,7 @@
               </archive>
               <includes>
                 <include>cutline/runtime/contract/*.class</include>
+                <include>cutline/runtime/memory/*.class</include>
               </includes>
             </configuration>
           </execution>

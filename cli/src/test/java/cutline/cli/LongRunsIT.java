@@ -62,8 +62,8 @@ class LongRunsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"48, 1", "16, 10"})
-  void branchesThatShareAProcess(int branches, int controllers) throws Exception {
+  @CsvSource({"64, 1", "16, 10"})
+  void branchesInThisJvm(int branches, int controllers) throws Exception {
     try (SocketBank bank = new SocketBank(branches);
         ExecutorService threads = Executors.newCachedThreadPool()) {
       BankDefinition definition = bank.of(1_000L * branches);

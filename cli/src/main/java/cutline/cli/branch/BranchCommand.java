@@ -1,7 +1,8 @@
 package cutline.cli.branch;
 
-import cutline.bank.config.ConfigurationException;
-import cutline.bank.domain.Bank;
+import cutline.bank.branch.Branch;
+import cutline.bank.config.Member;
+import cutline.bank.member.MemberEnvironment;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.DataDirectoryOptions;
 import cutline.cli.command.DependencyLog;
@@ -13,16 +14,18 @@ import cutline.cli.command.ShutdownLatch;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
 import cutline.cli.command.UsageErrors;
-import cutline.core.ChannelOrder;
-import cutline.core.Topology;
+import cutline.operations.RunningBanks;
 import cutline.operations.TransportProtocol;
+import cutline.operations.log.MemberEventWriter;
 import cutline.operations.member.AsyncLog;
-import cutline.operations.member.BranchHost;
+import cutline.operations.member.BranchLog;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
+import cutline.runtime.Ticker;
 import java.io.IOException;
-import java.util.List;
-import java.util.Set;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jline.utils.Signals;
@@ -47,12 +50,7 @@ public final class BranchCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      description =
-          "The branch's name; or NAME,NAME,... to run several branches in this process, on one"
-              + " port.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "The branch's name.")
   private String name = "";
 
   @Parameters(
@@ -108,7 +106,7 @@ public final class BranchCommand implements Callable<Integer> {
     TransportProtocol protocol = transportOptions.protocol();
     check();
     String address = address(protocol);
-    tls.requireOwner(names());
+    tls.requireOwner(name);
     Interrupts interrupts = new Interrupts();
     if (untilEndOfInput) {
       // Ctrl-C reaches all processes in the terminal. Ignore it here, because the parent process
@@ -116,68 +114,66 @@ public final class BranchCommand implements Callable<Integer> {
       Signals.register("INT", () -> {});
     }
     ShutdownLatch shutdown = new ShutdownLatch();
+    String directory = name + "-" + port;
+    RunningBanks banks = new RunningBanks();
     try (AsyncLog log = AsyncLog.onStandardError();
         Network network = tls.open(protocol);
-        BranchHost host =
-            new BranchHost(
-                network,
-                () -> dataOptions.executor(network.executor()),
-                new BranchHost.Settings(bank, quiet, ledger),
-                log::line,
-                shutdown::halted)) {
+        Store store = dataOptions.open(directory, log::line);
+        MemberEventWriter eventLog = logOptions.open(log::line)) {
       DependencyLog.to(log::line);
-      startBranches(host, log::line);
-      try (Network.Server server = ListenAddress.listen(network, address, port, host.acceptor())) {
-        host.announce(
+      MemberEnvironment environment =
+          new MemberEnvironment(
+              of -> network.transport(of.address().sockets()),
+              network.order(),
+              store,
+              Ticker.system(),
+              Clock.systemUTC(),
+              dataOptions.executor(network.executor()),
+              new SecureRandom()::nextLong,
+              new BranchLog(name, log::line, quiet, banks, shutdown::halted, eventLog),
+              !quiet,
+              ledger);
+      try (Branch branch = Branch.start(name, environment, bank);
+          Network.Server server = ListenAddress.listen(network, address, port, branch.acceptor())) {
+        String where =
             protocol.at("" + server.address().getPort())
-                + (address.equals(ListenAddress.ALL) ? ", at all addresses" : ""));
-        if (untilEndOfInput) {
-          Thread.ofPlatform().daemon().start(() -> awaitEndOfInput(shutdown));
-        }
-        shutdown.await();
+                + (address.equals(ListenAddress.ALL) ? ", at all addresses" : "");
+        run(branch, where, log::line, shutdown);
         return ExitCode.OK;
-      } catch (InterruptedException e) {
-        return interrupts.exitCode();
       }
+    } catch (InterruptedException e) {
+      return interrupts.exitCode();
+    } catch (Store.StoreException e) {
+      throw dataOptions.unusable(directory, e);
+    } finally {
+      banks.remove();
     }
   }
 
-  private void startBranches(BranchHost host, Consumer<String> log)
-      throws CommandException, ConfigurationException {
-    for (String each : names()) {
-      Store store = dataOptions.open(each + "-" + port, suffix(each), log);
-      host.add(each, store, logOptions.open(suffix(each), log));
+  private void run(Branch branch, String where, Consumer<String> log, ShutdownLatch shutdown)
+      throws CommandException, InterruptedException {
+    String state = branch.hasJoined() ? "resuming" : "waiting for controller";
+    long pid = ProcessHandle.current().pid();
+    log.accept("%s listening on %s, process %d, %s".formatted(name, where, pid, state));
+    if (untilEndOfInput) {
+      Thread.ofPlatform().daemon().start(() -> awaitEndOfInput(shutdown));
     }
-    for (String each : names()) {
-      try {
-        host.start(each);
-      } catch (Store.StoreException e) {
-        throw dataOptions.unusable(each + "-" + port, suffix(each), e);
-      }
+    try {
+      shutdown.await();
+    } finally {
+      branch.close();
+      OptionalLong balance = branch.lastBalance();
+      String last = balance.isEmpty() ? "" : ". Balance: $%,d".formatted(balance.getAsLong());
+      log.accept(name + " stopped" + last);
     }
-  }
-
-  /** Several branches share --data and --log, so each adds its name to these paths. */
-  private String suffix(String branch) {
-    return names().size() == 1 ? "" : branch;
-  }
-
-  private List<String> names() {
-    return List.of(name.split(",", -1));
   }
 
   private void check() {
     try {
-      Topology.complete(names(), ChannelOrder.FIFO);
+      Member.requireValidName(name);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    UsageErrors.require(
-        spec, Set.copyOf(names()).size() == names().size(), name + " contains a name twice");
-    UsageErrors.require(
-        spec,
-        names().size() <= Bank.MAX_MEMBERS,
-        "a bank can have at most %d branches".formatted(Bank.MAX_MEMBERS));
     UsageErrors.require(
         spec, port >= 0 && port <= 65_535, "port " + port + " is not between 1 and 65535");
   }

@@ -36,7 +36,7 @@ public final class CertificatesCommand implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "NAME[:ROLE]",
       description =
-          "A branch, client or person (NAME,NAME,... for several branches in one process). ROLE is"
+          "A branch, client or person. ROLE is"
               + " view, operate (snapshots, pauses) or administer (distribute money, restore). The"
               + " default is view, or administer if NAME is controller.")
   private List<String> holders = List.of();
@@ -65,7 +65,7 @@ public final class CertificatesCommand implements Callable<Integer> {
         String name = holder.name();
         String role = holder.role();
         Path to = directory.resolve(FileNames.of(name));
-        authority.issue(to, List.of(name.split(",", -1)), List.of(role), days);
+        authority.issue(to, List.of(name), List.of(role), days);
         spec.commandLine().getOut().printf("%s: %s may %s, for %d days%n", to, name, role, days);
       }
       return ExitCode.OK;

@@ -37,7 +37,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -124,14 +123,14 @@ public final class ClientCommand implements Callable<Integer> {
       config.tls().ifPresent(all -> tls.set(file.resolveSibling(all).resolve(FileNames.of(id))));
     }
     String address = address(protocol, config, self);
-    tls.requireOwner(List.of(id));
+    tls.requireOwner(id);
     SecureRandom random = new SecureRandom();
     BankDefinition bank = Client.bank(config, random).withOrder(protocol.order());
     Interrupts interrupts = new Interrupts();
     ShutdownLatch shutdown = new ShutdownLatch();
     try (ClientIo io = openIo(bank);
-        MemberEventWriter eventLog = logOptions.open("", io::log);
-        Store store = dataOptions.open("client-" + id, "", io::log);
+        MemberEventWriter eventLog = logOptions.open(io::log);
+        Store store = dataOptions.open("client-" + id, io::log);
         Network network = tls.open(protocol)) {
       DependencyLog.to(io::log);
       MemberEnvironment environment =
@@ -169,7 +168,7 @@ public final class ClientCommand implements Callable<Integer> {
         return runPrompt(client, prompt, io, shutdown, interrupts);
       }
     } catch (Store.StoreException e) {
-      throw dataOptions.unusable("client-" + id, "", e);
+      throw dataOptions.unusable("client-" + id, e);
     }
   }
 

@@ -38,7 +38,7 @@ public final class DataDirectoryOptions {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Directory for the state; several branches get a subdirectory each (default:"
+          "Directory for the state (default:"
               + " cutline-data/NAME-PORT; for a client, cutline-data/client-ID).")
   private @Nullable Path data;
 
@@ -53,23 +53,21 @@ public final class DataDirectoryOptions {
    * Opens the store of a process.
    *
    * @param name the name of the default directory, which is used if {@code --data} is missing
-   * @param branch the subdirectory of {@code --data} for this branch, or an empty string if only
-   *     one branch uses {@code --data}
    * @param report receives a line for each problem that was found and repaired
    */
-  public Store open(String name, String branch, Consumer<String> report) throws CommandException {
+  public Store open(String name, Consumer<String> report) throws CommandException {
     if (kind == Kind.memory) {
       return new MemoryStore();
     }
     try {
-      return RocksDbStore.open(directory(name, branch), report);
+      return RocksDbStore.open(directory(name), report);
     } catch (Store.StoreException e) {
       throw new CommandException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()));
     }
   }
 
-  public CommandException unusable(String name, String branch, Store.StoreException e) {
-    String where = kind == Kind.memory ? "memory" : directory(name, branch).toString();
+  public CommandException unusable(String name, Store.StoreException e) {
+    String where = kind == Kind.memory ? "memory" : directory(name).toString();
     String reason = e.getMessage();
     String hint = "";
     if (e instanceof ChannelOrderException other) {
@@ -87,11 +85,8 @@ public final class DataDirectoryOptions {
     return new CommandException(ExitCode.CONFIGURATION, where + ": " + reason, hint);
   }
 
-  private Path directory(String name, String branch) {
-    if (data == null) {
-      return Path.of("cutline-data", FileNames.of(name));
-    }
-    return branch.isEmpty() ? data : data.resolve(FileNames.of(branch));
+  private Path directory(String name) {
+    return data == null ? Path.of("cutline-data", FileNames.of(name)) : data;
   }
 
   /**

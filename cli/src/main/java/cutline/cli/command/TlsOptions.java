@@ -8,7 +8,6 @@ import cutline.runtime.Identity;
 import cutline.runtime.Network;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -41,17 +40,16 @@ public final class TlsOptions {
   }
 
   /** Refuses another member's certificate now, because every peer would refuse it later. */
-  public void requireOwner(List<String> names) throws ConfigurationException, CommandException {
+  public void requireOwner(String name) throws ConfigurationException, CommandException {
     if (directory == null) {
       return;
     }
     try {
       Identity owner = new Credentials(directory).owner();
-      if (!owner.names().containsAll(names)) {
+      if (!owner.names().contains(name)) {
         throw new CommandException(
             ExitCode.CONFIGURATION,
-            "%s has a certificate for %s, but not for %s"
-                .formatted(directory, owner, String.join(",", names)),
+            "%s has a certificate for %s, but not for %s".formatted(directory, owner, name),
             "choose another directory with --tls");
       }
     } catch (IOException e) {

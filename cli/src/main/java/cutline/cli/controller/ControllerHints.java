@@ -9,7 +9,6 @@ import cutline.cli.command.FileNames;
 import cutline.cli.command.TransportOptions;
 import cutline.operations.TransportProtocol;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the user what to do about branches that the controller can't reach or can't use. */
@@ -45,14 +44,9 @@ final class ControllerHints {
 
   private static String howToStart(String absent, BankDefinition bank, @Nullable Path tls) {
     Member branch = bank.members().get(bank.names().indexOf(absent));
-    String names =
-        bank.members().stream()
-            .filter(each -> each.host().equals(branch.host()) && each.port() == branch.port())
-            .map(Member::name)
-            .collect(Collectors.joining(","));
-    String command = "./branch %s %d".formatted(quoted(names), branch.port());
+    String command = "./branch %s %d".formatted(quoted(absent), branch.port());
     if (tls != null) {
-      command += " --tls " + quoted(tls.resolveSibling(FileNames.of(names)).toString());
+      command += " --tls " + quoted(tls.resolveSibling(FileNames.of(absent)).toString());
     } else if (!branch.isLoopback()) {
       command += " --insecure";
     }

@@ -11,9 +11,9 @@ class DataDirectoryOptionsTest {
   @Test
   void suggestsStartingOverAfterNewSettingsButNotAfterDamage() {
     DataDirectoryOptions options = new DataDirectoryOptions();
-    assertThat(options.unusable("client-1", "", new OtherProcessException("other")).hint())
+    assertThat(options.unusable("client-1", new OtherProcessException("other")).hint())
         .contains("rm -r cutline-data");
-    assertThat(options.unusable("client-1", "", new Store.StoreException("damaged")).hint())
+    assertThat(options.unusable("client-1", new Store.StoreException("damaged")).hint())
         .doesNotContain("rm -r");
   }
 }

@@ -2,12 +2,8 @@ package cutline.bank.config;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
-/**
- * Reads a file with one {@code NAME HOST PORT} per line. If {@code NAME} is a list separated by
- * commas, all branches in the list run in one process.
- */
+/** Reads a file with one {@code NAME HOST PORT} per line. */
 public final class BranchesFile {
 
   private BranchesFile() {}
@@ -38,7 +34,7 @@ public final class BranchesFile {
       String content = line.replaceFirst("(?s)#.*", "").replace("\uFEFF", "").strip();
       if (!content.isEmpty()) {
         String where = file + ":" + number;
-        members.add(where, number, process(where + ": ", content));
+        members.add(where, number, member(where + ": ", content));
       }
     }
     if (members.all(file).isEmpty()) {
@@ -48,7 +44,7 @@ public final class BranchesFile {
     return members.all(file);
   }
 
-  private static List<Member> process(String where, String content) throws ConfigurationException {
+  private static Member member(String where, String content) throws ConfigurationException {
     if (content.matches("[^,\\s]+\\s*,\\s*[^,\\s]+\\s*,\\s*\\d+")) {
       throw new ConfigurationException(where + "separate NAME HOST PORT with spaces, not commas");
     }
@@ -63,9 +59,7 @@ public final class BranchesFile {
           where + FilePosition.shown("'" + fields[2] + "' is not a port"));
     }
     try {
-      return Stream.of(fields[0].split(",", -1))
-          .map(name -> new Member(name, fields[1], Integer.parseInt(fields[2])))
-          .toList();
+      return new Member(fields[0], fields[1], Integer.parseInt(fields[2]));
     } catch (IllegalArgumentException e) {
       throw new ConfigurationException(
           where + FilePosition.shown(String.valueOf(e.getMessage())), e);

@@ -76,7 +76,7 @@ public final class ClientsFile {
     for (JsonValue each : array.items()) {
       each.requireOnly(CLIENT_KEYS);
       Member member = member(each);
-      members.add(each.place().toString(), each.place().line(), List.of(member));
+      members.add(each.place().toString(), each.place().line(), member);
       Entry client = new Entry(member, each.find("balance", ClientsFile::dollars, openingBalance));
       clients.add(client);
       together = together.add(BigInteger.valueOf(client.balance()));

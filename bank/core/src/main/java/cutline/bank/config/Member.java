@@ -15,7 +15,7 @@ public record Member(String name, String host, int port) {
   private static final int MAX_HOST = 253;
 
   public Member {
-    Topology.requireValidName(name);
+    requireValidName(name);
     if (host.isEmpty()
         || host.length() > MAX_HOST
         || host.codePoints()
@@ -24,6 +24,14 @@ public record Member(String name, String host, int port) {
     }
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port " + port + " is not between 1 and 65535");
+    }
+  }
+
+  /** Commas separate the names in messages and lists, so a name can't contain one. */
+  public static void requireValidName(String name) {
+    Topology.requireValidName(name);
+    if (name.contains(",")) {
+      throw new IllegalArgumentException("'" + name + "' is not a valid name: use no commas");
     }
   }
 

@@ -22,13 +22,10 @@ final class MemberList {
   private final List<Member> members = new ArrayList<>();
   private final Map<String, Integer> lines = new HashMap<>();
 
-  void add(String where, int line, List<Member> process) throws ConfigurationException {
-    for (Member member : process) {
-      once("the name " + member.name(), where, line);
-    }
-    Member any = process.getFirst();
-    once("the address %s %d".formatted(any.host(), any.port()), where, line);
-    members.addAll(process);
+  void add(String where, int line, Member member) throws ConfigurationException {
+    once("the name " + member.name(), where, line);
+    once("the address %s %d".formatted(member.host(), member.port()), where, line);
+    members.add(member);
   }
 
   private void once(String what, String where, int line) throws ConfigurationException {

@@ -188,7 +188,7 @@ final class MemberConnections implements AutoCloseable {
 
     void tell(Request request) {
       if (connection != null) {
-        connection.send(List.of(ControlConnection.frame(name, request.toByteArray())));
+        connection.send(List.of(ControlConnection.frame(request.toByteArray())));
       }
     }
 

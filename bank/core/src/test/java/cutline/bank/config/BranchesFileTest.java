@@ -53,12 +53,6 @@ class BranchesFileTest {
   }
 
   @Test
-  void oneLineMayListSeveralBranchesOfAProcess() throws ConfigurationException {
-    assertThat(parse("A,C h 1\nB h 2"))
-        .containsExactly(new Member("A", "h", 1), new Member("C", "h", 1), new Member("B", "h", 2));
-  }
-
-  @Test
   void namesMayUseAnyScript() throws ConfigurationException {
     String longest = "𝔅".repeat(32);
     assertThat(parse("Zürich h 1\n東京 h 2\nمصرف h 3\n🏦 h 4\n" + longest + " h 5\n--help h 6"))
@@ -103,13 +97,7 @@ class BranchesFileTest {
         invalid("A h 1\r\nB h 2\r\nA h 3", "3: the name A was already used on line 1"),
         invalid("A h 1\n\nB h 1", "3: the address h 1 was already used on line 1"),
         invalid("A h 1\nA h 1", "2: the name A was already used on line 1"),
-        invalid("A,B h 1\nC h 2\nD,A h 3", "3: the name A was already used on line 1"),
-        invalid("A,A h 1", "1: the name A was already used on line 1"),
-        invalid("A,B h 1\nC,D h 1", "2: the address h 1 was already used on line 1"),
-        invalid("A,B h", "1: expected NAME HOST PORT, found 2 fields"),
-        invalid("A, B h 1", "1: expected NAME HOST PORT, found 4 fields"),
-        invalid("A,,B h 1", "1: '" + notAName),
-        invalid("A, h 1", "1: '" + notAName),
+        invalid("A,B h 1", "1: 'A,B' is not a valid name: use no commas"),
         invalid("a".repeat(65) + " h 1", "1: '" + "a".repeat(65) + notAName),
         invalid("A\u2003B h 1", "1: 'A\u2003B" + notAName),
         invalid("A\u0007 h 1", "1: 'A\\u0007" + notAName),

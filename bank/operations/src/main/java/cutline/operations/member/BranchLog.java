@@ -10,20 +10,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Prints what a branch does, and adds its bank to the {@link RunningBanks}. */
-final class BranchLog extends MemberLog {
+public final class BranchLog extends MemberLog {
 
   private final String name;
   private final RunningBanks banks;
 
-  BranchLog(
+  public BranchLog(
       String name,
       Consumer<String> lines,
       boolean quiet,
-      NarrationLimit narrationLimit,
       RunningBanks banks,
       BiConsumer<HaltCause, String> halted,
       MemberEventWriter eventLog) {
-    super(lines, quiet, narrationLimit, halted, eventLog);
+    super(lines, quiet, halted, eventLog);
     this.name = name;
     this.banks = banks;
   }

@@ -4,7 +4,6 @@ import cutline.core.SnapshotId;
 import cutline.operations.log.MemberEventWriter;
 import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
-import cutline.runtime.Ticker;
 import cutline.runtime.Warning;
 import java.util.HashSet;
 import java.util.Set;
@@ -27,7 +26,7 @@ public final class ClientLog extends MemberLog {
       boolean quiet,
       BiConsumer<HaltCause, String> halted,
       MemberEventWriter eventLog) {
-    super(lines, quiet, new NarrationLimit(lines, Ticker.system()), halted, eventLog);
+    super(lines, quiet, halted, eventLog);
     this.id = id;
   }
 

@@ -22,18 +22,15 @@ abstract class MemberLog implements MemberCallbacks {
   final boolean quiet;
   private final BiConsumer<HaltCause, String> halted;
   private final MemberEventWriter eventLog;
-  private final NarrationLimit narrationLimit;
   private @Nullable SnapshotNarrator narrator;
 
   MemberLog(
       Consumer<String> lines,
       boolean quiet,
-      NarrationLimit narrationLimit,
       BiConsumer<HaltCause, String> halted,
       MemberEventWriter eventLog) {
     this.lines = lines;
     this.quiet = quiet;
-    this.narrationLimit = narrationLimit;
     this.warnings = new WarningLog(lines, Ticker.system());
     this.halted = halted;
     this.eventLog = eventLog;
@@ -47,7 +44,12 @@ abstract class MemberLog implements MemberCallbacks {
       return file;
     }
     SnapshotNarrator terminal =
-        new SnapshotNarrator(member, bank.members().size() - 1, this::title, lines, narrationLimit);
+        new SnapshotNarrator(
+            member,
+            bank.members().size() - 1,
+            this::title,
+            lines,
+            new NarrationLimit(lines, Ticker.system()));
     narrator = terminal;
     return (number, event) -> {
       terminal.narrate(event);

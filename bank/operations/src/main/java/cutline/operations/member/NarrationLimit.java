@@ -4,7 +4,7 @@ import cutline.runtime.Ticker;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Limits how many snapshots a terminal describes, however many members share it. */
+/** Limits how many snapshots a terminal describes. */
 final class NarrationLimit {
 
   private static final long PERIOD = Duration.ofSeconds(1).toNanos();
@@ -21,7 +21,7 @@ final class NarrationLimit {
   }
 
   /** Returns whether a member may describe its part in another snapshot. */
-  synchronized boolean admitsAnother() {
+  boolean admitsAnother() {
     long now = ticker.nanos();
     if (now >= periodEnd) {
       periodEnd = now + PERIOD;

@@ -52,18 +52,9 @@ public final class ControlConnection {
     connection.limitUnread(MAX_UNREAD);
   }
 
-  /** Returns a frame with a reply from a process. */
+  /** Returns a frame with a request to a process, or with its reply. */
   public static byte[] frame(byte[] message) {
-    return frame("", message);
-  }
-
-  /** Returns a frame with a request to the process with the name {@code to}. */
-  public static byte[] frame(String to, byte[] message) {
-    return Frame.newBuilder()
-        .setTo(to)
-        .setControl(ByteString.copyFrom(message))
-        .build()
-        .toByteArray();
+    return Frame.newBuilder().setControl(ByteString.copyFrom(message)).build().toByteArray();
   }
 
   /** Returns the message in a {@link #frame}, and rejects all other kinds of frames. */
