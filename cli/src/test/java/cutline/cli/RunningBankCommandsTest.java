@@ -9,8 +9,6 @@ import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.SocketBank;
 import cutline.operations.RunningBanks;
 import cutline.operations.TransportProtocol;
-import cutline.operations.supervisor.SupervisorSocket;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,8 +16,6 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class RunningBankCommandsTest {
 
@@ -91,7 +87,7 @@ class RunningBankCommandsTest {
   @Test
   void asksForAnOptionIfThereAreSeveralBanks() throws Exception {
     banks.add(address());
-    Path other = Objects.requireNonNull(banks.socket().getParent()).resolveSibling("1");
+    Path other = Path.of(Objects.requireNonNull(System.getenv("CUTLINE_RUNTIME_DIR")), "1");
     assertThat(ProcessHandle.of(1)).as("the process 1 is always there").isPresent();
     Files.write(
         Files.createDirectories(other).resolve("bank"), List.of("f00d 7 udp", "X ::1 9091"));
@@ -179,44 +175,5 @@ class RunningBankCommandsTest {
             "{\"schema\":\"cutline.status/1\",\"bank\":\"%s\",\"total\":4000,\"transport\":\"tcp\",\"members\":[{\"name\":\"B0\",\"host\":\"127.0.0.1\","
                 .formatted(bank.id()))
         .contains("\"state\":\"started\"", "\"connected\":2,\"peers\":2");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"kill", "restart"})
-  void killsAndRestartsOnlyBranchesOfADemo(String command) throws Exception {
-    String line =
-        "cutline demo %s: only the branches of a demo can be killed and restarted"
-            .formatted(command);
-    assertFailed(
-        CommandResult.run("demo", command, "B1", "--bank", member(0)), ExitCode.USAGE, line);
-    banks.add(address());
-    assertFailed(CommandResult.run("demo", command, "B1"), ExitCode.USAGE, line);
-  }
-
-  private SupervisorSocket supervisor() throws IOException {
-    banks.add(address());
-    return new SupervisorSocket(
-        banks.socket(),
-        command ->
-            command.endsWith(" Z") ? "no: no branch is called Z" : "done: \"" + command + "\"");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"kill", "restart"})
-  void printsTheAnswerOfTheDemo(String command) throws Exception {
-    try (SupervisorSocket _ = supervisor()) {
-      assertThat(succeeded(CommandResult.run("demo", command, "B1")).out())
-          .isEqualTo("done: \"%s B1\"\n".formatted(command));
-      assertThat(succeeded(CommandResult.run("demo", command, "B1", "--bank", member(2))).out())
-          .isEqualTo("done: \"%s B1\"\n".formatted(command));
-      assertThat(succeeded(CommandResult.run("demo", command, "B1", "--json")).out())
-          .isEqualTo(
-              "{\"schema\":\"cutline.command/1\",\"command\":\"%s\",\"branch\":\"B1\",\"answer\":\"done: \\\"%<s B1\\\"\"}\n"
-                  .formatted(command));
-      assertFailed(
-          CommandResult.run("demo", command, "Z", "--json"),
-          ExitCode.USAGE,
-          "cutline demo %s: no branch is called Z".formatted(command));
-    }
   }
 }

@@ -24,7 +24,6 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the banks that this user is running on this machine, so that commands in other terminals
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class RunningBanks {
 
   private static final String BANK = "bank";
-  private static final String SOCKET = "socket";
 
   /**
    * A process locks this file for as long as it runs. The process's id alone would prove nothing,
@@ -74,14 +72,8 @@ public final class RunningBanks {
     }
   }
 
-  /**
-   * A bank, and how to control it.
-   *
-   * @param pid the id of the process that registered the bank
-   * @param supervisor the socket on which that process accepts commands for its branches, or {@code
-   *     null} if it accepts none
-   */
-  public record Running(long pid, BankAddress bank, @Nullable Path supervisor) {
+  /** A bank, and the id of the process that registered it. */
+  public record Running(long pid, BankAddress bank) {
 
     public boolean hasMemberAt(InetSocketAddress address) {
       InetSocketAddress resolved =
@@ -89,11 +81,6 @@ public final class RunningBanks {
       return bank.members().stream()
           .anyMatch(member -> new InetSocketAddress(member.host(), member.port()).equals(resolved));
     }
-  }
-
-  public Path socket() throws IOException {
-    prepare();
-    return own.resolve(SOCKET);
   }
 
   public Path newData() throws IOException {
@@ -134,7 +121,6 @@ public final class RunningBanks {
     synchronized (LOCKED) {
       try {
         Files.deleteIfExists(own.resolve(BANK));
-        Files.deleteIfExists(own.resolve(SOCKET));
         FileChannel lock = LOCKED.get(own);
         // If the directory still contains data, keep the lock file. The next process that lists the
         // banks will see that nobody holds the lock, and will delete everything.
@@ -157,8 +143,8 @@ public final class RunningBanks {
   }
 
   /**
-   * Returns all banks that have a running process, without duplicates. Banks that accept commands
-   * come first. Also deletes the files of killed processes.
+   * Returns all banks that have a running process, without duplicates. Also deletes the files of
+   * killed processes.
    */
   public List<Running> list() {
     List<Running> all = new ArrayList<>();
@@ -180,9 +166,7 @@ public final class RunningBanks {
     } catch (IOException | DirectoryIteratorException e) {
       return List.of();
     }
-    all.sort(
-        Comparator.comparing((Running each) -> each.supervisor() == null)
-            .thenComparingLong(Running::pid));
+    all.sort(Comparator.comparingLong(Running::pid));
     // Compare the whole addresses, because two banks of clients can have the same id.
     Map<List<?>, Running> byBank = new LinkedHashMap<>();
     all.forEach(running ->
@@ -232,8 +216,7 @@ public final class RunningBanks {
               Long.parseLong(bank[1]),
               members,
               TransportProtocol.of(bank[2]).orElseThrow().order());
-      Path socket = process.resolve(SOCKET);
-      found.accept(new Running(pid(process), address, Files.exists(socket) ? socket : null));
+      found.accept(new Running(pid(process), address));
     } catch (IOException
         | IllegalArgumentException
         | IndexOutOfBoundsException

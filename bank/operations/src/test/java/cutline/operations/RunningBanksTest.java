@@ -57,7 +57,7 @@ class RunningBanksTest {
     assertThat(banks.list()).isEmpty();
     banks.add(new BankAddress("beef", 1, BANK.members(), BANK.order()));
     banks.add(BANK);
-    assertThat(banks.list()).containsExactly(new RunningBanks.Running(PID, BANK, null));
+    assertThat(banks.list()).containsExactly(new RunningBanks.Running(PID, BANK));
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(deep)))
         .isEqualTo("rwx------");
     banks.remove();
@@ -65,13 +65,11 @@ class RunningBanksTest {
     assertThat(deep).isEmptyDirectory();
   }
 
-  /** A controller and a demo may both list the same bank, but only the demo accepts commands. */
   @Test
-  void prefersTheProcessThatAcceptsCommands() throws Exception {
+  void listsABankOnceHoweverManyProcessesRegisterIt() throws Exception {
     banks().add(BANK);
-    Path other = write(OTHER_PID, "f00d 4000 udp", "A 127.0.0.1 9091", "B ::1 9092");
-    Path socket = Files.createFile(other.resolve("socket"));
-    assertThat(banks().list()).containsExactly(new RunningBanks.Running(OTHER_PID, BANK, socket));
+    write(OTHER_PID, "f00d 4000 udp", "A 127.0.0.1 9091", "B ::1 9092");
+    assertThat(banks().list()).extracting(RunningBanks.Running::bank).containsExactly(BANK);
   }
 
   /**
@@ -128,7 +126,6 @@ class RunningBanksTest {
     assertThatThrownBy(() -> banks.add(BANK))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(why);
-    assertThatThrownBy(banks::socket).isInstanceOf(IOException.class).hasMessageContaining(why);
     assertThat(banks.list()).isEmpty();
     // Even if the directory is refused, temporary banks must work, so they keep their data
     // elsewhere.

@@ -89,7 +89,7 @@ public abstract class RunningBankCommand implements Callable<Integer> {
     }
     Running only = running.getFirst();
     Network network = tls.open(TransportProtocol.of(only.bank().order()));
-    return new RemoteBank(network, only.bank(), only.supervisor(), timeout);
+    return new RemoteBank(network, only.bank(), timeout);
   }
 
   private static String describe(BankAddress bank) {
@@ -111,7 +111,7 @@ public abstract class RunningBankCommand implements Callable<Integer> {
               (_, dialer) -> network.dial(member, dialer),
               timeout,
               Ticker.system());
-      return new RemoteBank(network, found, null, timeout);
+      return new RemoteBank(network, found, timeout);
     } catch (ConfigurationException | ControllerException | InterruptedException e) {
       network.close();
       throw e;

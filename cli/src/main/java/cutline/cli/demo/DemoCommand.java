@@ -48,7 +48,6 @@ import picocli.CommandLine.Spec;
       "Starts a demo bank for you to snapshot and break.",
       "Each branch is a separate process. The commands you can type are shown at the start."
     },
-    subcommands = {BranchSubprocessCommand.Kill.class, BranchSubprocessCommand.Restart.class},
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
 

@@ -35,8 +35,7 @@ public record BankPage(BankView view, WebPage page) implements AutoCloseable {
     if (!webOptions.address().isWanted()) {
       return null;
     }
-    RemoteBank remote =
-        new RemoteBank(tls.open(TransportProtocol.of(bank.order())), bank, null, timeout);
+    RemoteBank remote = new RemoteBank(tls.open(TransportProtocol.of(bank.order())), bank, timeout);
     BankView view = new BankView(remote, members, archiver);
     try {
       view.start();

@@ -18,7 +18,6 @@ import cutline.operations.remote.CommandText;
 import cutline.operations.supervisor.LocalBank;
 import cutline.operations.supervisor.MergedBranchLogs;
 import cutline.operations.supervisor.Supervisor;
-import cutline.operations.supervisor.SupervisorSocket;
 import cutline.trace.Event;
 import cutline.trace.EventLog;
 import cutline.trace.LogHeader;
@@ -27,13 +26,11 @@ import cutline.trace.Verdict;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -117,7 +114,13 @@ class LocalBankIT implements BankCommands.Listener {
         await()
             .atMost(SocketBank.TIMEOUT)
             .until(() -> notices.contains("Snapshot A.1.2 is waiting for B (killed)"));
-        restartFromAnotherTerminal(definition);
+        assertThat(new RunningBanks().list())
+            .anyMatch(each -> each.bank().equals(definition.address()));
+        assertThat(type(commands, "restart b"))
+            .matches(
+                "B recovered from its store, with \\d+ transfers? waiting for it\\. Balance now: .*");
+        assertThat(type(commands, "restart B")).isEqualTo("B is running");
+        assertThatThrownBy(() -> type(commands, "kill Z")).hasMessage("No branch Z. Branches: A B");
         awaitSnapshots(2);
         assertThat(taken.values()).containsExactlyInAnyOrder(Set.of(), Set.of("B"));
         assertThat(type(commands, "p")).startsWith("Paused: ");
@@ -137,23 +140,6 @@ class LocalBankIT implements BankCommands.Listener {
                   .anyMatch(line -> line.matches("[AB] stopped unexpectedly" + " \\(signal 9\\)")));
     }
     assertThat(ProcessHandle.current().children()).isEmpty();
-  }
-
-  private static void restartFromAnotherTerminal(BankDefinition bank) throws Exception {
-    Path socket =
-        new RunningBanks()
-            .list().stream()
-                .filter(each -> each.bank().equals(bank.address()))
-                .map(each -> Objects.requireNonNull(each.supervisor()))
-                .findFirst()
-                .orElseThrow();
-    assertThat(SupervisorSocket.ask(socket, "restart b"))
-        .matches(
-            "B recovered from its store, with \\d+ transfers? waiting for it\\. Balance now: .*");
-    assertThat(SupervisorSocket.ask(socket, "restart B")).isEqualTo("no: B is running");
-    assertThat(SupervisorSocket.ask(socket, "kill Z")).isEqualTo("no: No branch Z. Branches: A B");
-    assertThat(SupervisorSocket.ask(socket, "pause"))
-        .isEqualTo("no: expected kill NAME or restart NAME");
   }
 
   /**

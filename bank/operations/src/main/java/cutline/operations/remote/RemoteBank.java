@@ -4,18 +4,12 @@ import cutline.bank.config.BankAddress;
 import cutline.bank.controller.BankConnection;
 import cutline.runtime.Network;
 import cutline.runtime.Ticker;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
-/**
- * A running bank and the network for reaching it. {@code supervisor} is the socket on which a demo
- * accepts commands for its branches, or {@code null} if the bank doesn't belong to a demo.
- */
-public record RemoteBank(
-    Network network, BankAddress bank, @Nullable Path supervisor, Duration timeout)
+/** A running bank and the network for reaching it. */
+public record RemoteBank(Network network, BankAddress bank, Duration timeout)
     implements AutoCloseable {
 
   private static final SecureRandom NONCES = new SecureRandom();

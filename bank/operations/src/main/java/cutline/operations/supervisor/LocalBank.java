@@ -249,7 +249,7 @@ public final class LocalBank implements BankConnector, AutoCloseable {
 
   private BankConnection connect(List<Member> members, Duration timeout) {
     BankAddress address = new BankAddress(bank.id(), bank.total(), members, bank.order());
-    return new RemoteBank(network, address, null, timeout).connect(timeout);
+    return new RemoteBank(network, address, timeout).connect(timeout);
   }
 
   @Override

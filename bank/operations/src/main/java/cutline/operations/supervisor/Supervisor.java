@@ -4,20 +4,18 @@ import cutline.bank.config.BankAddress;
 import cutline.bank.controller.BankConnection;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Status;
-import cutline.console.log.Command;
 import cutline.console.log.Notice;
 import cutline.operations.RunningBanks;
 import cutline.operations.UnavailableException;
 import cutline.operations.remote.BankCommands;
 import cutline.operations.remote.BankCommands.Refusal;
-import cutline.operations.remote.CommandText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Kills and restarts the branches of a {@link LocalBank} for its user, from any terminal. */
+/** Kills and restarts the branches of a {@link LocalBank} for its user. */
 public final class Supervisor implements BankCommands.Processes, AutoCloseable {
 
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
@@ -25,57 +23,23 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final LocalBank local;
-  private final BankAddress bank;
-  private final BankCommands.Listener listener;
   private final BankCommands commands;
   private final RunningBanks banks = new RunningBanks();
-  private @Nullable SupervisorSocket otherTerminals;
 
   /** {@code timeout} is how long a snapshot waits for a branch. */
   public Supervisor(LocalBank local, Duration timeout, BankCommands.Listener listener) {
     this.local = local;
-    this.bank = local.definition().address();
-    this.listener = listener;
+    BankAddress bank = local.definition().address();
     this.commands = new BankCommands(bank, local, this, timeout, listener);
     try {
-      listen();
       banks.add(bank);
     } catch (IOException e) {
       listener.notice(Notice.of("Other terminals can't find this bank: " + e.getMessage()));
     }
   }
 
-  private void listen() throws IOException {
-    try {
-      otherTerminals = new SupervisorSocket(banks.socket(), this::answer);
-    } catch (UnsupportedOperationException e) {
-      listener.notice(
-          Notice.of(
-              "Other terminals can't kill or restart branches, because this system has no Unix"
-                  + " sockets."));
-    }
-  }
-
   public BankCommands commands() {
     return commands;
-  }
-
-  private String answer(String line) {
-    try {
-      Command command = CommandText.parse(line, bank.names(), commands.isPaused());
-      Notice notice = command.kind().needsProcess() ? commands.carryOut(command) : null;
-      if (notice == null) {
-        return "no: expected kill NAME or restart NAME";
-      }
-      if (notice.done()) {
-        listener.notice(Notice.of("From another terminal: " + notice.text()));
-      }
-      return notice.done() ? notice.text() : "no: " + notice.text();
-    } catch (IllegalArgumentException e) {
-      return "no: " + e.getMessage();
-    } catch (InterruptedException e) {
-      return "no: the demo is ending";
-    }
   }
 
   @Override
@@ -158,9 +122,6 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
   @Override
   public void close() {
     commands.close();
-    if (otherTerminals != null) {
-      otherTerminals.close();
-      banks.remove();
-    }
+    banks.remove();
   }
 }

@@ -67,7 +67,7 @@ final class ColdStart {
               .withOrder(setting.protocol().order());
       LocalBank.initBranches(bank, network);
       try (BankConnection client =
-          new RemoteBank(network, bank.address(), null, TIMEOUT).connect(TIMEOUT)) {
+          new RemoteBank(network, bank.address(), TIMEOUT).connect(TIMEOUT)) {
         var _ = client.statuses(TIMEOUT, false); // Connects, as the floor's client has done.
         return new Run(
             start,

@@ -58,7 +58,7 @@ final class MeasuredBank implements AutoCloseable {
           BankDefinition.ofBranches(SHARE * branches, members, traffic)
               .withOrder(setting.protocol().order());
       LocalBank.initBranches(bank, network);
-      connection = new RemoteBank(network, bank.address(), null, TIMEOUT).connect(TIMEOUT);
+      connection = new RemoteBank(network, bank.address(), TIMEOUT).connect(TIMEOUT);
     } catch (Exception e) {
       end();
       throw e;
