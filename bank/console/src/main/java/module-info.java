@@ -4,8 +4,6 @@ module cutline.console {
   requires transitive cutline.trace;
   requires transitive io.javalin;
   requires jakarta.servlet;
-  requires micrometer.core;
-  requires micrometer.registry.prometheus;
   requires org.eclipse.jetty.server;
   requires static org.jspecify;
   requires tools.jackson.databind;

@@ -68,7 +68,7 @@ class DemoIT {
     // it.
     assertThat(Files.readString(directory.resolve("loaded.txt")))
         .contains(" cutline.cli.demo.DemoCommand ")
-        .doesNotContain(" io.javalin", " org.eclipse.jetty", " io.micrometer");
+        .doesNotContain(" io.javalin", " org.eclipse.jetty");
   }
 
   @Test

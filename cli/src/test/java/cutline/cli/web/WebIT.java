@@ -123,7 +123,7 @@ class WebIT {
               command(console, "{\"command\":\"snapshot\"}");
               return get(console + "/api/snapshots").contains("\"status\":\"COMPLETE\"");
             });
-        assertThat(get(console + "/metrics")).contains("cutline_balance_dollars{process=\"B1\"}");
+        assertThat(get(console + "/api/state")).containsPattern("\"balances\":\\{[^}]*\"B1\":\\d+");
         branches.close();
         awaitState(console, "\"states\":\\{\"B0\":\"down\",\"B1\":\"down\",\"B2\":\"down\"}");
       }

@@ -35,14 +35,6 @@ public final class WatchedLog {
 
   private static final int MAX_SIGNALS = 256;
 
-  /** The log is locked while these methods are running, so they must return quickly. */
-  public interface Listener {
-
-    default void event(Event event) {}
-
-    default void decided(SnapshotTrack snapshot) {}
-  }
-
   /**
    * A message to all open web pages. {@code about} is either a {@link Notice} or a decided {@link
    * SnapshotTrack}.
@@ -71,7 +63,6 @@ public final class WatchedLog {
   private final SequencedMap<String, BankSnapshot> inconsistent = new LinkedHashMap<>();
 
   private volatile CommandHandler commands = CommandHandler.NONE;
-  private Listener listener = new Listener() {};
   private @Nullable EventLog unverified;
 
   private WatchedLog(LogInfo info, LogShape shape, int mostEvents) {
@@ -106,15 +97,8 @@ public final class WatchedLog {
     commands = by;
   }
 
-  /** Sets the listener, which first receives all stored events. */
-  public synchronized void setListener(Listener to) {
-    between(first(), last()).forEach(to::event);
-    listener = to;
-  }
-
   public synchronized void add(Event event) {
     history.add(event);
-    listener.event(event);
     SnapshotTrack decided = snapshots.apply(event);
     if (decided != null) {
       if (decided.isWhole()) {
@@ -158,7 +142,6 @@ public final class WatchedLog {
     if (decided.decision == null) {
       decided.decision = inconsistent.remove(decided.id());
     }
-    listener.decided(decided);
     signal(new Signal("snapshot", decided));
   }
 

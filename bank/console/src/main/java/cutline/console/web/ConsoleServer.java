@@ -2,7 +2,6 @@ package cutline.console.web;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.console.log.WatchedLog;
-import cutline.console.web.AccessKeys.Access;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.config.RoutesConfig;
@@ -65,7 +64,7 @@ public final class ConsoleServer implements AutoCloseable {
 
   private final int port;
   private final String url;
-  private final Streams streams;
+  final Streams streams;
   private final Javalin server;
 
   /**
@@ -88,8 +87,6 @@ public final class ConsoleServer implements AutoCloseable {
     String run = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     WatchedLogs logs = new WatchedLogs(log, origin);
     this.streams = new Streams(run, logs);
-    Metrics metrics = new Metrics(log, streams);
-    log.setListener(metrics);
     this.server =
         Javalin.create(config -> {
           configure(config, socket, idle);
@@ -98,13 +95,6 @@ public final class ConsoleServer implements AutoCloseable {
           new CommandApi(logs).register(config.routes);
           new SimulationApi(logs).register(config.routes);
           config.routes.get("/api/events", streams::listen);
-          // The server responds only when it is ready, so both health checks always succeed.
-          config.routes.get(
-              "/health/live", request -> request.json(Map.of("status", "up")), Access.NONE);
-          config.routes.get(
-              "/health/ready", request -> request.json(Map.of("status", "ready")), Access.NONE);
-          config.routes.get(
-              "/metrics", request -> request.contentType(Metrics.TYPE).result(metrics.text()));
           PageFiles.register(config.routes);
           errors(config.routes);
         });

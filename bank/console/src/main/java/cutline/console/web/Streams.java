@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +45,6 @@ final class Streams implements AutoCloseable {
   private final String run;
   private final WatchedLogs logs;
   private final AtomicInteger open = new AtomicInteger();
-  private final AtomicLong dropped = new AtomicLong();
   private volatile boolean closed;
 
   /**
@@ -62,10 +60,6 @@ final class Streams implements AutoCloseable {
 
   int open() {
     return open.get();
-  }
-
-  long dropped() {
-    return dropped.get();
   }
 
   void listen(Context request) throws InterruptedException {
@@ -88,7 +82,7 @@ final class Streams implements AutoCloseable {
       request.header("Connection", "close");
       serve(request.res().getOutputStream(), log, place, AccessControl.commands(request, log));
     } catch (IOException e) {
-      dropped.incrementAndGet();
+      // The client has disconnected, or has stopped reading.
     } finally {
       open.decrementAndGet();
     }

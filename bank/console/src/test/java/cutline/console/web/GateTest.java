@@ -55,10 +55,7 @@ class GateTest {
     assertThat(console.get("/").statusCode()).isEqualTo(200);
     assertThat(console.get("/api.js").body()).contains("Open the “Console:” link");
     assertThat(console.get("/api/state").statusCode()).isEqualTo(401);
-    assertThat(console.get("/metrics").statusCode()).isEqualTo(401);
     assertThat(console.get("/api/state?key=x").statusCode()).isEqualTo(401);
-    assertThat(console.get("/health/live").statusCode()).isEqualTo(200);
-    assertThat(console.get("/health/ready").statusCode()).isEqualTo(200);
   }
 
   @Test
@@ -87,9 +84,8 @@ class GateTest {
     assertThat(console.get("/api/state").statusCode()).isEqualTo(200);
     HttpResponse<String> command = console.post("/api/commands", "{\"command\":\"snapshot\"}");
     assertThat(command.statusCode()).isEqualTo(403);
-    assertThat(console.get("/metrics").statusCode()).isEqualTo(200);
     console.key = "x";
-    assertThat(console.get("/metrics").statusCode()).isEqualTo(401);
+    assertThat(console.get("/api/state").statusCode()).isEqualTo(401);
   }
 
   @ParameterizedTest
@@ -106,7 +102,6 @@ class GateTest {
   void foreignHostsAndOriginsAreRefused(String headers) {
     launch();
     assertThat(raw("GET /api/state HTTP/1.1", headers)).contains("403");
-    assertThat(raw("GET /health/live HTTP/1.1", headers)).contains("403");
     assertThat(raw("GET /launch?token=x HTTP/1.1", headers)).contains("403");
     assertThat(raw("GET / HTTP/1.1", headers)).contains("403");
   }
@@ -248,7 +243,7 @@ class GateTest {
 
   @Test
   void everyResponseHasSecurityHeaders() {
-    for (String path : new String[] {"/", "/api/state", "/health/live", "/nothing"}) {
+    for (String path : new String[] {"/", "/api/state", "/nothing"}) {
       HttpResponse<String> answer = console.get(path);
       assertThat(answer.headers().firstValue("Content-Security-Policy").orElse(""))
           .startsWith("default-src 'self'; frame-ancestors 'none'");
@@ -283,7 +278,7 @@ class GateTest {
       for (int i = 0; i < ConsoleServer.MAX_CONNECTIONS + 10; i++) {
         silent.add(new Socket(InetAddress.getLoopbackAddress(), crowded.web.port()));
       }
-      assertThat(crowded.get("/health/live").statusCode()).isEqualTo(200);
+      assertThat(crowded.get("/").statusCode()).isEqualTo(200);
     } finally {
       for (Socket each : silent) {
         each.close();

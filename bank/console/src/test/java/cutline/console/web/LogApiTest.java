@@ -153,45 +153,6 @@ class LogApiTest {
       assertThat(console.json("/api/state").get("processes").get(0).stringValue()).isEqualTo(name);
       assertThat(console.get("/api/state").headers().firstValue("Content-Type"))
           .contains("application/json");
-      assertThat(console.get("/metrics").body()).contains("process=\"<img");
-    }
-  }
-
-  @Test
-  void metricsMatchTheLog() {
-    WatchedLog log = TestLogs.live("A", "B");
-    Collector collector = TestLogs.into(log);
-    try (TestConsole console = new TestConsole(log, new AccessKeys(), 0)) {
-      TestLogs.withSnapshot()
-          .events()
-          .forEach(
-              event -> TestLogs.observe(collector, event.process(), event.at(), event.details()));
-      for (EventDetails details :
-          List.of(
-              new EventDetails.Connect("B"),
-              new EventDetails.Disconnect("B"),
-              new EventDetails.Connect("B"),
-              new EventDetails.Abort("A.1.2", "no report"))) {
-        TestLogs.observe(collector, "A", 100, details);
-      }
-      console.open(console.guestLink());
-      List<String> lines = console.get("/metrics").body().lines().toList();
-      assertThat(lines)
-          .contains(
-              "cutline_transfers_total{end=\"sent\"} 2.0",
-              "cutline_transfers_total{end=\"received\"} 1.0",
-              "cutline_in_flight_dollars 5.0",
-              "cutline_in_flight_messages 1.0",
-              "cutline_balance_dollars{process=\"A\"} 960.0",
-              "cutline_snapshots_total{status=\"COMPLETE\"} 1.0",
-              "cutline_recording_messages_sum{from=\"A\",to=\"B\"} 1.0",
-              "cutline_recording_messages_count{from=\"B\",to=\"A\"} 1",
-              "cutline_recording_dollars_sum{from=\"B\",to=\"A\"} 0.0",
-              "cutline_aborts_total 1.0",
-              "cutline_connects_total{process=\"A\"} 2.0",
-              "cutline_reconnects_total{process=\"A\"} 1.0",
-              "cutline_console_streams_dropped_total 0.0",
-              "cutline_snapshot_duration_seconds_count 1");
     }
   }
 }

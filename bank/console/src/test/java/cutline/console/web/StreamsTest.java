@@ -255,6 +255,7 @@ class StreamsTest {
               "GET /api/events?after=0 HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nAccept: text/event-stream\r\n\r\n"
                   .formatted(console.web.port(), console.key)
                   .getBytes(StandardCharsets.US_ASCII));
+      await().atMost(TIMEOUT).until(() -> console.web.streams.open() == 1);
       // Fill the connection with markers. Transfers wouldn't fill it, because the server summarizes
       // them.
       Thread markers =
@@ -268,10 +269,7 @@ class StreamsTest {
                       new EventDetails.MarkerSend("B", "k" + marker, "A.1." + (1 + marker)));
                 }
               });
-      await()
-          .atMost(TIMEOUT)
-          .until(() ->
-              console.get("/metrics").body().contains("cutline_console_streams_dropped_total 1"));
+      await().atMost(TIMEOUT).until(() -> console.web.streams.open() == 0);
       markers.join();
     } catch (InterruptedException e) {
       throw new AssertionError(e);

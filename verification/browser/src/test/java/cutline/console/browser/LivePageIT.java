@@ -8,6 +8,7 @@ import com.microsoft.playwright.APIResponse;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Request;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
@@ -293,13 +294,17 @@ class LivePageIT {
   @Test
   void aHiddenPageHasNoStream() {
     Page page = browser.page();
+    List<Request> open = new ArrayList<>();
+    page.onRequest(open::add);
+    page.onRequestFailed(open::remove);
+    page.onRequestFinished(open::remove);
     page.navigate(console.launchLink());
     try (Trade _ = new Trade(console.log(), 1_000, 100, DELAY)) {
-      awaitStreams(page, 1);
+      awaitStreams(page, open, 1);
       setVisible(page, false);
-      awaitStreams(page, 0);
+      awaitStreams(page, open, 0);
       setVisible(page, true);
-      awaitStreams(page, 1);
+      awaitStreams(page, open, 1);
       Browser.awaitText(page.locator("#in-flight"), "\\$[1-9].*");
     }
     assertShowsTheState(page);
@@ -316,10 +321,9 @@ class LivePageIT {
         !visible);
   }
 
-  private static void awaitStreams(Page page, int count) {
+  private static void awaitStreams(Page page, List<Request> open, int count) {
     page.waitForCondition(() ->
-        Browser.answer(page, "/metrics")
-            .matches("(?s).*\ncutline_console_streams %d(\\.0)?\n.*".formatted(count)));
+        open.stream().filter(request -> request.url().contains("/api/events")).count() == count);
   }
 
   @Test
