@@ -37,7 +37,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 public final class MemoryBank implements AutoCloseable {
 
@@ -79,12 +78,8 @@ public final class MemoryBank implements AutoCloseable {
   }
 
   public void restart(String name) {
-    restart(name, null);
-  }
-
-  public void restart(String name, @Nullable String onlyBank) {
     try {
-      Branch branch = Branch.start(name, environment(name), onlyBank);
+      Branch branch = Branch.start(name, environment(name));
       branches.put(name, branch);
       network.listen(name, branch.acceptor());
     } catch (Store.StoreException e) {

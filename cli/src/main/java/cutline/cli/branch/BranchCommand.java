@@ -72,14 +72,6 @@ public final class BranchCommand implements Callable<Integer> {
           "Let other machines connect without --tls. Anyone who can connect can then control the bank.")
   private boolean insecure;
 
-  @Option(
-      names = "--bank-id",
-      paramLabel = "ID",
-      description =
-          "The id of the only bank that the branch may join (`bank` in the output of status"
-              + " --json).")
-  private @Nullable String bank;
-
   @Option(names = "--quiet", description = "Do not log transfers or the steps of snapshots.")
   private boolean quiet;
 
@@ -123,7 +115,7 @@ public final class BranchCommand implements Callable<Integer> {
       DependencyLog.to(log::line);
       MemberEnvironment environment =
           new MemberEnvironment(
-              of -> network.transport(of.address().sockets()),
+              bank -> network.transport(bank.address().sockets()),
               network.order(),
               store,
               Ticker.system(),
@@ -133,7 +125,7 @@ public final class BranchCommand implements Callable<Integer> {
               new BranchLog(name, log::line, quiet, banks, shutdown::halted, eventLog),
               !quiet,
               ledger);
-      try (Branch branch = Branch.start(name, environment, bank);
+      try (Branch branch = Branch.start(name, environment);
           Network.Server server = ListenAddress.listen(network, address, port, branch.acceptor())) {
         String where =
             protocol.at("" + server.address().getPort())

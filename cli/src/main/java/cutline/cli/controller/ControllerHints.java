@@ -24,8 +24,6 @@ final class ControllerHints {
           case LOST_STATE ->
               "start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches with new directories, and then a new bank from a snapshot (./controller --from ID)";
           case OTHER_SETTINGS -> howToStartOver(bank);
-          case RESERVED ->
-              "check this branch's address. To let it join a new bank, start it without ./branch --bank-id";
           case CONFLICT -> null;
         };
     return new CommandException(ExitCode.of(e), String.valueOf(e.getMessage()), hint);

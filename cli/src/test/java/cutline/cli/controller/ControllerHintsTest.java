@@ -51,9 +51,4 @@ class ControllerHintsTest {
             "start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches"
                 + " with new directories, and then a new bank from a snapshot (./controller --from ID)");
   }
-
-  @Test
-  void aReservedBranchIsReleased() {
-    assertThat(hint(Kind.RESERVED, BANK)).contains("--bank-id");
-  }
 }

@@ -108,7 +108,7 @@ public final class SocketBank implements AutoCloseable {
 
   private static Branch server(String name, MemberEnvironment environment) {
     try {
-      return Branch.start(name, environment, null);
+      return Branch.start(name, environment);
     } catch (Store.StoreException e) {
       throw new AssertionError(e);
     }

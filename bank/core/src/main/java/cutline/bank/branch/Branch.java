@@ -42,7 +42,6 @@ public final class Branch implements AutoCloseable {
 
   private final String name;
   private final MemberEnvironment environment;
-  private final @Nullable String onlyBank;
   private final Endpoint endpoint;
 
   /** {@code null} until the branch has joined a bank. */
@@ -51,12 +50,11 @@ public final class Branch implements AutoCloseable {
   /**
    * Resumes a branch from its store. If the store is empty, the branch waits for a controller.
    *
-   * @param onlyBank the id of the one bank that the branch may join, or {@code null} for any bank
-   * @throws Store.StoreException if the store is damaged, or belongs to another branch or bank
+   * @throws Store.StoreException if the store is damaged, or belongs to another branch
    */
-  public static Branch start(String name, MemberEnvironment environment, @Nullable String onlyBank)
+  public static Branch start(String name, MemberEnvironment environment)
       throws Store.StoreException {
-    Branch branch = new Branch(name, environment, onlyBank);
+    Branch branch = new Branch(name, environment);
     Optional<byte[]> saved = StoredProcess.storedValue(environment.store(), SAVED);
     if (saved.isPresent()) {
       branch.resume(saved.get());
@@ -64,10 +62,9 @@ public final class Branch implements AutoCloseable {
     return branch;
   }
 
-  private Branch(String name, MemberEnvironment environment, @Nullable String onlyBank) {
+  private Branch(String name, MemberEnvironment environment) {
     this.name = name;
     this.environment = environment;
-    this.onlyBank = onlyBank;
     this.endpoint =
         new Endpoint(
             new Permissions(name, environment.listener(), environment.clock(), new Requests()));
@@ -114,8 +111,9 @@ public final class Branch implements AutoCloseable {
     MemberNode node;
     try {
       bank = BankRequests.bank(request);
-      String reason = reasonNotToJoin(bank);
-      if (reason != null) {
+      if (bank.order() != environment.order()) {
+        String reason =
+            "its channels use a different message order; all members need the same transport";
         refuse(connection, Refused.Code.OTHER_BANK, reason);
         return;
       }
@@ -161,19 +159,6 @@ public final class Branch implements AutoCloseable {
 
   private static void refuse(ControlConnection connection, Refused.Code code, String reason) {
     BankReplies.send(connection, BankReplies.refused(code, reason, ""));
-  }
-
-  private @Nullable String reasonNotToJoin(BankDefinition bank) {
-    if (bank.order() != environment.order()) {
-      return "its channels use a different message order; all members need the same transport";
-    }
-    return node() == null && isForbidden(bank)
-        ? "%s may only join bank %s, not %s".formatted(name, onlyBank, bank.id())
-        : null;
-  }
-
-  private boolean isForbidden(BankDefinition bank) {
-    return onlyBank != null && !onlyBank.equals(bank.id());
   }
 
   /** If two controllers ask at once, the first one's bank wins. Returns the node in that bank. */
@@ -227,10 +212,6 @@ public final class Branch implements AutoCloseable {
     }
     if (bank.order() != environment.order()) {
       throw new ChannelOrderException(bank.order());
-    }
-    if (isForbidden(bank)) {
-      throw new Store.StoreException(
-          "it belongs to bank %s, not %s".formatted(bank.id(), onlyBank));
     }
     MemberNode node = new MemberNode(name, bank, environment);
     node.post(access -> {

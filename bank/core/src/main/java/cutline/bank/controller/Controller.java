@@ -145,7 +145,7 @@ public final class Controller implements AutoCloseable {
    */
   private void requireNoLostState(List<String> fresh)
       throws ControllerException, InterruptedException {
-    List<String> lost = stillFresh(fresh);
+    List<String> lost = namesInPhase(ask(fresh, _ -> INQUIRY), Status.Phase.FRESH);
     if (!lost.isEmpty()) {
       throw new ControllerException(
           Kind.LOST_STATE,
@@ -193,25 +193,12 @@ public final class Controller implements AutoCloseable {
 
   private Map<String, Status> sendInitBranch(List<String> branches, BankDefinition definition)
       throws ControllerException, InterruptedException {
-    try {
-      return ask(
-          branches,
-          branch ->
-              Request.newBuilder()
-                  .setInitBranch(BankRequests.initBranch(definition, branch))
-                  .build());
-    } catch (ControllerException e) {
-      if (e.kind() == Kind.OTHER_SETTINGS
-          && !stillFresh(List.of(requireNonNull(e.branch()))).isEmpty()) {
-        throw new ControllerException(Kind.RESERVED, String.valueOf(e.getMessage()));
-      }
-      throw e;
-    }
-  }
-
-  private List<String> stillFresh(List<String> branches)
-      throws ControllerException, InterruptedException {
-    return namesInPhase(ask(branches, _ -> INQUIRY), Status.Phase.FRESH);
+    return ask(
+        branches,
+        branch ->
+            Request.newBuilder()
+                .setInitBranch(BankRequests.initBranch(definition, branch))
+                .build());
   }
 
   private static List<String> namesInPhase(Map<String, Status> found, Status.Phase phase) {
@@ -259,7 +246,7 @@ public final class Controller implements AutoCloseable {
       Kind kind =
           refused.getCode() == Refused.Code.OTHER_BANK ? Kind.OTHER_SETTINGS : Kind.CONFLICT;
       String reason = Untrusted.line(refused.getReason());
-      return Optional.of(new ControllerException(kind, branch + ": " + reason, branch));
+      return Optional.of(new ControllerException(kind, branch + ": " + reason));
     }
     String name = reply.getStatus().getName();
     if (reply.hasStatus() && !name.equals(branch)) {

@@ -14,8 +14,6 @@ public final class ControllerException extends Exception {
     LOST_STATE,
     /** A branch belongs to a bank with another total or other branches. */
     OTHER_SETTINGS,
-    /** A branch belongs to no bank yet, but refuses to join this one. */
-    RESERVED,
     /** Any other refusal or contradiction, such as a branch with an unexpected name. */
     CONFLICT
   }
@@ -37,10 +35,7 @@ public final class ControllerException extends Exception {
     return kind;
   }
 
-  /**
-   * Returns the branch that has refused, or one at whose address nothing listens; {@code null} if
-   * there is none.
-   */
+  /** Returns a branch at whose address nothing listens; {@code null} if there is none. */
   public @Nullable String branch() {
     return branch;
   }

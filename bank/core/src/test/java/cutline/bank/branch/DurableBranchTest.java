@@ -16,7 +16,6 @@ import cutline.bank.wire.Status;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -118,34 +117,6 @@ class DurableBranchTest {
       other.useStore("B", store);
       assertThatThrownBy(() -> other.restart("B"))
           .hasRootCauseMessage("it belongs to branch A, not B");
-    }
-  }
-
-  @Test
-  void theControllerTellsAReservedBranchFromOneWithOtherSettings() {
-    try (MemoryBank other = new MemoryBank("A")) {
-      other.kill("A");
-      other.restart("A", "another");
-      assertThatThrownBy(() -> other.take(other.of(10), 1))
-          .isInstanceOfSatisfying(
-              ControllerException.class,
-              e -> assertThat(e.kind()).isEqualTo(ControllerException.Kind.RESERVED));
-    }
-  }
-
-  @Test
-  void aBranchThatIsReservedForOneBankJoinsNoOther() throws Exception {
-    Request init = Request.newBuilder().setInitBranch(BankRequests.initBranch(bank, "A")).build();
-    try (MemoryBank other = new MemoryBank()) {
-      for (String reserved : List.of("another", bank.id())) {
-        other.restart("A", reserved);
-        try (RawConnection asker = new RawConnection(other.transport("asker"), "A")) {
-          assertThat(asker.ask(init).hasRefused()).isEqualTo(reserved.equals("another"));
-        }
-        other.kill("A");
-      }
-      assertThatThrownBy(() -> other.restart("A", "another"))
-          .hasRootCauseMessage("it belongs to bank %s, not another", bank.id());
     }
   }
 
