@@ -74,7 +74,6 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.2.4</jackson.version>
-    <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <netty.version>4.2.21.Final</netty.version>
     <javalin.version>7.2.3</javalin.version>
@@ -129,7 +128,6 @@
     <google-java-format.version>2.0.0</google-java-format.version>
     <lint.options />
     <nullaway.version>0.14.3</nullaway.version>
-    <!-- Only the benchmarks set this to `full`, for JMH's annotation processor. -->
     <maven.compiler.proc>none</maven.compiler.proc>
   </properties>
 
@@ -304,11 +302,6 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
 
       <dependency>
@@ -774,7 +767,6 @@
         <module>verification/spec</module>
         <module>verification/fuzz</module>
         <module>verification/browser</module>
-        <module>verification/benchmarks/algorithm</module>
       </modules>
       <properties>
         <test.timeout>1h</test.timeout>
