@@ -2,13 +2,11 @@ package cutline.cli.snapshots;
 
 import cutline.bank.archive.ArchiveName;
 import cutline.bank.archive.ArchivedSnapshot;
-import cutline.bank.archive.RecordJson;
 import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
-import cutline.cli.terminal.Colors;
 import cutline.cli.text.SnapshotText;
 import cutline.cli.text.TextTable;
 import cutline.core.SnapshotId;
@@ -18,13 +16,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The commands that only read the archive of snapshots. */
 abstract class ArchiveCommand implements Callable<Integer> {
@@ -100,65 +95,6 @@ abstract class ArchiveCommand implements Callable<Integer> {
       System.out.println(
           json ? archived.json() : String.join("\n", SnapshotText.lines(archived.snapshot())));
       return ExitCode.OK;
-    }
-  }
-
-  @Command(
-      name = "verify",
-      description = {
-        "Checks that archived snapshots add up and carry your signature.",
-        "The exit code is 1 if anything is wrong."
-      },
-      mixinStandardHelpOptions = true)
-  static final class VerifyCommand extends ArchiveCommand {
-
-    private record Verification(
-        String schema, String file, String id, boolean ok, @Nullable String reason) {}
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-
-    @Parameters(
-        arity = "0..*",
-        paramLabel = "ID",
-        description = "The snapshots to check (default: all).")
-    private @Nullable List<String> ids;
-
-    @Override
-    int run(SnapshotArchive archive) throws ConfigurationException {
-      List<ArchiveName> names = new ArrayList<>();
-      if (ids == null) {
-        names.addAll(archive.names());
-      } else {
-        for (String id : ids) {
-          names.add(archive.find(id, null));
-        }
-      }
-      Colors colors = Colors.chosen(spec);
-      int bad = 0;
-      for (ArchiveName name : names) {
-        String reason = null;
-        try {
-          var _ = archive.verify(name);
-        } catch (ConfigurationException e) {
-          reason = e.getMessage();
-          bad++;
-        }
-        System.out.println(
-            json
-                ? RecordJson.line(
-                    new Verification(
-                        "cutline.verification/1", name.file(), name.id(), reason == null, reason))
-                : "%s  %s"
-                    .formatted(
-                        name.qualified(),
-                        reason == null ? colors.good("ok") : colors.bad("BAD") + " " + reason));
-      }
-      if (!json) {
-        System.out.println(
-            "%,d snapshot%s: %,d ok, %,d bad"
-                .formatted(names.size(), names.size() == 1 ? "" : "s", names.size() - bad, bad));
-      }
-      return bad == 0 ? ExitCode.OK : ExitCode.INCONSISTENT;
     }
   }
 }

@@ -65,7 +65,7 @@ final class RestoreCommand extends RunningBankCommand {
       throws CommandException, ConfigurationException, InterruptedException {
     SnapshotArchive archive = archiveOptions.archive();
     String bank = remote.bank().id();
-    ArchivedSnapshot archived = archive.verify(archive.find(id, bank));
+    ArchivedSnapshot archived = archive.read(archive.find(id, bank));
     if (!archived.bank().equals(bank)) {
       throw new ConfigurationException(
           "snapshot %s belongs to bank %s; this bank is %s"

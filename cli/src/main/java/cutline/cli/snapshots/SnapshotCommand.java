@@ -24,7 +24,6 @@ import picocli.CommandLine.Option;
     subcommands = {
       ArchiveCommand.ListCommand.class,
       ArchiveCommand.ShowCommand.class,
-      ArchiveCommand.VerifyCommand.class,
       RestoreCommand.class,
       RecoverCommand.class
     },

@@ -2,7 +2,6 @@ package cutline.runtime;
 
 import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -12,9 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.HexFormat;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +25,6 @@ public final class UserKey {
   public static final int SIGNATURE = 32;
 
   private static final String ALGORITHM = "HmacSHA256";
-
-  private static final Pattern SIGNED =
-      Pattern.compile("(.*),\"hmac\":\"([0-9a-f]{64})\"}", Pattern.DOTALL);
 
   /** The key file, or {@code null} if the key is kept in the temporary directory. */
   private final @Nullable Path chosen;
@@ -81,26 +74,6 @@ public final class UserKey {
     } catch (GeneralSecurityException e) {
       throw new AssertionError("every JVM supports " + ALGORITHM, e);
     }
-  }
-
-  /**
-   * Adds the field {@code hmac} to the end of a JSON object. Only this key can produce its value.
-   *
-   * @throws IOException if the key file can't be used; the message says what to do
-   */
-  public String signJson(String object) throws IOException {
-    String open = object.substring(0, object.length() - 1);
-    return "%s,\"hmac\":\"%s\"}".formatted(open, hmac(open));
-  }
-
-  /** Returns whether {@link #signJson} has returned this JSON object. */
-  public boolean hasSigned(String object) throws IOException {
-    Matcher signed = SIGNED.matcher(object);
-    return signed.matches() && hmac(signed.group(1)).equals(signed.group(2));
-  }
-
-  private String hmac(String open) throws IOException {
-    return HexFormat.of().formatHex(sign(open.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Reads the key file for every signature, because the file may have been replaced. */

@@ -1,5 +1,6 @@
 package cutline.repository;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,13 +9,13 @@ import cutline.runtime.UserKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bank and the backups share a key file and a format, but no code. */
+/** The bank and the backups share a key file, but no code. */
 class SignersTest {
   private static final String JSON = "{\"name\":\"Zoë\"}";
 
@@ -34,12 +35,14 @@ class SignersTest {
     if (backupsAreFirst) {
       backups.prepare(_ -> {});
     }
-    String signed = bank.signJson(JSON);
+    String open = JSON.substring(0, JSON.length() - 1);
+    String hmac = HexFormat.of().formatHex(bank.sign(open.getBytes(UTF_8)));
+    String signed = open + ",\"hmac\":\"" + hmac + "\"}";
     String forged = signed.replace("Zoë", "Eve");
 
     assertThat(backups.sign(JSON)).isEqualTo(signed);
-    assertThat(List.of(bank.hasSigned(signed), backups.hasSigned(signed))).containsOnly(true);
-    assertThat(List.of(bank.hasSigned(forged), backups.hasSigned(forged))).containsOnly(false);
+    assertThat(backups.hasSigned(signed)).isTrue();
+    assertThat(backups.hasSigned(forged)).isFalse();
     assertThat(file.resolveSibling("").toFile().list()).containsExactly("key");
   }
 
@@ -49,16 +52,17 @@ class SignersTest {
     backups.prepare(_ -> {});
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
 
-    assertThatThrownBy(() -> bank.signJson(JSON)).hasMessageContaining("chmod 600");
+    assertThatThrownBy(() -> bank.sign(new byte[0])).hasMessageContaining("chmod 600");
     assertThatThrownBy(() -> backups.sign(JSON)).hasMessageContaining("chmod 600");
   }
 
   @Test
   void onlyBackupsAcceptAKeyThatKubernetesHasMounted() throws Exception {
-    String signed = bank.signJson(JSON);
+    backups.prepare(_ -> {});
+    String signed = backups.sign(JSON);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r-----"));
 
     assertThat(backups.hasSigned(signed)).isTrue();
-    assertThatThrownBy(() -> bank.hasSigned(signed)).hasMessageContaining("chmod 600");
+    assertThatThrownBy(() -> bank.sign(new byte[0])).hasMessageContaining("chmod 600");
   }
 }

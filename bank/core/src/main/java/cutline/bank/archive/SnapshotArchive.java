@@ -2,7 +2,6 @@ package cutline.bank.archive;
 
 import cutline.bank.config.BankDefinition;
 import cutline.bank.config.ConfigurationException;
-import cutline.runtime.UserKey;
 import cutline.runtime.files.Directories;
 import cutline.runtime.files.PrivateFiles;
 import java.io.FileOutputStream;
@@ -42,18 +41,12 @@ public final class SnapshotArchive {
 
   private final Path directory;
   private final int maxSnapshots;
-  private final UserKey key;
 
   private record Dated(ArchiveName name, long archivedAt) {}
 
   public SnapshotArchive(Path directory, int maxSnapshots) {
-    this(directory, maxSnapshots, UserKey.ofThisUser());
-  }
-
-  SnapshotArchive(Path directory, int maxSnapshots, UserKey key) {
     this.directory = directory;
     this.maxSnapshots = maxSnapshots;
-    this.key = key;
   }
 
   public Path directory() {
@@ -67,7 +60,7 @@ public final class SnapshotArchive {
   public ArchiveName add(ArchivedSnapshot snapshot) throws IOException {
     PrivateFiles.createDirectories(directory);
     ArchiveName name = ArchiveName.of(snapshot);
-    byte[] content = JsonChecksum.seal(key.signJson(snapshot.json()));
+    byte[] content = JsonChecksum.seal(snapshot.json());
     if (isTaken(name, content)) {
       throw new IOException(name.file() + " already holds a different snapshot");
     }
@@ -210,7 +203,7 @@ public final class SnapshotArchive {
   }
 
   /**
-   * Reads a snapshot without checking who archived it; {@link #verify} checks that, too.
+   * Reads a snapshot, and checks its checksum and its totals.
    *
    * @throws ConfigurationException if the file is unreadable, damaged or renamed
    */
@@ -227,21 +220,6 @@ public final class SnapshotArchive {
       throw new ConfigurationException(file + " was renamed; its original name is " + own.file());
     }
     return snapshot;
-  }
-
-  /** Reads a snapshot and checks that this user archived it. */
-  public ArchivedSnapshot verify(ArchiveName name) throws ConfigurationException {
-    ArchivedSnapshot snapshot = read(name);
-    Path file = directory.resolve(name.file());
-    try {
-      if (!key.hasSigned(open(file))) {
-        throw new ConfigurationException(
-            file + " is not signed with your key; it is older than the key, or someone else's");
-      }
-      return snapshot;
-    } catch (IOException e) {
-      throw new ConfigurationException(text(e), e);
-    }
   }
 
   private static String open(Path file) throws ConfigurationException {
@@ -282,7 +260,7 @@ public final class SnapshotArchive {
                       .map(ArchiveName::qualified)
                       .collect(Collectors.joining(", "))));
     }
-    ArchivedSnapshot archived = verify(name);
+    ArchivedSnapshot archived = read(name);
     try {
       BankDefinition started = bank.from(archived.snapshot(), heirs);
       keep(name); // The controller needs the snapshot at every start.

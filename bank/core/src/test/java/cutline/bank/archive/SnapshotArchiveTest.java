@@ -8,7 +8,6 @@ import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.Member;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
-import cutline.runtime.UserKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,7 +45,7 @@ class SnapshotArchiveTest {
   }
 
   private SnapshotArchive archive(int maxSnapshots) {
-    return new SnapshotArchive(directory, maxSnapshots, new UserKey(parent.resolve("key")));
+    return new SnapshotArchive(directory, maxSnapshots);
   }
 
   private SnapshotArchive archive() {
@@ -83,7 +82,7 @@ class SnapshotArchiveTest {
     assertThat(Files.readString(directory.resolve(name.file())))
         .startsWith("{\"schema\":\"cutline.snapshot/1\",\"id\":\"A.1.7\",\"initiator\":\"A\",")
         .contains(
-            ",\"durationMicros\":4873,\"bank\":\"aade64b1881ed4f364a2075f52bbedd4\",\"tag\":\"aade64b1\",\"hmac")
+            ",\"durationMicros\":4873,\"bank\":\"aade64b1881ed4f364a2075f52bbedd4\",\"tag\":\"aade64b1\",\"sha256")
         .endsWith("\"}\n")
         .hasLineCount(1);
   }
@@ -137,23 +136,6 @@ class SnapshotArchiveTest {
         new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     assertThat(output).hasSize(2);
     assertThat(output.getFirst()).isEqualTo(output.getLast() + "  -");
-  }
-
-  @Test
-  void forgedSnapshotsAreNoticed() throws Exception {
-    ArchiveName name = archive().add(Archived.number(7));
-    archive().verify(name);
-    SnapshotArchive ofAnother =
-        new SnapshotArchive(parent, 9, new UserKey(parent.resolve("another")));
-    for (byte[] forged :
-        List.of(
-            JsonChecksum.seal(Archived.number(7).json()),
-            Files.readAllBytes(parent.resolve(ofAnother.add(Archived.number(7)).file())))) {
-      Files.write(directory.resolve(name.file()), forged);
-      assertThat(archive().read(name)).isEqualTo(Archived.number(7));
-      assertThatThrownBy(() -> archive().verify(name))
-          .hasMessageContaining("is not signed with your key");
-    }
   }
 
   private void assertRefused(ArchiveName name, String... words) {
@@ -416,7 +398,7 @@ class SnapshotArchiveTest {
     ArchivedSnapshot sameTag =
         new ArchivedSnapshot(Archived.OTHER_BANK, Archived.number(7).snapshot());
     assertThatThrownBy(() -> archive().add(sameTag)).hasMessageContaining("a different snapshot");
-    assertThat(archive().verify(first)).isEqualTo(Archived.number(7));
-    assertThat(archive().verify(archive().find("A.1.7", Archived.BANK))).isEqualTo(second);
+    assertThat(archive().read(first)).isEqualTo(Archived.number(7));
+    assertThat(archive().read(archive().find("A.1.7", Archived.BANK))).isEqualTo(second);
   }
 }
