@@ -43,13 +43,6 @@ public record SnapshotJson(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String bank,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String tag) {
 
-  /** An archived snapshot without a tag is named after its bank's first 8 digits instead. */
-  public SnapshotJson {
-    if (bank != null && tag == null) {
-      tag = bank.substring(0, 8);
-    }
-  }
-
   public static final String SCHEMA = "cutline.snapshot/1";
   private static final DateTimeFormatter INSTANT =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)

@@ -138,6 +138,14 @@ class SnapshotArchiveTest {
     assertThat(output.getFirst()).isEqualTo(output.getLast() + "  -");
   }
 
+  @Test
+  void aFileWithoutATagIsRefused() throws Exception {
+    ArchiveName name = archive().add(Archived.number(7));
+    String untagged = Archived.number(7).json().replace(",\"tag\":\"aade64b1\"", "");
+    Files.write(directory.resolve(name.file()), JsonChecksum.seal(untagged));
+    assertRefused(name, "is not a complete and consistent snapshot");
+  }
+
   private void assertRefused(ArchiveName name, String... words) {
     assertThatThrownBy(() -> archive().read(name))
         .isInstanceOf(ConfigurationException.class)
