@@ -1,5 +1,5 @@
 /**
- * The server's messages (docs/internals/console.md), with the fields that the page uses.
+ * The server's messages, with the fields that the page uses.
  *
  * @typedef {object} TraceEvent
  * @property {number} seq

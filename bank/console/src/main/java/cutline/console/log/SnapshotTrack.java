@@ -24,10 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One snapshot's progress and result, reconstructed from a log's events
- * (docs/internals/console.md).
- */
+/** One snapshot's progress and result, reconstructed from a log's events. */
 @JsonPropertyOrder(
     value = {"schema", "id", "initiator", "status", "reason"},
     alphabetic = true)

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a {@code batch} event in {@code GET /api/events} (docs/internals/console.md). If
- * there are too many events, {@code state} replaces the transfers.
+ * The data of a {@code batch} event in {@code GET /api/events}. If there are too many events,
+ * {@code state} replaces the transfers.
  */
 record BatchAnswer(
     String run,

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The response to {@code POST /api/simulations} (docs/internals/console.md). */
+/** The response to {@code POST /api/simulations}. */
 record SimulationAnswer(
     String log,
     String title,

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The response to {@code GET /api/state} (docs/internals/console.md). */
+/** The response to {@code GET /api/state}. */
 record StateAnswer(
     String run,
     String log,

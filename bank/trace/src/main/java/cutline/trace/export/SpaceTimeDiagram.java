@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The layout of a space-time diagram for an excerpt of a log (docs/internals/console.md). */
+/** The layout of a space-time diagram for an excerpt of a log. */
 public record SpaceTimeDiagram(
     long from,
     long to,
