@@ -50,6 +50,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     footer = {
       "",
       "New here? Try ./cutline demo. For help on a command: ./cutline help COMMAND",
+      "To make branches start faster, run ./cutline create-cache (not on Windows).",
       "To back up PostgreSQL and Kafka, use ./cutline-backup.",
       "",
       "Exit codes: 0 success; 1 inconsistent; 2 invalid command; 3 incomplete or",

@@ -48,6 +48,7 @@ public final class MemoryBank implements AutoCloseable {
 
   public final Queue<String> halted = new ConcurrentLinkedQueue<>();
   public final Queue<String> events = new ConcurrentLinkedQueue<>();
+  public final Queue<String> commands = new ConcurrentLinkedQueue<>();
   public final Queue<String> warnings = new ConcurrentLinkedQueue<>();
 
   private final MemoryNetwork network = new MemoryNetwork();
@@ -227,6 +228,11 @@ public final class MemoryBank implements AutoCloseable {
     @Override
     public void recovered(BankDefinition bank, long balance) {
       events.add("%s recovered with $%d".formatted(name, balance));
+    }
+
+    @Override
+    public void commandGiven(String line) {
+      commands.add(line);
     }
 
     @Override

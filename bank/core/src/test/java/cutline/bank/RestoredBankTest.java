@@ -148,9 +148,19 @@ class RestoredBankTest {
     List<RestoreResult> results = new ArrayList<>();
     try (ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int round = 0; round < 5; round++) {
+        branches.kill("C"); // The restore can't be decided until C is back.
+        branches.commands.clear();
         Future<RestoreResult> result =
             thread.submit(() -> connection.restore("B", id(snapshot), MemoryBank.TIMEOUT));
+        await("the votes of A and D")
+            .atMost(MemoryBank.TIMEOUT)
+            .until(() ->
+                branches.commands.stream()
+                        .filter(line -> line.contains("B is coordinating"))
+                        .count()
+                    == 2);
         branches.kill(victim);
+        branches.restart("C");
         branches.restart(victim);
         RestoreResult ended = result.get();
         assertThat(ended.isKnown()).as(ended.failure()).isTrue();
@@ -254,7 +264,8 @@ class RestoredBankTest {
     try (RawConnection asker = new RawConnection(branches.transport("asker"), "A")) {
       asker.send(request("mine", snapshot, 20 * SECOND));
       branches.restart("D");
-      assertThat(asker.next().getRestoreEnded().getFailure()).isEmpty();
+      assertThat(asker.next().getRestoreEnded())
+          .isEqualTo(RestoreEnded.newBuilder().setRequest("mine").setSnapshot(snapshot).build());
     }
     awaitEpoch(1);
   }

@@ -1,4 +1,4 @@
-/** An in-memory network and store, for tests and temporary processes. */
+/** An in-memory store, for tests and temporary processes. */
 @NullMarked
 package cutline.runtime.memory;
 

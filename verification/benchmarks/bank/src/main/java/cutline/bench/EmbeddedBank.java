@@ -47,7 +47,7 @@ final class EmbeddedBank implements AutoCloseable {
   private final List<Network> networks = new ArrayList<>();
   private final List<Store> stores = new ArrayList<>();
 
-  /** An idle bank . If {@code directory} is {@code null}, it has no files. */
+  /** An idle bank. If {@code directory} is {@code null}, it has no files. */
   EmbeddedBank(TransportProtocol protocol, int size, @Nullable Path directory) throws Exception {
     this(protocol, size, directory, null);
   }
