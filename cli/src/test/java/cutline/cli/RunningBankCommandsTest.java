@@ -172,7 +172,7 @@ class RunningBankCommandsTest {
     assertThat(result.out().lines()).hasSize(1);
     assertThat(result.out())
         .startsWith(
-            "{\"schema\":\"cutline.status/1\",\"bank\":\"%s\",\"total\":4000,\"transport\":\"tcp\",\"members\":[{\"name\":\"B0\",\"host\":\"127.0.0.1\","
+            "{\"schema\":\"cutline.status/2\",\"bank\":\"%s\",\"total\":4000,\"transport\":\"tcp\",\"members\":[{\"name\":\"B0\",\"host\":\"127.0.0.1\","
                 .formatted(bank.id()))
         .contains("\"state\":\"started\"", "\"connected\":2,\"peers\":2");
   }

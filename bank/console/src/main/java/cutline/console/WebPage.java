@@ -28,12 +28,12 @@ public final class WebPage implements AutoCloseable {
     List<String> lines = new ArrayList<>();
     if (wanted.port() != 0 && console.port() != wanted.port()) {
       lines.add(
-          "Port %d is taken; the console is on port %d.".formatted(wanted.port(), console.port()));
+          "Port %d is taken; the page is on port %d.".formatted(wanted.port(), console.port()));
     }
     if (wanted.isPublic()) {
-      lines.add("Other machines can reach the console, and its connections are not encrypted.");
+      lines.add("Other machines can reach the page, and its connections are not encrypted.");
     }
-    lines.add("Console: " + console.launchLink());
+    lines.add("Page: " + console.launchLink());
     lines.add("View only: " + console.guestLink());
     return lines;
   }

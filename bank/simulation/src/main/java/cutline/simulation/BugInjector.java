@@ -41,7 +41,7 @@ public interface BugInjector {
 
     List<SnapshotId> undecided();
 
-    /** Returns whether a message is set aside on a FIFO channel from this process. */
+    /** Returns whether a message is blocked on a FIFO channel from this process. */
     boolean isBlocked(String from);
 
     boolean hasFullChannel();

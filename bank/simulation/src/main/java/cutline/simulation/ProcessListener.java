@@ -97,7 +97,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
           case OUTDATED_STATE -> Law.DURABLE_BEFORE_SENT;
           case WRONG_IDENTITY, DUPLICATE_PROCESS -> Law.NO_FALSE_ALARM;
           case SNAPSHOT_FAILED -> mayFail(warning) ? null : Law.NO_FALSE_ALARM;
-          case UNREACHABLE, REFUSED, PROTOCOL_ERROR, SET_ASIDE -> null;
+          case UNREACHABLE, REFUSED, PROTOCOL_ERROR, BLOCKED -> null;
         };
     if (broken != null) {
       throw broken.broken("%s", warning.sentence());

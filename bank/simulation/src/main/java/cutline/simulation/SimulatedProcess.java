@@ -298,7 +298,7 @@ final class SimulatedProcess implements BugInjector.Site {
     ChannelLimits limits = world.plan.limits(name);
     return undecided().size() >= Limits.DEFAULT.maxSnapshots()
         || access().peers().stream()
-            .anyMatch(peer -> peer.messagesSetAside() >= limits.undelivered())
+            .anyMatch(peer -> peer.messagesBlocked() >= limits.undelivered())
         || IntStream.of(world.plan.topology().outgoing(process))
             .anyMatch(to -> access().unacknowledged(oracle.name(to)) > 2L * limits.backlog());
   }
@@ -338,7 +338,7 @@ final class SimulatedProcess implements BugInjector.Site {
       return;
     }
     if (random.nextBoolean()) {
-      post(own -> own.setAside().forEach(message -> own.retry(message.id())));
+      post(own -> own.blockedMessages().forEach(message -> own.retry(message.id())));
     } else {
       down = 1;
       die(Operation.CrashPoint.BETWEEN_STEPS);
@@ -348,7 +348,7 @@ final class SimulatedProcess implements BugInjector.Site {
   @Override
   public boolean isBlocked(String from) {
     return oracle.isFifo(oracle.topology.index(from), process)
-        && access().setAside().stream().anyMatch(message -> message.from().equals(from));
+        && access().blockedMessages().stream().anyMatch(message -> message.from().equals(from));
   }
 
   @Override

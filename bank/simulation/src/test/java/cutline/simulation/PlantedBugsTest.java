@@ -63,7 +63,7 @@ class PlantedBugsTest {
     SENTENCES.put(
         Bug.FIFO_BROKEN,
         reordered + "|" + inSnapshot + "the messages from [A-E] to [A-E] are duplicated or out .*");
-    SENTENCES.put(Bug.SET_ASIDE_OVERTAKEN, reordered);
+    SENTENCES.put(Bug.BLOCKED_OVERTAKEN, reordered);
     SENTENCES.put(
         Bug.FULL_CHANNEL_STOPS_RECEIVING,
         ".* the world was still busy .*|.* although nothing went wrong .*|.* never received .*");

@@ -110,11 +110,11 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--web",
       paramLabel = "PORT|off",
       description =
-          "Serve the console on this port, or on ADDRESS:PORT (default: 8080; without a terminal,"
+          "Serve the page on this port, or on ADDRESS:PORT (default: 8080; without a terminal,"
               + " off).")
   private @Nullable WebAddress web;
 
-  @Option(names = "--open", description = "Open the console in your browser.")
+  @Option(names = "--open", description = "Open the page in your browser.")
   private boolean open;
 
   @Mixin private TransportOptions transportOptions = new TransportOptions();

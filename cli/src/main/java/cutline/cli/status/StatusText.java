@@ -33,12 +33,12 @@ final class StatusText {
     status
         .statuses()
         .forEach((name, reply) -> {
-          int setAside = BankStatus.setAside(reply);
-          if (setAside > 0) {
+          int blocked = BankStatus.blocked(reply);
+          if (blocked > 0) {
             lines.add(
                 colors.bad(
-                    "%s has set aside %,d invalid transfer%s; see its log"
-                        .formatted(name, setAside, setAside == 1 ? "" : "s")));
+                    "%s has blocked %,d transfer%s; see its log"
+                        .formatted(name, blocked, blocked == 1 ? "" : "s")));
           }
         });
     lines.add(sum(status));

@@ -48,7 +48,7 @@ public final class WebAddress {
     } catch (IOException e) {
       throw new CommandException(
           ExitCode.NETWORK,
-          "the console can't listen on %s, port %d or above: %s"
+          "the page can't listen on %s, port %d or above: %s"
               .formatted(wanted.host(), wanted.port(), e.getMessage()));
     }
   }

@@ -26,10 +26,10 @@ public final class WebOptions {
       arity = "0..1",
       paramLabel = "[ADDRESS]:PORT",
       parameterConsumer = Value.class,
-      description = "Serve the console (default address: 127.0.0.1:8080).")
+      description = "Serve the page (default address: 127.0.0.1:8080).")
   private WebAddress address = WebAddress.OFF;
 
-  @Option(names = "--open", description = "Open the console in your browser.")
+  @Option(names = "--open", description = "Open the page in your browser.")
   private boolean open;
 
   /**

@@ -53,11 +53,11 @@ class StatusTextTest {
   }
 
   @Test
-  void namesMembersThatHaveSetTransfersAside() {
+  void namesMembersWithBlockedTransfers() {
     Status.Builder b = Statuses.started(1, 0, 3, 2, 2);
-    b.getPeersBuilderList().forEach(peer -> peer.setMessagesSetAside(1));
+    b.getPeersBuilderList().forEach(peer -> peer.setMessagesBlocked(1));
     assertThat(text(new Statuses(7).says("B", b).now()))
-        .contains("\nB has set aside 2 invalid transfers; see its log\n");
+        .contains("\nB has blocked 2 transfers; see its log\n");
   }
 
   @ParameterizedTest
@@ -106,11 +106,11 @@ class StatusTextTest {
     assertThat(StatusJson.line(Statuses.mixed()))
         .isEqualTo(
             """
-            {"schema":"cutline.status/1","bank":"aade64b1881ed4f364a2075f52bbedd4","total":4000,"transport":"tcp","members":[\
-            {"name":"A","host":"127.0.0.1","port":9091,"state":"started","balance":808,"sent":1234,"received":1199,"setAside":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null},\
-            {"name":"B","host":"127.0.0.1","port":9092,"state":"paused","balance":962,"sent":96,"received":120,"setAside":0,"connected":2,"peers":3,"openSnapshots":["A.1.7","B.1.2"],"reason":null},\
-            {"name":"C","host":"127.0.0.1","port":9093,"state":"unreachable","balance":null,"sent":null,"received":null,"setAside":null,"connected":null,"peers":null,"openSnapshots":null,"reason":"nothing is listening at 127.0.0.1:9093"},\
-            {"name":"D","host":"127.0.0.1","port":9094,"state":"waiting","balance":1000,"sent":0,"received":0,"setAside":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null}]}\
+            {"schema":"cutline.status/2","bank":"aade64b1881ed4f364a2075f52bbedd4","total":4000,"transport":"tcp","members":[\
+            {"name":"A","host":"127.0.0.1","port":9091,"state":"started","balance":808,"sent":1234,"received":1199,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null},\
+            {"name":"B","host":"127.0.0.1","port":9092,"state":"paused","balance":962,"sent":96,"received":120,"blocked":0,"connected":2,"peers":3,"openSnapshots":["A.1.7","B.1.2"],"reason":null},\
+            {"name":"C","host":"127.0.0.1","port":9093,"state":"unreachable","balance":null,"sent":null,"received":null,"blocked":null,"connected":null,"peers":null,"openSnapshots":null,"reason":"nothing is listening at 127.0.0.1:9093"},\
+            {"name":"D","host":"127.0.0.1","port":9094,"state":"waiting","balance":1000,"sent":0,"received":0,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null}]}\
             """);
   }
 }

@@ -31,7 +31,7 @@ import picocli.CommandLine;
 @Tag("long")
 class WebIT {
 
-  private static final Pattern LINK = Pattern.compile("Console: (http://127\\.0\\.0\\.1:\\d+)/.*");
+  private static final Pattern LINK = Pattern.compile("Page: (http://127\\.0\\.0\\.1:\\d+)/.*");
 
   @TempDir private Path directory;
 
@@ -47,7 +47,7 @@ class WebIT {
       Matcher link = LINK.matcher(line);
       if (link.matches()) {
         HttpRequest launch =
-            HttpRequest.newBuilder(URI.create(line.substring("Console: ".length()))).build();
+            HttpRequest.newBuilder(URI.create(line.substring("Page: ".length()))).build();
         key =
             browser
                 .send(launch, HttpResponse.BodyHandlers.discarding())
@@ -109,7 +109,7 @@ class WebIT {
         assertThat(Objects.requireNonNull(view)).isNotNull();
         assertThat(printed.peek())
             .matches(
-                "Port %d is taken; the console is on port \\d+\\.".formatted(taken.getLocalPort()));
+                "Port %d is taken; the page is on port \\d+\\.".formatted(taken.getLocalPort()));
         String console = open(printed);
         assertThat(command(console, "{\"command\":\"kill\",\"process\":\"B1\"}")).isEqualTo(409);
         assertThat(command(console, "{\"command\":\"snapshot\"}")).isEqualTo(202);

@@ -141,8 +141,8 @@ final class Adapters {
     };
   }
 
-  static <M> BlockedChannel<M> toApi(cutline.runtime.SetAsideMessage<M> aside) {
-    return new BlockedChannel<>(aside.from(), aside.id(), aside.message(), aside.reason());
+  static <M> BlockedChannel<M> toApi(cutline.runtime.BlockedMessage<M> first) {
+    return new BlockedChannel<>(first.from(), first.id(), first.message(), first.reason());
   }
 
   static RefusedException toApi(cutline.runtime.RefusedException refused) {

@@ -341,7 +341,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /** Returns the channels to this node that are blocked, sorted by sender. */
   public CompletableFuture<List<BlockedChannel<M>>> blockedChannels() {
     return requests.query(
-        () -> onNode(access -> access.setAside().stream().map(Adapters::toApi).toList()));
+        () -> onNode(access -> access.blockedMessages().stream().map(Adapters::toApi).toList()));
   }
 
   /**

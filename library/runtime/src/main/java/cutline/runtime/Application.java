@@ -12,8 +12,8 @@ public interface Application<S, M> {
 
   /**
    * Returns the reason why a message can't be valid, in a few words; empty if it may be valid. A
-   * rejected message isn't delivered. It is set aside as if {@link #deliver} had thrown an
-   * exception, and a warning names the sender.
+   * rejected message isn't delivered. It is blocked as if {@link #deliver} had thrown an exception,
+   * and a warning names the sender.
    */
   default Optional<String> rejectionReason(String from, M message) {
     return Optional.empty();
@@ -21,9 +21,9 @@ public interface Application<S, M> {
 
   /**
    * Handles a message. All changes made in this call are committed together with the message's
-   * receipt. If this method throws an exception, its changes are undone and the message is set
-   * aside: snapshots record the message as in flight, and it is delivered again when you retry it
-   * or the process next starts. Later messages from the same sender wait for it.
+   * receipt. If this method throws an exception, its changes are undone and the message is blocked:
+   * snapshots record the message as in flight, and it is delivered again when you retry it or the
+   * process next starts. Later messages from the same sender wait for it.
    */
   void deliver(String from, M message, Sender<M> sender);
 

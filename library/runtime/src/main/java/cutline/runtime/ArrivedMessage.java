@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message that has reached a process. It passes through the snapshot algorithm to the
- * application, or is set aside.
+ * application, or is blocked.
  *
  * @param entry the message's number in the channel's log; 0 if it is from an earlier epoch
  * @param carried the snapshots whose cut the sender had passed; empty on a FIFO channel

@@ -44,7 +44,7 @@ public interface NodeListener<S, M> {
    * Called for each peer after each commit.
    *
    * @param backlog how many messages the peer hasn't acknowledged
-   * @param isBlocked whether a message from the peer is set aside
+   * @param isBlocked whether a message from the peer is blocked
    */
   default void measured(String peer, long backlog, boolean isBlocked) {}
 

@@ -5,7 +5,7 @@ package cutline.runtime;
  *
  * @param wasConnected whether the node has ever been connected to this process, even before a
  *     restart
- * @param messagesSetAside how many of the received messages were set aside because the application
+ * @param messagesBlocked how many of the received messages were blocked because the application
  *     couldn't handle them; snapshots record them as in flight
  */
 public record PeerStatus(
@@ -14,4 +14,4 @@ public record PeerStatus(
     boolean wasConnected,
     long messagesSent,
     long messagesReceived,
-    int messagesSetAside) {}
+    int messagesBlocked) {}

@@ -14,7 +14,7 @@ public final class RefusedException extends RuntimeException {
     CHANNEL_FULL,
     /** Some processes didn't answer in time. */
     TIMED_OUT,
-    /** The snapshot can't be restored, or the message isn't set aside. */
+    /** The snapshot can't be restored, or the message isn't blocked. */
     NOT_FOUND,
     /** The work started, but had to be abandoned. */
     FAILED,

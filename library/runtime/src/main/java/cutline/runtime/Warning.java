@@ -26,8 +26,8 @@ public record Warning(Kind kind, String sentence, @Nullable SnapshotId snapshot)
     OUTDATED_STATE,
     /** A peer broke the protocol, so its connection was closed. */
     PROTOCOL_ERROR,
-    /** Messages couldn't be delivered, and were set aside. */
-    SET_ASIDE,
+    /** Messages couldn't be delivered, and were blocked. */
+    BLOCKED,
     /** This process has given up on its part of a snapshot. */
     SNAPSHOT_FAILED
   }

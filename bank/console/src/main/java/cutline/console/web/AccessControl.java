@@ -61,7 +61,7 @@ final class AccessControl {
     request.header("Cache-Control", "no-store");
     List<String> names = Collections.list(request.req().getHeaders("Host"));
     if (names.size() != 1 || !hosts.contains(names.getFirst())) {
-      throw new ForbiddenResponse("Unknown host name. Use the address that the console printed.");
+      throw new ForbiddenResponse("Unknown host name. Use the address that the command printed.");
     }
     for (String origin : Collections.list(request.req().getHeaders("Origin"))) {
       if (!origin.startsWith("http://") || !hosts.contains(origin.substring(7))) {

@@ -166,7 +166,7 @@ public final class ConsoleServer implements AutoCloseable {
     routes.exception(
         Exception.class,
         (e, request) -> {
-          LOG.log(Level.SEVERE, "the console failed to answer " + request.path(), e);
+          LOG.log(Level.SEVERE, "the page's server failed to answer " + request.path(), e);
           refuse(request, 500, "This is a bug in Cutline. Please report it.");
         });
   }

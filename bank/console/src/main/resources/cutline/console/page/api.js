@@ -99,7 +99,7 @@ async function answer(response) {
   }
   if (response.status === 401) {
     sentence =
-      "Open the “Console:” link from the terminal where you started the bank. It works once, in one browser. To share the page, use the “View only:” link.\n\nHas the bank stopped? Start another one and open its page:\n./cutline demo --open";
+      "Open the “Page:” link from the terminal where you started the bank. It works once, in one browser. To share the page, use the “View only:” link.\n\nHas the bank stopped? Start another one and open its page:\n./cutline demo --open";
   }
   throw new ApiError(response.status, sentence);
 }

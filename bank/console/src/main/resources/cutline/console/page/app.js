@@ -130,7 +130,7 @@ export class App extends EventTarget {
     if (!this.may(command)) {
       this.notify(
         this.player.mode === "live"
-          ? "View only. To control the bank, use the “Console:” link."
+          ? "View only. To control the bank, use the “Page:” link."
           : `A ${this.player.mode} can't be controlled.`,
       );
       return;

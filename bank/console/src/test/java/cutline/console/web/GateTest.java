@@ -53,7 +53,7 @@ class GateTest {
   @Test
   void withoutAKeyOnlyThePageItselfIsServed() {
     assertThat(console.get("/").statusCode()).isEqualTo(200);
-    assertThat(console.get("/api.js").body()).contains("Open the “Console:” link");
+    assertThat(console.get("/api.js").body()).contains("Open the “Page:” link");
     assertThat(console.get("/api/state").statusCode()).isEqualTo(401);
     assertThat(console.get("/api/state?key=x").statusCode()).isEqualTo(401);
   }

@@ -47,7 +47,7 @@ final class StatusReply {
               .setWasConnected(peer.wasConnected())
               .setMessagesSent(peer.messagesSent())
               .setMessagesReceived(peer.messagesReceived())
-              .setMessagesSetAside(peer.messagesSetAside());
+              .setMessagesBlocked(peer.messagesBlocked());
       if (inquiry.getUnacknowledged()) {
         List<Transfer> transfers = access.unacknowledgedMessages(peer.name());
         reported

@@ -274,17 +274,17 @@ class HostilePeerTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource
-  void impossibleTransfersAreSetAside(String name, Frame frame) {
+  void impossibleTransfersAreBlocked(String name, Frame frame) {
     peer.greeted().send(frame);
     peer.send(transfer(2, 7));
     peer.awaitAcknowledged(2);
     Status status = branches.status("A");
     assertThat(status.getBalance()).isEqualTo(500);
     assertThat(status.getReceived()).isZero();
-    assertThat(status.getPeers(0).getMessagesSetAside()).as("the $7 waits, too").isEqualTo(2);
+    assertThat(status.getPeers(0).getMessagesBlocked()).as("the $7 waits, too").isEqualTo(2);
   }
 
-  static Stream<Arguments> impossibleTransfersAreSetAside() {
+  static Stream<Arguments> impossibleTransfersAreBlocked() {
     return Stream.of(
         entry("a transfer of $0", transfer(1, 0)),
         entry("a transfer of $-1", transfer(1, -1)),

@@ -57,8 +57,8 @@ public record BankStatus(
     return reply.getPeersList().stream().filter(Peer::getConnected).count();
   }
 
-  public static int setAside(Status reply) {
-    return reply.getPeersList().stream().mapToInt(Peer::getMessagesSetAside).sum();
+  public static int blocked(Status reply) {
+    return reply.getPeersList().stream().mapToInt(Peer::getMessagesBlocked).sum();
   }
 
   public static String state(Status reply) {

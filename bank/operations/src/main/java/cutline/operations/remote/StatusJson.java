@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code cutline status --json} prints. The names of the fields belong to the format {@code
- * cutline.status/1} (docs/formats.md).
+ * cutline.status/2} (docs/formats.md).
  */
 public record StatusJson(
     String schema, String bank, long total, String transport, List<MemberStatus> members) {
@@ -24,7 +24,7 @@ public record StatusJson(
       @Nullable Long balance,
       @Nullable Long sent,
       @Nullable Long received,
-      @Nullable Integer setAside,
+      @Nullable Integer blocked,
       @Nullable Long connected,
       @Nullable Integer peers,
       @Nullable List<String> openSnapshots,
@@ -40,7 +40,7 @@ public record StatusJson(
           get(reply, Status::getBalance),
           get(reply, Status::getSent),
           get(reply, Status::getReceived),
-          get(reply, BankStatus::setAside),
+          get(reply, BankStatus::blocked),
           get(reply, BankStatus::connected),
           get(reply, Status::getPeersCount),
           get(reply, known -> known.getOpenList().stream().map(OpenSnapshot::getSnapshot).toList()),
@@ -55,7 +55,7 @@ public record StatusJson(
   public static String line(BankStatus status) {
     return RecordJson.line(
         new StatusJson(
-            "cutline.status/1",
+            "cutline.status/2",
             status.bank().id(),
             status.bank().total(),
             TransportProtocol.of(status.bank().order()).word(),

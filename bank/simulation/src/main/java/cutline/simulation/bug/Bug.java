@@ -43,8 +43,8 @@ public enum Bug {
   REPLAY_NOT_FORGOTTEN,
   /** A process accepts no messages while one of its own channels is full, so cycles deadlock. */
   FULL_CHANNEL_STOPS_RECEIVING,
-  /** Later messages overtake a message that is set aside. */
-  SET_ASIDE_OVERTAKEN,
+  /** Later messages overtake a message that is blocked. */
+  BLOCKED_OVERTAKEN,
   /** A process keeps only its last 16 cuts of keyed state, even if their snapshots have failed. */
   FAILURES_PUSH_OUT_CUTS,
   /** A restore erases a finished part whose decision hasn't arrived yet. */
@@ -64,7 +64,7 @@ public enum Bug {
    * can.
    */
   public Optional<String> cannotShowOn(ChannelMode channels) {
-    return (this == MARKER_OVERTAKES_MONEY || this == FIFO_BROKEN || this == SET_ASIDE_OVERTAKEN)
+    return (this == MARKER_OVERTAKES_MONEY || this == FIFO_BROKEN || this == BLOCKED_OVERTAKEN)
             && channels == ChannelMode.NON_FIFO
         ? Optional.of(this + " has no effect on non-FIFO channels, which guarantee no order")
         : Optional.empty();

@@ -43,7 +43,7 @@ final class PlantedBug implements BugInjector {
     effects.put(site.process(), real);
     return switch (bug) {
       case OUTBOX_COUNTED -> outboxCounted(site, real);
-      case SET_ASIDE_OVERTAKEN -> overtaking(site, real);
+      case BLOCKED_OVERTAKEN -> overtaking(site, real);
       default -> EffectsBugs.plant(bug, real, site::undecided);
     };
   }

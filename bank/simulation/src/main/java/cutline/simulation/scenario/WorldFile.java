@@ -47,7 +47,7 @@ public record WorldFile(
     long seed,
     SortedMap<String, Long> processes,
     Map<ChannelOrder, SortedMap<String, List<String>>> channels,
-    NetworkFaults weather,
+    NetworkFaults networkFaults,
     @Millis long end,
     List<Operation> operations,
     @JsonSetter(nulls = Nulls.SET) @Nullable Bug bug,
@@ -98,7 +98,7 @@ public record WorldFile(
         seed,
         Topology.of(processes.keySet(), all),
         List.copyOf(processes.values()),
-        weather,
+        networkFaults,
         operations,
         end);
   }

@@ -5,10 +5,10 @@ import static cutline.runtime.Invariant.check;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
+import cutline.runtime.BlockedMessage;
 import cutline.runtime.MalformedException;
 import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
-import cutline.runtime.SetAsideMessage;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Messages that the process has received but the application hasn't accepted. If a delivery fails,
- * the message is set aside, and its channel is blocked: later messages wait here until it is
- * retried or dropped. Right after a restore, the messages that were in flight are undelivered, too.
- * Every snapshot records undelivered messages as in flight, so none is lost.
+ * the message blocks its channel: later messages wait here until it is retried or dropped. Right
+ * after a restore, the messages that were in flight are undelivered, too. Every snapshot records
+ * undelivered messages as in flight, so none is lost.
  */
 public final class UndeliveredMessages<M> {
 
@@ -58,7 +58,7 @@ public final class UndeliveredMessages<M> {
   /** The undelivered messages, by sender and oldest first. No queue is empty. */
   private final SequencedMap<String, Deque<Held<M>>> queues = new LinkedHashMap<>();
 
-  /** For each blocked channel, why the first message in its queue is set aside. */
+  /** For each blocked channel, why the first message in its queue is blocked. */
   private final Map<String, String> blocked = new TreeMap<>();
 
   private long lastPlace;
@@ -85,7 +85,7 @@ public final class UndeliveredMessages<M> {
     }
     enqueue(arrival);
     if (count(from) == context.config().channels().undelivered() && isBlocked(from)) {
-      context.warn(new Warning(Warning.Kind.SET_ASIDE, stopReason(from)));
+      context.warn(new Warning(Warning.Kind.BLOCKED, stopReason(from)));
     }
     return false;
   }
@@ -97,7 +97,7 @@ public final class UndeliveredMessages<M> {
         "the channel from %s to %s is blocked by a message that can't be delivered"
             .formatted(from, context.name());
     if (failure instanceof MalformedException) {
-      context.warn(new Warning(Warning.Kind.SET_ASIDE, sentence + ": " + failure.getMessage()));
+      context.warn(new Warning(Warning.Kind.BLOCKED, sentence + ": " + failure.getMessage()));
     } else {
       context.afterCommit(() -> context.listener().failed(sentence, failure));
     }
@@ -251,11 +251,11 @@ public final class UndeliveredMessages<M> {
     return Objects.requireNonNull(queues.get(from));
   }
 
-  public List<SetAsideMessage<M>> list() {
-    List<SetAsideMessage<M>> all = new ArrayList<>();
+  public List<BlockedMessage<M>> list() {
+    List<BlockedMessage<M>> all = new ArrayList<>();
     blocked.forEach((from, reason) -> {
       M message = decoded(queue(from).element().arrival()).message();
-      all.add(new SetAsideMessage<>(firstId(from), from, message, reason));
+      all.add(new BlockedMessage<>(firstId(from), from, message, reason));
     });
     return all;
   }
@@ -269,18 +269,18 @@ public final class UndeliveredMessages<M> {
     return copy;
   }
 
-  /** Delivers a message that is set aside. */
+  /** Delivers a message that is blocked. */
   public void retry(String id) {
     String from = senderOf(id);
     Exception failure = deliverFirst(from);
     if (failure != null) {
       blocked.put(from, text(failure));
       throw new RefusedException(
-          Kind.FAILED, "message %s stays set aside: %s".formatted(id, text(failure)));
+          Kind.FAILED, "message %s stays blocked: %s".formatted(id, text(failure)));
     }
   }
 
-  /** Deletes a message that is set aside. */
+  /** Deletes a message that is blocked. */
   public void drop(String id) {
     removeFirst(senderOf(id));
   }
@@ -296,7 +296,7 @@ public final class UndeliveredMessages<M> {
       }
     }
     throw new RefusedException(
-        Kind.NOT_FOUND, "no message with the id %s is set aside".formatted(id));
+        Kind.NOT_FOUND, "no message with the id %s is blocked".formatted(id));
   }
 
   private static String text(Exception reason) {
@@ -323,8 +323,7 @@ public final class UndeliveredMessages<M> {
   }
 
   public void checkInvariants() {
-    check(
-        queues.keySet().containsAll(blocked.keySet()), "a blocked channel has a message set aside");
+    check(queues.keySet().containsAll(blocked.keySet()), "a blocked channel has a message");
     for (Deque<Held<M>> queue : queues.values()) {
       check(!queue.isEmpty(), "only channels with undelivered messages have queues");
       long place = 0;

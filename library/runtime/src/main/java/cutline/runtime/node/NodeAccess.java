@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
+import cutline.runtime.BlockedMessage;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeListener;
@@ -12,7 +13,6 @@ import cutline.runtime.PeerStatus;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
-import cutline.runtime.SetAsideMessage;
 import cutline.runtime.TaggedId;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Peer;
@@ -144,13 +144,13 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return state.get().restorable();
   }
 
-  /** Returns the message that is set aside on each blocked channel, sorted by sender. */
-  public List<SetAsideMessage<M>> setAside() {
-    return state.get().setAside();
+  /** Returns the message that is blocked on each blocked channel, sorted by sender. */
+  public List<BlockedMessage<M>> blockedMessages() {
+    return state.get().blockedMessages();
   }
 
   /**
-   * Delivers a message that was set aside.
+   * Delivers a message that was blocked.
    *
    * @throws RefusedException if there is no such message, or the delivery fails again
    */
@@ -159,7 +159,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   /**
-   * Deletes a message that was set aside.
+   * Deletes a message that was blocked.
    *
    * @throws RefusedException if there is no such message
    */

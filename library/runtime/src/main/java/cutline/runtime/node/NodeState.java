@@ -5,13 +5,13 @@ import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
+import cutline.runtime.BlockedMessage;
 import cutline.runtime.HaltCause;
 import cutline.runtime.MalformedException;
 import cutline.runtime.OpenSnapshot;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.Sender;
-import cutline.runtime.SetAsideMessage;
 import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Transport;
@@ -422,7 +422,7 @@ final class NodeState<S, M> {
     return snapshots.restorable();
   }
 
-  List<SetAsideMessage<M>> setAside() {
+  List<BlockedMessage<M>> blockedMessages() {
     return undelivered.list();
   }
 

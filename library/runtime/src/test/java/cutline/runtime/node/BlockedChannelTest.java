@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
+import cutline.runtime.BlockedMessage;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.ProcessObserver;
 import cutline.runtime.RefusedException;
-import cutline.runtime.SetAsideMessage;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.wire.Acknowledgement;
@@ -71,12 +71,12 @@ class BlockedChannelTest {
     b.says(messages(1, 2));
     c.says(messages(1, 3));
     assertThat(receipts).isEmpty();
-    assertThat(node.access().setAside())
+    assertThat(node.access().blockedMessages())
         .last()
         .isEqualTo(
-            new SetAsideMessage<>(
+            new BlockedMessage<>(
                 "1.3", "C", new Coins(1, 1, 0), "java.lang.IllegalStateException: broken"));
-    assertThatThrownBy(() -> node.access().retry("1.3")).hasMessageContaining("stays set aside");
+    assertThatThrownBy(() -> node.access().retry("1.3")).hasMessageContaining("stays blocked");
     assertThatThrownBy(() -> node.access().drop("1.4")).hasMessageStartingWith("no message with");
 
     isBroken = false;
@@ -183,7 +183,7 @@ class BlockedChannelTest {
   void droppingAMessageLetsTheNextOneBeTriedAndMakesRoom() {
     b.says(coins(1, 1, 7)).says(coins(2, 1, 8)).says(messages(3, LIMIT + 2));
     node.act(() -> node.access().drop("1.1"));
-    assertThat(node.access().setAside()).map(SetAsideMessage::id).containsExactly("1.2");
+    assertThat(node.access().blockedMessages()).map(BlockedMessage::id).containsExactly("1.2");
     assertThat(b.acknowledgements()).endsWith(LIMIT + 1L);
     assertThat(store.count("replay")).isEqualTo(LIMIT);
   }

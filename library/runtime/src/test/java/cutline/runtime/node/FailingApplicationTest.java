@@ -197,7 +197,7 @@ class FailingApplicationTest {
    * channel would be blocked forever.
    */
   @Test
-  void anImplausibleMessageIsSetAsideToo() {
+  void anImplausibleMessageIsBlockedToo() {
     FragileStore store = new FragileStore();
     NodeUnderTest a = node(store, Purse.Habit.KEEP);
     PlayedPeer b = PlayedPeer.connected(a, "B");
@@ -210,13 +210,13 @@ class FailingApplicationTest {
     assertThat(a.told.warnings)
         .containsExactly(
             "the channel from B to A is blocked by a message that can't be delivered: too many coins");
-    assertThat(a.access().peers().getFirst().messagesSetAside()).isEqualTo(2);
+    assertThat(a.access().peers().getFirst().messagesBlocked()).isEqualTo(2);
     assertThat(a.access().part(id).orElseThrow().channels().get("B"))
         .extracting(Coins::amount)
         .containsExactly(Purse.TOO_MANY, 5);
     NodeUnderTest again = node(store, Purse.Habit.KEEP);
     assertThat(again.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);
-    again.act(() -> again.access().drop(again.access().setAside().getFirst().id()));
+    again.act(() -> again.access().drop(again.access().blockedMessages().getFirst().id()));
     assertThat(again.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE + 5);
   }
 
@@ -242,9 +242,9 @@ class FailingApplicationTest {
     b.says(unreadable(1), coins(2, 1, 5), marker(3, during, 2));
     assertThat(inFlightFromB(c, 2)).containsExactly(UNREADABLE, "$5");
     assertThat(a.access().part(during)).as("a part with a gap").isEmpty();
-    assertThat(a.access().setAside().getFirst().reason()).isEqualTo("not coins");
+    assertThat(a.access().blockedMessages().getFirst().reason()).isEqualTo("not coins");
     NodeUnderTest again = node(store, Purse.Habit.KEEP);
-    assertThat(again.access().peers().getFirst().messagesSetAside()).isEqualTo(2);
+    assertThat(again.access().peers().getFirst().messagesBlocked()).isEqualTo(2);
     c = PlayedPeer.accepts(again, "C");
     c.says(PlayedPeer.hello(c.greeting().setSent(1).setReceived(2)));
     b = PlayedPeer.accepts(again, "B");
@@ -330,7 +330,7 @@ class FailingApplicationTest {
     PlayedPeer c = PlayedPeer.connected(a, "C");
     PlayedPeer.connected(a, "B").says(coins(1, 1, 5));
     a.node.post(access -> a.purse.pay("C", 100, 0, access));
-    a.act(() -> a.access().retry(a.access().setAside().getFirst().id()));
+    a.act(() -> a.access().retry(a.access().blockedMessages().getFirst().id()));
     assertThat(a.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE - 100L);
     assertThat(messages(c)).hasSize(1);
   }
@@ -340,7 +340,7 @@ class FailingApplicationTest {
    * restore.
    */
   @Test
-  void aRestoreCanEndAlthoughTooManyMessagesAreSetAside() {
+  void aRestoreCanEndAlthoughTooManyMessagesAreBlocked() {
     NodeConfig small = NodeUnderTest.config("A", new ChannelLimits(10, 10, 2));
     NodeUnderTest a = new NodeUnderTest(small, new FragileStore(), null, superstition).step();
     PlayedPeer b = PlayedPeer.connected(a, "B");

@@ -164,7 +164,7 @@ class InvariantsTest extends RestoreScene {
     "snapshots.recorder.parts.1.messages, -1, every message in flight",
     "snapshots.givesUpAt, 0, has a deadline",
     "initiator.undecided, 0, will decide",
-    "undelivered.queues, 0, has a message set aside",
+    "undelivered.queues, 0, has a message",
     "undelivered.queues.0, 0, have queues",
     "undelivered.lastPlace, -1, in order of arrival"
   })

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class DemoPageIT {
 
-  private static final String LINK = "Console: ";
+  private static final String LINK = "Page: ";
 
   @TempDir private Path directory;
 

@@ -99,7 +99,7 @@ class ReplayPageIT {
     browser.page().navigate(link);
     Page page = browser.page();
     page.navigate(link);
-    Browser.awaitText(page.locator("main"), "Open the “Console:” link .*");
+    Browser.awaitText(page.locator("main"), "Open the “Page:” link .*");
     browser.complaints().removeIf(complaint -> complaint.contains("status of 401"));
   }
 

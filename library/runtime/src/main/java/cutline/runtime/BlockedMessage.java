@@ -11,4 +11,4 @@ import org.jspecify.annotations.Nullable;
  * @param message {@code null} if the message can't be decoded
  * @param reason why the last attempt to deliver the message failed
  */
-public record SetAsideMessage<M>(String id, String from, @Nullable M message, String reason) {}
+public record BlockedMessage<M>(String id, String from, @Nullable M message, String reason) {}
