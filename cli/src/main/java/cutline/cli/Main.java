@@ -198,7 +198,8 @@ public final class Main implements Runnable {
 
   private static long wholeNumber(String text, int bits) {
     if (!text.matches("-?\\d+")) {
-      throw new CommandLine.TypeConversionException("'" + text + "' is not a whole number");
+      throw new CommandLine.TypeConversionException(
+          "'" + text + "' is not a whole number; use only digits");
     }
     BigInteger number = new BigInteger(text);
     if (number.bitLength() >= bits) {
@@ -211,7 +212,11 @@ public final class Main implements Runnable {
   private static int printUsageError(ParameterException e, String... args) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    command.getErr().println(Untrusted.line(name + ": " + e.getMessage() + suggestion(e)));
+    String message =
+        String.valueOf(e.getMessage())
+            .replaceFirst("positional parameter at index \\S+ \\((\\S+)\\)", "$1")
+            .replaceFirst("^Unmatched (arguments?) (?:at|from) index \\d+", "Unexpected $1");
+    command.getErr().println(Untrusted.line(name + ": " + message + suggestion(e)));
     command.getErr().println("See ./" + name + " --help");
     return ExitCode.USAGE;
   }

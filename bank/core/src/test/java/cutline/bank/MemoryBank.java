@@ -32,7 +32,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,6 +52,9 @@ public final class MemoryBank implements AutoCloseable {
   public final Queue<String> events = new ConcurrentLinkedQueue<>();
   public final Queue<String> commands = new ConcurrentLinkedQueue<>();
   public final Queue<String> warnings = new ConcurrentLinkedQueue<>();
+
+  /** The members that only a controller can dial. */
+  public final Set<String> firewalled = ConcurrentHashMap.newKeySet();
 
   private final MemoryNetwork network = new MemoryNetwork();
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
@@ -106,7 +111,9 @@ public final class MemoryBank implements AutoCloseable {
 
   private MemberEnvironment environment(String name) {
     return new MemberEnvironment(
-        _ -> network.transport(name),
+        _ ->
+            (peer, dialer) ->
+                network.transport(name).dial(firewalled.contains(peer) ? "nobody" : peer, dialer),
         order,
         stores.computeIfAbsent(name, _ -> new MemoryStore()),
         Ticker.system(),

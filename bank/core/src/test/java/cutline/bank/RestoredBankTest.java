@@ -271,12 +271,13 @@ class RestoredBankTest {
   }
 
   @Test
-  void anUnknownSnapshotCannotBeRestored() {
-    RestoreEnded ended = ask(request("mine", "A.1.99", SECOND)).getRestoreEnded();
-    assertThat(ended.getSnapshot()).isEqualTo("A.1.99");
-    assertThat(ended.getFailure())
+  void anUnknownSnapshotCannotBeRestored() throws Exception {
+    assertThat(connection.restore("A", SnapshotId.parse("A.1.99"), MemoryBank.TIMEOUT))
         .isEqualTo(
-            "A has not finished its part of snapshot A.1.99, no longer has it, or can't decode it");
+            new RestoreResult(
+                true,
+                "A doesn't have snapshot A.1.99; it keeps the last 16 complete ones of each initiator",
+                true));
   }
 
   @ParameterizedTest

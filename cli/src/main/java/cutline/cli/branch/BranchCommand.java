@@ -122,7 +122,14 @@ public final class BranchCommand implements Callable<Integer> {
               Clock.systemUTC(),
               dataOptions.executor(network.executor()),
               new SecureRandom()::nextLong,
-              new BranchLog(name, log::line, quiet, banks, shutdown::halted, eventLog),
+              new BranchLog(
+                  name,
+                  dataOptions.location(directory),
+                  log::line,
+                  quiet,
+                  banks,
+                  shutdown::halted,
+                  eventLog),
               !quiet,
               ledger);
       try (Branch branch = Branch.start(name, environment);
@@ -144,9 +151,9 @@ public final class BranchCommand implements Callable<Integer> {
 
   private void run(Branch branch, String where, Consumer<String> log, ShutdownLatch shutdown)
       throws CommandException, InterruptedException {
-    String state = branch.hasJoined() ? "resuming" : "waiting for controller";
+    String state = branch.hasJoined() ? "" : ", waiting for controller";
     long pid = ProcessHandle.current().pid();
-    log.accept("%s listening on %s, process %d, %s".formatted(name, where, pid, state));
+    log.accept("%s listening on %s, process %d%s".formatted(name, where, pid, state));
     if (untilEndOfInput) {
       Thread.ofPlatform().daemon().start(() -> awaitEndOfInput(shutdown));
     }

@@ -66,7 +66,9 @@ public final class CertificatesCommand implements Callable<Integer> {
         String role = holder.role();
         Path to = directory.resolve(FileNames.of(name));
         authority.issue(to, List.of(name), List.of(role), days);
-        spec.commandLine().getOut().printf("%s: %s may %s, for %d days%n", to, name, role, days);
+        spec.commandLine()
+            .getOut()
+            .printf("%s: for %s, with the role %s, valid for %d days%n", to, name, role, days);
       }
       return ExitCode.OK;
     } catch (FileSystemException e) {

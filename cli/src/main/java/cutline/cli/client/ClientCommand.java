@@ -142,7 +142,13 @@ public final class ClientCommand implements Callable<Integer> {
               Clock.systemUTC(),
               dataOptions.executor(network.executor()),
               random::nextLong,
-              new ClientLog(id, io::log, quiet, shutdown::halted, eventLog),
+              new ClientLog(
+                  id,
+                  dataOptions.location("client-" + id),
+                  io::log,
+                  quiet,
+                  shutdown::halted,
+                  eventLog),
               true,
               false);
       Client client = new Client(id, bank, environment);

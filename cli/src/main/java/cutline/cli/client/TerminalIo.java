@@ -2,6 +2,7 @@ package cutline.cli.client;
 
 import cutline.cli.terminal.Prompt;
 import cutline.cli.terminal.Terminals;
+import cutline.cli.text.Formats;
 import cutline.operations.member.AsyncLog;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,11 @@ final class TerminalIo implements ClientIo {
     this.prompt = prompt;
     // If standard error is redirected, as in `./client 1 2>log`, the log must not go to the
     // terminal.
-    this.log = Terminals.isError() ? new AsyncLog(prompt::print) : AsyncLog.onStandardError();
+    this.log = Terminals.isError() ? new AsyncLog(this::printWrapped) : AsyncLog.onStandardError();
+  }
+
+  private void printWrapped(String text) {
+    text.lines().forEach(line -> Formats.wrapped(line, prompt.width()).forEach(prompt::print));
   }
 
   @Override

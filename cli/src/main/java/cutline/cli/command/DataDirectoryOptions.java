@@ -1,6 +1,7 @@
 package cutline.cli.command;
 
 import cutline.operations.TransportProtocol;
+import cutline.operations.member.StoreLocation;
 import cutline.rocksdb.RocksDbStore;
 import cutline.runtime.ChannelOrderException;
 import cutline.runtime.OtherProcessException;
@@ -83,6 +84,17 @@ public final class DataDirectoryOptions {
     boolean isIntact = e instanceof ChannelOrderException || e instanceof OtherProcessException;
     hint += isIntact && data == null ? START_OVER : "choose another directory with --data";
     return new CommandException(ExitCode.CONFIGURATION, where + ": " + reason, hint);
+  }
+
+  public StoreLocation location(String name) {
+    if (kind == Kind.memory) {
+      return new StoreLocation("its memory", "start them again");
+    }
+    return new StoreLocation(
+        directory(name).toAbsolutePath().toString(),
+        data == null
+            ? "run `rm -r cutline-data` wherever they ran"
+            : "delete their --data directories");
   }
 
   private Path directory(String name) {

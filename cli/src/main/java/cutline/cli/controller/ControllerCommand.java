@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
     name = "controller",
     description = {
       "Turns branches into a bank, and takes snapshots.",
-      "If the bank is already running, this command only takes snapshots."
+      "If the bank is already running, it keeps its money, and adopts this command's addresses and pace."
     },
     mixinStandardHelpOptions = true)
 public final class ControllerCommand implements Callable<Integer> {
@@ -80,14 +80,14 @@ public final class ControllerCommand implements Callable<Integer> {
   @Option(
       names = "--every",
       paramLabel = "TIME",
-      defaultValue = "200ms",
+      defaultValue = "1500ms",
       description = "Mean time between a branch's transfers (default: ${DEFAULT-VALUE}).")
   private Duration every = Duration.ZERO;
 
   @Option(
       names = "--delay",
       paramLabel = "TIME..TIME",
-      defaultValue = "0ms..500ms",
+      defaultValue = "1s..2s",
       description = "How long a transfer takes (default: ${DEFAULT-VALUE}).")
   private DurationRange delay = DurationRange.NONE;
 

@@ -33,10 +33,9 @@ final class ControllerHints {
     // A bank that starts from a snapshot needs the archive in cutline-data, so that must stay.
     String step =
         bank.origin().isEmpty()
-            ? "run `rm -r cutline-data` (this deletes all balances and saved snapshots;"
-                + " if you use ./branch --data, delete those directories instead)"
+            ? "run `rm -r cutline-data` (or delete their --data directories)"
             : "give each a new directory (./branch --data DIR)";
-    return "use the same settings to resume it, including any --from. To start a new bank, stop all branches, %s, and start them again"
+    return "to resume this bank, use its settings. To start over, stop all branches and %s"
         .formatted(step);
   }
 
@@ -57,7 +56,7 @@ final class ControllerHints {
         tls == null && !branch.isLoopback()
             ? " (anyone can then connect; see docs/use/machines.md)"
             : "";
-    return "start each branch, as in `%s`%s; if it is already running, compare its options"
+    return "start each branch, as in `%s`%s; if it is already running, compare its --transport and --tls"
         .formatted(command, risk);
   }
 

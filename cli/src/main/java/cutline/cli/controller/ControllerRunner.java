@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,8 @@ public final class ControllerRunner implements ControllerListener {
   private final boolean isTerminal;
   private ProgressBar progress;
   private int members;
-  private List<String> lastWaiting = List.of();
+  private boolean isRunning;
+  private Set<String> lastWaiting = Set.of();
   private final SnapshotTally tally = new SnapshotTally();
 
   public ControllerRunner(
@@ -110,11 +112,17 @@ public final class ControllerRunner implements ControllerListener {
 
   @Override
   public void waiting(List<String> branches) {
-    if (isTerminal) {
+    if (isTerminal && !isRunning) {
       progress.show("branches", branches, members - branches.size(), members);
-    } else if (!branches.isEmpty() && !branches.equals(lastWaiting)) {
-      lastWaiting = branches;
-      err.printf("waiting for %s%n", String.join(", ", branches));
+    } else {
+      printWaiting(branches);
+    }
+  }
+
+  private void printWaiting(List<String> awaited) {
+    if (!awaited.isEmpty() && !Set.copyOf(awaited).equals(lastWaiting)) {
+      lastWaiting = Set.copyOf(awaited);
+      err.printf("waiting for %s%n", String.join(", ", awaited));
       err.flush();
     }
   }
@@ -131,23 +139,13 @@ public final class ControllerRunner implements ControllerListener {
   public void running(BankDefinition bank, boolean attached) {
     progress.close();
     int branches = bank.members().size();
-    long share = bank.total() / branches;
-    long remainder = bank.total() % branches;
+    isRunning = true;
+    lastWaiting = Set.of();
     err.printf(
-        "%d branch%s connected · %s%s%n",
+        "%d branch%s connected · %s%n",
         branches,
         branches == 1 ? "" : "es",
-        !bank.origin().isEmpty()
-            ? "from snapshot " + bank.origin()
-            : "$%,d each%s"
-                .formatted(
-                    share,
-                    remainder == 0
-                        ? ""
-                        : ", $1 more for the first" + (remainder == 1 ? "" : " " + remainder)),
-        attached
-            ? " at the start · this bank was already running, and keeps its earlier settings"
-            : "");
+        attached ? "resuming their bank of $%,d".formatted(bank.total()) : opening(bank));
     err.flush();
     if (banks != null) {
       banks.add(bank.address(), err::println);
@@ -155,14 +153,25 @@ public final class ControllerRunner implements ControllerListener {
     }
   }
 
+  private static String opening(BankDefinition bank) {
+    if (!bank.origin().isEmpty()) {
+      return "from snapshot " + bank.origin();
+    }
+    String each = "$%,d each".formatted(bank.total() / bank.members().size());
+    long remainder = bank.total() % bank.members().size();
+    return remainder == 0
+        ? each
+        : each + ", $1 more for the first" + (remainder == 1 ? "" : " " + remainder);
+  }
+
   @Override
-  public @Nullable SnapshotProgress taking() {
+  public SnapshotProgress taking() {
     if (!isTerminal) {
-      return null;
+      return (_, _, _, awaited) -> printWaiting(awaited);
     }
     ProgressBar markers = newProgress();
     progress = markers;
-    return (_, arrived, all, away) -> markers.show("markers", away, arrived, all);
+    return (_, arrived, all, awaited) -> markers.show("markers", awaited, arrived, all);
   }
 
   @Override
@@ -177,6 +186,7 @@ public final class ControllerRunner implements ControllerListener {
   @Override
   public void snapshot(BankSnapshot snapshot) {
     progress.close();
+    lastWaiting = Set.of();
     tally.add(snapshot);
     listener.snapshot(snapshot);
     if (json && snapshot.isInconsistent()) {

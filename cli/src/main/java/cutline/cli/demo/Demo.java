@@ -9,6 +9,7 @@ import cutline.cli.snapshots.ArchiveOptions;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.Prompt;
+import cutline.cli.text.Formats;
 import cutline.console.log.Notice;
 import cutline.console.log.WatchedLog;
 import cutline.operations.remote.BankCommands;
@@ -135,7 +136,7 @@ final class Demo implements BankCommands.Listener {
       int width = prompt.width();
       prompt.print(
           lines.stream()
-              .flatMap(line -> DemoText.wrapped(line, width).stream())
+              .flatMap(line -> Formats.wrapped(line, width).stream())
               .map(line -> DemoText.colored(line, colors))
               .collect(Collectors.joining("\n")));
     }

@@ -83,21 +83,6 @@ final class DemoText {
                 String.join(", ", waits)));
   }
 
-  static List<String> wrapped(String line, int width) {
-    List<String> lines = new ArrayList<>();
-    String rest = line;
-    while (width > 0 && rest.length() > width && !rest.startsWith(" ")) {
-      int blank = rest.lastIndexOf(' ', width);
-      if (blank < 0) {
-        break;
-      }
-      lines.add(rest.substring(0, blank));
-      rest = rest.substring(blank).stripLeading();
-    }
-    lines.add(rest);
-    return lines;
-  }
-
   static String colored(String line, Colors colors) {
     if (line.equals(KEYS)) {
       return colors.faint(line);

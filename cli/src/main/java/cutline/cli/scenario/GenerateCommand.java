@@ -55,6 +55,7 @@ public final class GenerateCommand implements Callable<Integer> {
             Path.of("%s.%d.snap".formatted(name, snapshot)), scenario.snapshots().get(snapshot));
       }
     }
+    System.err.printf("Wrote %,d test%s to %s%n", count, count == 1 ? "" : "s", directory);
     return ExitCode.OK;
   }
 }

@@ -4,6 +4,7 @@ import cutline.bank.archive.SnapshotJson;
 import cutline.bank.config.ConfigurationException;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
+import cutline.cli.terminal.Terminals;
 import cutline.cli.web.WebOptions;
 import cutline.console.Console;
 import cutline.console.lesson.Scenario;
@@ -131,6 +132,10 @@ public final class RunCommand implements Callable<Integer> {
       if (each.caption() instanceof Caption.Say(String text)) {
         System.err.println(text);
       }
+    }
+    if (!json && Terminals.isOutput() && !run.snapshots().isEmpty()) {
+      System.err.println(
+          "Each snapshot: its number, the balances, and FROM TO token(AMOUNT) in flight");
     }
     for (int number = 0; number < run.snapshots().size(); number++) {
       if (json) {

@@ -1,5 +1,6 @@
 package cutline.cli.snapshots;
 
+import cutline.bank.archive.ArchiveName;
 import cutline.bank.archive.ArchivedSnapshot;
 import cutline.bank.archive.RecordJson;
 import cutline.bank.archive.SnapshotArchive;
@@ -109,7 +110,10 @@ final class RestoreCommand extends RunningBankCommand {
               .formatted(archived.id(), failure, again));
     }
     if (failure != null) {
-      throw new CommandException(ExitCode.INCOMPLETE, "the snapshot was not restored: " + failure);
+      throw new CommandException(
+          ExitCode.INCOMPLETE,
+          "the snapshot was not restored: " + failure,
+          result.isMissing() ? howToStartFrom(archived) : null);
     }
     if (!json) {
       System.out.println(
@@ -119,5 +123,10 @@ final class RestoreCommand extends RunningBankCommand {
                   archived.snapshot().balanceTotal(),
                   archived.snapshot().inFlightTotal()));
     }
+  }
+
+  private static String howToStartFrom(ArchivedSnapshot archived) {
+    return "choose a later snapshot. Branches can also start a new bank from this one: restart each with empty data, and add `--from %s` to ./controller (see docs/use/bank.md#adding-or-removing-branches)"
+        .formatted(ArchiveName.of(archived).qualified());
   }
 }

@@ -17,7 +17,7 @@ final class StatusText {
 
   private static final List<String> HEADINGS =
       List.of(
-          "member", "address", "state", "balance", "sent", "received", "connected", "snapshots");
+          "member", "address", "state", "balance", "sent", "received", "connected", "recording");
   private static final int FIGURES = HEADINGS.indexOf("balance");
 
   private StatusText() {}
@@ -74,6 +74,9 @@ final class StatusText {
     String sum = "balances add up to $%,d of $%,d".formatted(balances, total);
     if (!status.reasons().isEmpty()) {
       return "%s, without %s".formatted(sum, String.join(", ", status.reasons().keySet()));
+    }
+    if (balances.equals(total)) {
+      return sum;
     }
     return ("%s: %sthe members answered at different times;"
             + " for an exact total, run `./cutline snapshot`")

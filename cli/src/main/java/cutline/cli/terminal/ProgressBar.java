@@ -14,6 +14,10 @@ public final class ProgressBar implements AutoCloseable {
 
   private static final long SHOW_AFTER = Duration.ofSeconds(1).toNanos();
   private static final int WIDTH = 12;
+
+  /** Keeps the line within 80 columns, because a line that wraps can't be erased. */
+  private static final int MAX_LABEL = 49;
+
   private static final String ERASE = "\r\033[K";
 
   private final PrintStream terminal;
@@ -45,7 +49,8 @@ public final class ProgressBar implements AutoCloseable {
   }
 
   public void show(String what, List<String> missing, int done, int of) {
-    show(missing.isEmpty() ? what : what + ", waiting for " + String.join(", ", missing), done, of);
+    String all = missing.isEmpty() ? what : what + ", waiting for " + String.join(", ", missing);
+    show(all.length() > MAX_LABEL ? all.substring(0, MAX_LABEL - 1) + "…" : all, done, of);
   }
 
   public static String text(String what, int done, int of, long elapsedNanos) {

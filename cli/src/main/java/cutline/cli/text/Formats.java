@@ -3,6 +3,8 @@ package cutline.cli.text;
 import cutline.bank.config.BankAddress;
 import cutline.operations.TransportProtocol;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /** Formats the numbers, durations and titles that several commands print. */
@@ -34,5 +36,21 @@ public final class Formats {
   public static String members(BankAddress bank) {
     int members = bank.members().size();
     return members + (members == 1 ? " member" : " members");
+  }
+
+  /** Breaks a line between words. An indented line is part of a table, and stays as it is. */
+  public static List<String> wrapped(String line, int width) {
+    List<String> lines = new ArrayList<>();
+    String rest = line;
+    while (width > 0 && rest.length() > width && !rest.startsWith(" ")) {
+      int blank = rest.lastIndexOf(' ', width);
+      if (blank < 0) {
+        break;
+      }
+      lines.add(rest.substring(0, blank));
+      rest = rest.substring(blank).stripLeading();
+    }
+    lines.add(rest);
+    return lines;
   }
 }

@@ -1,11 +1,13 @@
 package cutline.cli.branch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.FreePorts;
 import cutline.cli.testing.Program;
+import cutline.cli.testing.SocketBank;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,9 +76,16 @@ class BranchLogsIT {
 
     a.process().destroyForcibly().waitFor();
     Program again = branch("A", port);
-    again.awaitErr("A listening on .*, resuming");
+    again.awaitErr("A resumed .*");
+    b.awaitErr("A is offline\\.");
     takeExactSnapshots("4001", 3);
 
+    await()
+        .atMost(SocketBank.TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(b.err())
+                .filteredOn(line -> line.startsWith("A is "))
+                .containsExactly("A is online.", "A is offline.", "A is online."));
     assertThat(again.signal("TERM").exitCode()).isEqualTo(ExitCode.TERMINATED);
     assertThat(b.signal("INT").exitCode()).isEqualTo(ExitCode.INTERRUPTED);
     assertThat(again.err())

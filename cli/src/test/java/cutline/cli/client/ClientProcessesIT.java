@@ -145,7 +145,8 @@ class ClientProcessesIT {
     stranger.awaitErr("Client 2 (was refused by|refused a connection from) .*: " + why);
     first.type("snapshot").endInput();
     assertThat(first.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
-    assertThat(first.out().getFirst()).startsWith("Snapshot INCOMPLETE: 2, 3 have never connected");
+    assertThat(first.out().getFirst())
+        .startsWith("Snapshot INCOMPLETE: Clients 2, 3 have never connected");
     assertThat(first.err()).filteredOn(line -> line.matches(".*" + why)).hasSize(1);
   }
 

@@ -145,7 +145,7 @@ class ClientPromptTest {
     try (MemoryClients some = new MemoryClients(Duration.ofSeconds(30), "2")) {
       some.type("snapshot");
       assertThat(some.answers())
-          .containsExactly("Snapshot INCOMPLETE: 3 has never connected. No total.");
+          .containsExactly("Snapshot INCOMPLETE: Client 3 has never connected. No total.");
       assertThat(some.prompt.tally().exitCode()).isEqualTo(ExitCode.INCOMPLETE);
       some.start("3");
       some.type("snapshot");

@@ -137,7 +137,7 @@ class ClientTerminalIT {
   void exitStopsTheClient() throws Exception {
     Tmux client = alone();
     client.line("snapshot");
-    client.awaitLine("^Snapshot INCOMPLETE: 2, 3 have never connected\\. No total\\.");
+    client.awaitLine("^Snapshot INCOMPLETE: Clients 2, 3 have never connected\\. No total\\.");
     client.line("exit");
     client.awaitLine("^\\(exit 3\\)");
   }

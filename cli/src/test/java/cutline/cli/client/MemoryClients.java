@@ -14,6 +14,7 @@ import cutline.cli.testing.SocketBank;
 import cutline.core.ChannelOrder;
 import cutline.operations.log.MemberEventWriter;
 import cutline.operations.member.ClientLog;
+import cutline.operations.member.StoreLocation;
 import cutline.runtime.Ticker;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.memory.MemoryStore;
@@ -82,7 +83,13 @@ final class MemoryClients implements AutoCloseable {
                 Clock.systemUTC(),
                 executor,
                 nonces::incrementAndGet,
-                new ClientLog(id, log::add, false, (_, _) -> {}, MemberEventWriter.NONE),
+                new ClientLog(
+                    id,
+                    new StoreLocation("its memory", "start them again"),
+                    log::add,
+                    false,
+                    (_, _) -> {},
+                    MemberEventWriter.NONE),
                 true,
                 false));
     processes.put(id, process);

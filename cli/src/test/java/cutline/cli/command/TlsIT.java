@@ -35,10 +35,10 @@ class TlsIT {
     assertThat(made.exitCode()).isZero();
     assertThat(made.out().lines())
         .containsExactly(
-            to + "/A: A may view, for 90 days",
-            to + "/B: B may view, for 90 days",
-            to + "/controller: controller may administer, for 90 days",
-            to + "/bob: bob may view, for 90 days");
+            to + "/A: for A, with the role view, valid for 90 days",
+            to + "/B: for B, with the role view, valid for 90 days",
+            to + "/controller: for controller, with the role administer, valid for 90 days",
+            to + "/bob: for bob, with the role view, valid for 90 days");
   }
 
   @AfterEach

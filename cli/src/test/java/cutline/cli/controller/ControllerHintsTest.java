@@ -33,8 +33,7 @@ class ControllerHintsTest {
   void otherSettingsCanBeResumedOrDeleted() {
     assertThat(hint(Kind.OTHER_SETTINGS, BANK))
         .isEqualTo(
-            "use the same settings to resume it, including any --from. To start a new bank, stop all branches, run `rm -r cutline-data` (this deletes all balances and saved snapshots;"
-                + " if you use ./branch --data, delete those directories instead), and start them again");
+            "to resume this bank, use its settings. To start over, stop all branches and run `rm -r cutline-data` (or delete their --data directories)");
   }
 
   @Test

@@ -7,10 +7,12 @@ import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Member;
 import cutline.bank.controller.ControllerException;
 import cutline.bank.controller.ControllerSettings;
+import cutline.bank.controller.SnapshotProgress;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
 import cutline.cli.testing.Snapshots;
 import cutline.cli.testing.SocketBank;
+import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import cutline.operations.RunningBanks;
 import java.io.ByteArrayOutputStream;
@@ -143,7 +145,7 @@ class ControllerRunnerTest {
             ControllerException.class,
             e ->
                 assertThat(ControllerHints.addTo(e, branches.of(3_000), null).hint())
-                    .startsWith("use the same settings"))
+                    .startsWith("to resume this bank"))
         .hasMessageContaining(": this bank holds $2,000, not $3,000");
   }
 
@@ -208,10 +210,7 @@ class ControllerRunnerTest {
   @Test
   void saysThatABankWasAlreadyRunning() {
     run(false).running(bank(4_000, 4), true);
-    assertThat(err())
-        .containsExactly(
-            "4 branches connected · $1,000 each at the start"
-                + " · this bank was already running, and keeps its earlier settings");
+    assertThat(err()).containsExactly("4 branches connected · resuming their bank of $4,000");
   }
 
   private static BankDefinition bank(long total, int count) {
@@ -227,5 +226,14 @@ class ControllerRunnerTest {
     run.waiting(List.of("A", "B"));
     run.waiting(List.of("B"));
     assertThat(err()).containsExactly("waiting for A, B", "waiting for B");
+  }
+
+  @Test
+  void saysWithoutATerminalWhatASnapshotWaitsFor() {
+    SnapshotProgress progress = run(false).taking();
+    for (int arrived = 0; arrived < 3; arrived++) {
+      progress.markers(SnapshotId.parse("A.1.1"), arrived, 6, List.of("C"));
+    }
+    assertThat(err()).containsExactly("waiting for C");
   }
 }

@@ -96,7 +96,7 @@ class ProcessesIT {
 
     b.process().destroyForcibly().waitFor();
     start("branch", "B", "" + portOfB, transport[0], transport[1])
-        .awaitErr("B listening on .*, resuming");
+        .awaitErr("B listening on .*, process \\d+");
     CommandResult snapshot =
         CommandResult.run("snapshot", "--bank", "localhost:" + portOfB, transport[0], transport[1]);
     assertThat(snapshot.out()).as("%s", snapshot).endsWith("2,001  ✓ exact\n");

@@ -59,9 +59,9 @@ class DemoTextTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "1655 | Naive snapshot        balances $3,655    ✗ $345 is missing",
-        "2012 | Naive snapshot        balances $4,012    ✗ $12 too much",
-        "2000 | Naive snapshot        balances $4,000    right, but only by luck",
+        "1655 | Naive sum  balances $3,655    ✗ $345 is missing",
+        "2012 | Naive sum  balances $4,012    ✗ $12 too much",
+        "2000 | Naive sum  balances $4,000    right, but only by luck",
       })
   void naiveSumExplainsTheDifference(long balanceOfB, String line) {
     List<String> lines =
@@ -85,7 +85,7 @@ class DemoTextTest {
                     sorted(Map.of("A", 2_000L)),
                     sorted(Map.of("C", "killed")))
                 .getFirst())
-        .isEqualTo("Naive snapshot        balances $2,000    ✗ no balance from B, C (killed)");
+        .isEqualTo("Naive sum  balances $2,000    ✗ no balance from B, C (killed)");
   }
 
   private static <T> SequencedMap<String, T> sorted(Map<String, T> map) {
@@ -117,11 +117,11 @@ class DemoTextTest {
 
   @Test
   void wrapsSentencesButNotTables() {
-    assertThat(DemoText.wrapped("one two three", 7)).containsExactly("one two", "three");
-    assertThat(DemoText.wrapped("one two three", 8)).containsExactly("one two", "three");
-    assertThat(DemoText.wrapped("incomprehensible", 7)).containsExactly("incomprehensible");
-    assertThat(DemoText.wrapped("  one two three", 7)).containsExactly("  one two three");
-    assertThat(DemoText.wrapped("one two", 0)).containsExactly("one two");
+    assertThat(Formats.wrapped("one two three", 7)).containsExactly("one two", "three");
+    assertThat(Formats.wrapped("one two three", 8)).containsExactly("one two", "three");
+    assertThat(Formats.wrapped("incomprehensible", 7)).containsExactly("incomprehensible");
+    assertThat(Formats.wrapped("  one two three", 7)).containsExactly("  one two three");
+    assertThat(Formats.wrapped("one two", 0)).containsExactly("one two");
   }
 
   @Test

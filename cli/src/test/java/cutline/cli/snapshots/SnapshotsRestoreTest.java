@@ -130,7 +130,8 @@ class SnapshotsRestoreTest {
     assertThat(result.err())
         .startsWith("cutline snapshot restore: the snapshot was not restored: ")
         .contains(first)
-        .hasLineCount(1);
+        .containsPattern("the last 16 .*\nhint: .*--from \\w+-B0.1.1` to ./controller")
+        .hasLineCount(2);
     assertThat(archive().names()).hasSize(21);
   }
 }

@@ -25,7 +25,7 @@ class StatusTextTest {
         .isEqualTo(
             """
             Bank of 4 members · total $4,000
-              member  address         state    balance   sent  received  connected  snapshots
+              member  address         state    balance   sent  received  connected  recording
               A       127.0.0.1:9091  started      808  1,234     1,199        2/3          0
               B       127.0.0.1:9092  paused       962     96       120        2/3          2
               C       127.0.0.1:9093  not reachable (nothing is listening at 127.0.0.1:9093)
@@ -46,7 +46,7 @@ class StatusTextTest {
         .isEqualTo(
             """
             Bank of 1 member · total $7
-              member  address         state  balance  sent  received  connected  snapshots
+              member  address         state  balance  sent  received  connected  recording
               A       127.0.0.1:9091  not reachable (no answer)
             balances add up to $0 of $7, without A
             """);
@@ -66,7 +66,8 @@ class StatusTextTest {
       value = {
         "3655 | balances add up to $3,655 of $4,000: the rest is in flight, or the members"
             + " answered at different times; for an exact total, run `./cutline snapshot`",
-        "4000 | balances add up to $4,000 of $4,000: the members answered at different"
+        "4000 | balances add up to $4,000 of $4,000",
+        "4010 | balances add up to $4,010 of $4,000: the members answered at different"
             + " times; for an exact total, run `./cutline snapshot`"
       })
   void explainsTheSumOfBalances(long sum, String line) {

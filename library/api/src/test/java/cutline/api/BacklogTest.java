@@ -143,7 +143,9 @@ class BacklogTest {
     call.join();
     assertThat(atAnswer.get() - atCall).isLessThanOrEqualTo(50);
     assertRefused(
-        a.snapshot(Duration.ofMillis(100)), Reason.TIMED_OUT, "no report from B (backlog from A: ");
+        a.snapshot(Duration.ofMillis(100)),
+        Reason.TIMED_OUT,
+        "no report from B (messages still in flight from A: ");
     a.restore(beginning).join();
     assertThat(atB.count).hasValue(0);
   }

@@ -24,6 +24,8 @@ public record Warning(Kind kind, String sentence, @Nullable SnapshotId snapshot)
     REFUSED,
     /** This process was started from an old copy of its state. */
     OUTDATED_STATE,
+    /** This process was started without its state, but its peers still have theirs. */
+    LOST_STATE,
     /** A peer broke the protocol, so its connection was closed. */
     PROTOCOL_ERROR,
     /** Messages couldn't be delivered, and were blocked. */

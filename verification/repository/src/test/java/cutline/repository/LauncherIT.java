@@ -203,6 +203,8 @@ class LauncherIT extends LauncherFixture {
     for (String launcher : List.of("branch", "controller", "client")) {
       assertThat(run(launcher).stdout()).isEqualTo("0077\n");
     }
+    assertThat(run("cutline", "--color=never", "branch").stdout()).isEqualTo("0077\n");
+    assertThat(run("cutline", "--color", "never", "client").stdout()).isEqualTo("0077\n");
   }
 
   @Test

@@ -99,7 +99,7 @@ public final class Branch implements AutoCloseable {
 
   /**
    * B3: joins the bank in the request, which has the opening balances and the list of all branches.
-   * A branch that is already part of this bank only updates its peers' addresses.
+   * A branch that is already part of this bank only updates its peers' addresses and its pace.
    */
   private void init(ControlConnection connection, InitBranch request) throws MalformedException {
     if (!request.getYou().equals(name)) {
@@ -129,7 +129,7 @@ public final class Branch implements AutoCloseable {
     }
     if (node.bank().id().equals(bank.id())) {
       connection.ask(
-          node::post, request.getSerializedSize(), access -> updateAddresses(access, node, bank));
+          node::post, request.getSerializedSize(), access -> updateSettings(access, node, bank));
     }
     new RequestHandler(node).answerStatus(connection);
   }
@@ -175,12 +175,12 @@ public final class Branch implements AutoCloseable {
     return node;
   }
 
-  private void updateAddresses(
+  private void updateSettings(
       NodeAccess<BranchState, Transfer> access, MemberNode node, BankDefinition listed) {
     BankDefinition before = node.bank();
-    BankDefinition after = before.withAddressesOf(listed);
+    BankDefinition after = before.withSettingsOf(listed);
     if (!after.equals(before)) {
-      node.useAddresses(after);
+      node.useSettings(after);
       save(access, node);
       access.afterCommit(() -> environment.listener().addressesChanged(before, after));
     }

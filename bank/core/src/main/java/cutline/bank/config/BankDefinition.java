@@ -81,11 +81,27 @@ public record BankDefinition(
     return new BankDefinition(adopted, members, bank, traffic, order, origin);
   }
 
-  /** Returns this bank with the addresses in {@code moved}, which has no {@link #difference}. */
-  public BankDefinition withAddressesOf(BankDefinition moved) {
-    List<Member> inOrder =
-        names().stream().map(name -> moved.members.get(moved.names().indexOf(name))).toList();
-    return new BankDefinition(id, inOrder, bank, traffic, order, origin);
+  /**
+   * Returns this bank with the addresses and the traffic of {@code newer}, which has no {@link
+   * #difference}.
+   */
+  public BankDefinition withSettingsOf(BankDefinition newer) {
+    return new BankDefinition(id, newer.members(names()), bank, newer.traffic, order, origin);
+  }
+
+  /**
+   * Returns this bank as if its file had listed the branches in this order, which decides who gets
+   * the remainder of the total. Other names change nothing.
+   */
+  public BankDefinition inOrder(List<String> names) {
+    if (!origin.isEmpty() || names.size() != members.size() || !names.containsAll(names())) {
+      return this;
+    }
+    return ofBranches(total(), members(names), traffic).withId(id).withOrder(order);
+  }
+
+  private List<Member> members(List<String> names) {
+    return names.stream().map(name -> members.get(names().indexOf(name))).toList();
   }
 
   /** Says why {@code wanted} can't describe this bank. Ids, addresses and traffic don't count. */
@@ -104,7 +120,13 @@ public record BankDefinition(
         return Optional.of("this bank has no branch " + name);
       }
     }
-    return bank.equals(wanted.bank) && origin.equals(wanted.origin)
+    if (!origin.equals(wanted.origin)) {
+      return Optional.of(
+          origin.isEmpty()
+              ? "this bank wasn't started from a snapshot"
+              : "this bank was started from snapshot " + origin);
+    }
+    return bank.equals(wanted.bank)
         ? Optional.empty()
         : Optional.of("this bank started with different balances");
   }

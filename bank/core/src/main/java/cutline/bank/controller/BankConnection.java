@@ -7,6 +7,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.bank.protocol.BankRequests;
 import cutline.bank.wire.Inquiry;
 import cutline.bank.wire.Pause;
+import cutline.bank.wire.Refused;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.RestoreSnapshot;
 import cutline.bank.wire.Status;
@@ -145,9 +146,15 @@ public final class BankConnection implements AutoCloseable {
 
   /**
    * If {@code isKnown} is false, the restore may have succeeded, or may still succeed. {@code
-   * failure} is a sentence for users, or {@code null} if the restore succeeded.
+   * failure} is a sentence for users, or {@code null} if the restore succeeded. {@code isMissing}
+   * is true if the bank has no such snapshot to restore.
    */
-  public record RestoreResult(boolean isKnown, @Nullable String failure) {}
+  public record RestoreResult(boolean isKnown, @Nullable String failure, boolean isMissing) {
+
+    public RestoreResult(boolean isKnown, @Nullable String failure) {
+      this(isKnown, failure, false);
+    }
+  }
 
   public String newRestoreRequest() {
     return "%016x-restore-%d".formatted(nonce, ++restores);
@@ -182,7 +189,10 @@ public final class BankConnection implements AutoCloseable {
           return reply.hasRefused()
               && reply.getRefused().getSubject().equals(request)
               && answers.add(
-                  new RestoreResult(true, Untrusted.line(reply.getRefused().getReason())));
+                  new RestoreResult(
+                      true,
+                      Untrusted.line(reply.getRefused().getReason()),
+                      reply.getRefused().getCode() == Refused.Code.NO_SUCH_SNAPSHOT));
         },
         maxWait);
     return answers.isEmpty()

@@ -44,8 +44,8 @@ public final class Controller implements AutoCloseable {
   private static final Request START =
       Request.newBuilder().setStart(Start.getDefaultInstance()).build();
 
-  /** The initiator has a copy of every part, so the wait for a branch's own copy is short. */
-  private static final Duration RETRIEVAL_TIMEOUT = Duration.ofSeconds(2);
+  /** How long to wait for an answer that the controller can do without. */
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
   private final BankDefinition bank;
   private final ControllerSettings settings;
@@ -77,7 +77,8 @@ public final class Controller implements AutoCloseable {
 
   /**
    * B3: gives each branch its opening balance and the list of all branches. Then starts their
-   * transfers (B5). If the bank already exists, only tells its branches their current addresses.
+   * transfers (B5). If the bank already exists, only tells its branches the current addresses and
+   * pace.
    *
    * @return the bank, with the id that its branches hold
    * @throws ControllerException if a branch doesn't answer in time, or can't be part of this bank
@@ -111,11 +112,28 @@ public final class Controller implements AutoCloseable {
     for (int number = 1; count == null || number <= count; number++) {
       connections.pause(ticker.nanos() + pause.toNanos(), (_, _) -> false);
       // B6: InitSnapshot goes to one branch. The branches then run the algorithm (B7, B8).
-      String initiator = bank.names().get(random.nextInt(bank.members().size()));
-      BankSnapshot decided = taker.take(initiator, listener.taking());
+      BankSnapshot decided = taker.take(chooseInitiator(), listener.taking());
       listener.snapshot(decided.snapshot().isComplete() ? retrieve(decided) : decided);
       pause = settings.interval();
     }
+  }
+
+  /** Returns a random branch, preferably one that answers. */
+  private String chooseInitiator() throws InterruptedException {
+    List<String> silent =
+        connections.ask(
+            bank.names(),
+            SnapshotTaker.INQUIRY,
+            (_, reply) -> Reachability.isPresent(reply),
+            shortTimeout());
+    if (!silent.isEmpty()) {
+      listener.waiting(silent);
+    }
+    List<String> candidates = new ArrayList<>(bank.names());
+    if (silent.size() < candidates.size()) {
+      candidates.removeAll(silent);
+    }
+    return candidates.get(random.nextInt(candidates.size()));
   }
 
   /**
@@ -125,12 +143,15 @@ public final class Controller implements AutoCloseable {
    */
   private BankSnapshot retrieve(BankSnapshot decided) throws InterruptedException {
     SnapshotRetrieval retrieval = new SnapshotRetrieval(decided);
-    BankSnapshot retrieved =
-        retrieval.run(connections, Collections.min(List.of(RETRIEVAL_TIMEOUT, settings.timeout())));
+    BankSnapshot retrieved = retrieval.run(connections, shortTimeout());
     if (!retrieval.missing().isEmpty()) {
       listener.notRetrieved(retrieved, retrieval.missing());
     }
     return retrieved;
+  }
+
+  private Duration shortTimeout() {
+    return Collections.min(List.of(SHORT_TIMEOUT, settings.timeout()));
   }
 
   private Duration untilMoneyMoves() {
@@ -161,8 +182,14 @@ public final class Controller implements AutoCloseable {
   private BankDefinition agreeOnId(Map<String, Status> found)
       throws ControllerException, InterruptedException {
     String first = requireOneBank(found).orElse(Collections.min(bank.names()));
+    BankDefinition proposed =
+        bank.inOrder(
+            requireNonNull(found.get(first)).getMembersList().stream()
+                .map(known -> known.getName())
+                .toList());
     try {
-      return bank.withId(requireNonNull(sendInitBranch(List.of(first), bank).get(first)).getBank());
+      return proposed.withId(
+          requireNonNull(sendInitBranch(List.of(first), proposed).get(first)).getBank());
     } catch (IllegalArgumentException e) {
       throw new ControllerException(Kind.CONFLICT, first + ": " + e.getMessage());
     }

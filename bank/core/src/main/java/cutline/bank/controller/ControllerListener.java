@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Learns what a {@link Controller} does, so that it can be printed. */
 public interface ControllerListener {
 
-  /** Called every second while these branches haven't answered. */
+  /** Called repeatedly while these branches haven't answered. */
   default void waiting(List<String> branches) {}
 
   /** {@code attached} is true if the bank was already running when this controller connected. */

@@ -9,9 +9,9 @@ public interface SnapshotProgress {
 
   /**
    * Called repeatedly while a snapshot is running. {@code markers} is the total number of markers
-   * to expect, and {@code away} lists the branches that can't be reached.
+   * to expect, and {@code awaited} names the branches or connections that are missing.
    */
-  void markers(SnapshotId id, int arrived, int markers, List<String> away);
+  void markers(SnapshotId id, int arrived, int markers, List<String> awaited);
 
   /** Checked repeatedly. If it returns true, the snapshot ends without the missing branches. */
   default boolean isCancelled() {

@@ -25,14 +25,16 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** B6: sends {@code InitSnapshot} to one member, and waits until the snapshot is decided. */
 final class SnapshotTaker {
 
-  private static final Request INQUIRY =
+  static final Request INQUIRY =
       Request.newBuilder().setInquiry(Inquiry.getDefaultInstance()).build();
 
   /** Extra time for an answer, on top of the branches' own timeouts. */
@@ -98,7 +100,7 @@ final class SnapshotTaker {
           new SnapshotResult<>(
               answers.id, initiator, answers.status, reason, new TreeMap<>(), new TreeMap<>(), 0);
     } else if (snapshot.status() == SnapshotStatus.INCOMPLETE) {
-      snapshot = namingSilentMembers(snapshot);
+      snapshot = withCause(snapshot);
     }
     return new BankSnapshot(snapshot, bank.total(), startedAt, answers.took, answers.tag);
   }
@@ -109,15 +111,17 @@ final class SnapshotTaker {
     InitiatorReplies answers = new InitiatorReplies();
     long asked = ticker.nanos();
     Map<String, Integer> closed = new HashMap<>();
+    Reachability reachability = new Reachability(members);
     connections.ask(
         List.of(initiator),
         _ -> initSnapshot(request, false),
         (branch, reply) -> {
+          reachability.heard(branch, reply, ticker.nanos());
           if (progress != null && reply.hasStatus() && answers.id != null) {
             closed.merge(branch, closed(answers.id, reply.getStatus()), Math::max);
             int arrived = closed.values().stream().mapToInt(Integer::intValue).sum();
             int all = members.size() * (members.size() - 1);
-            progress.markers(answers.id, arrived, all, connections.unreachable());
+            progress.markers(answers.id, arrived, all, awaited(reachability, asked));
           }
           return branch.equals(initiator) && handle(answers, request, reply);
         },
@@ -136,6 +140,19 @@ final class SnapshotTaker {
                   }
                 }));
     return answers;
+  }
+
+  /** Returns the members that don't answer or, if all do, the connections that are missing. */
+  private List<String> awaited(Reachability reachability, long asked) {
+    long since = ticker.nanos() - GRACE_PERIOD.toNanos();
+    if (since < asked) {
+      return connections.unreachable();
+    }
+    Set<String> away = new TreeSet<>(connections.unreachable());
+    away.addAll(reachability.silentSince(since));
+    return away.isEmpty()
+        ? reachability.missingConnections().map("a connection "::concat).stream().toList()
+        : List.copyOf(away);
   }
 
   private Request initSnapshot(String request, boolean cancel) {
@@ -201,23 +218,28 @@ final class SnapshotTaker {
   /**
    * In an incomplete snapshot, some branches may be missing only because they are waiting for
    * markers from others. The returned snapshot's reason therefore names only branches that are gone
-   * or have lost their state.
+   * or have lost their state or, if all answer, the pairs that aren't connected.
    */
-  private SnapshotResult<BranchState, Transfer> namingSilentMembers(
+  private SnapshotResult<BranchState, Transfer> withCause(
       SnapshotResult<BranchState, Transfer> snapshot) throws InterruptedException {
+    Reachability reachability = new Reachability(members);
     List<String> silent =
         connections.ask(
             members,
             INQUIRY,
-            (_, reply) -> reply.hasStatus() && reply.getStatus().getPhase() != Status.Phase.FRESH,
+            (member, reply) -> reachability.heard(member, reply, ticker.nanos()),
             GRACE_PERIOD);
-    return silent.isEmpty()
+    Optional<String> cause =
+        silent.isEmpty()
+            ? reachability.missingConnections().map("no connection "::concat)
+            : Optional.of("no report from " + String.join(", ", silent));
+    return cause.isEmpty()
         ? snapshot
         : new SnapshotResult<>(
             snapshot.id(),
             snapshot.initiator(),
             snapshot.status(),
-            "no report from " + String.join(", ", silent),
+            cause.get(),
             snapshot.states(),
             snapshot.channels(),
             snapshot.markers());

@@ -18,7 +18,6 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.ProcessObserver;
-import cutline.runtime.RefusedException;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.Warning;
@@ -178,10 +177,11 @@ public final class MemberNode implements AutoCloseable {
     application.setTraffic(change.apply(application.traffic()));
   }
 
-  /** From now on, dials the members at these addresses. Open connections continue. */
-  public void useAddresses(BankDefinition moved) {
-    bank = moved;
-    transport = environment.transport().apply(moved);
+  /** From now on, uses this bank's addresses and traffic. Open connections continue. */
+  public void useSettings(BankDefinition changed) {
+    bank = changed;
+    transport = environment.transport().apply(changed);
+    changeTraffic(_ -> changed.traffic());
   }
 
   public void startTransfers() {
@@ -213,9 +213,10 @@ public final class MemberNode implements AutoCloseable {
         access.peers().stream().filter(peer -> !peer.wasConnected()).map(PeerStatus::name).toList();
     return neverConnected.isEmpty()
         ? null
-        : "%s %s never connected"
-            .formatted(
-                String.join(", ", neverConnected), neverConnected.size() == 1 ? "has" : "have");
+        : (neverConnected.size() == 1
+                ? "Client %s has never connected"
+                : "Clients %s have never connected")
+            .formatted(String.join(", ", neverConnected));
   }
 
   /**
@@ -249,12 +250,8 @@ public final class MemberNode implements AutoCloseable {
       OptionalInt tag,
       Duration timeout,
       Consumer<Optional<String>> whenEnded) {
+    access.restore(request, snapshot, tag, timeout);
     restoring.put(request, whenEnded);
-    try {
-      access.restore(request, snapshot, tag, timeout);
-    } catch (RefusedException e) {
-      access.afterCommit(() -> ended(request, Optional.of(e.sentence())));
-    }
   }
 
   private void ended(String request, Optional<String> failure) {

@@ -14,6 +14,7 @@ import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.runtime.MalformedException;
+import cutline.runtime.RefusedException;
 import cutline.runtime.node.ControlConnection;
 import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
@@ -164,14 +165,22 @@ public final class RequestHandler implements Permissions.Handler {
       reply(access, connection, BankReplies.refused(Refused.Code.INVALID, reason, requestId));
       return;
     }
-    node.restore(
-        access,
-        requestId,
-        snapshot,
-        request.hasTag() ? OptionalInt.of(request.getTag()) : OptionalInt.empty(),
-        timeout,
-        failure ->
-            BankReplies.send(connection, BankReplies.restoreEnded(requestId, snapshot, failure)));
+    try {
+      node.restore(
+          access,
+          requestId,
+          snapshot,
+          request.hasTag() ? OptionalInt.of(request.getTag()) : OptionalInt.empty(),
+          timeout,
+          failure ->
+              BankReplies.send(connection, BankReplies.restoreEnded(requestId, snapshot, failure)));
+    } catch (RefusedException e) {
+      Refused.Code code =
+          e.kind() == RefusedException.Kind.NOT_FOUND
+              ? Refused.Code.NO_SUCH_SNAPSHOT
+              : Refused.Code.BUSY;
+      reply(access, connection, BankReplies.refused(code, e.sentence(), requestId));
+    }
   }
 
   /** B9: answers with what this member recorded: its balance, and each incoming channel. */
@@ -184,9 +193,7 @@ public final class RequestHandler implements Permissions.Handler {
       part = Optional.empty();
     }
     if (part.isEmpty()) {
-      String reason =
-          "%s has not finished its part of snapshot %s, no longer has it, or can't decode it"
-              .formatted(node.name(), snapshot);
+      String reason = "%s has no finished part of snapshot %s".formatted(node.name(), snapshot);
       reply(
           access, connection, BankReplies.refused(Refused.Code.NO_SUCH_SNAPSHOT, reason, snapshot));
     } else {

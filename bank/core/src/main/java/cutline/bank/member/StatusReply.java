@@ -1,7 +1,6 @@
 package cutline.bank.member;
 
 import cutline.bank.config.BankDefinition;
-import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Ledger;
 import cutline.bank.domain.Transfer;
@@ -14,7 +13,6 @@ import cutline.bank.wire.Status;
 import cutline.runtime.OpenSnapshot;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.node.NodeAccess;
-import java.util.List;
 
 /** Answers an {@code Inquiry} with a member's balance, its peers and its undecided snapshots. */
 final class StatusReply {
@@ -49,10 +47,7 @@ final class StatusReply {
               .setMessagesReceived(peer.messagesReceived())
               .setMessagesBlocked(peer.messagesBlocked());
       if (inquiry.getUnacknowledged()) {
-        List<Transfer> transfers = access.unacknowledgedMessages(peer.name());
-        reported
-            .setUnacknowledged(BankSnapshot.sum(transfers).longValue())
-            .setUnacknowledgedTransfers(transfers.size());
+        reported.setUnacknowledgedTransfers(access.unacknowledgedMessages(peer.name()).size());
       }
       Ledger ledger = node.application().ledger();
       if (ledger != null) {

@@ -258,9 +258,7 @@ class BranchTest {
     Reply reply = asker.ask(retrieve(snapshot));
     assertThat(reply.getRefused().getCode()).isEqualTo(Refused.Code.NO_SUCH_SNAPSHOT);
     assertThat(reply.getRefused().getReason())
-        .isEqualTo(
-            "A has not finished its part of snapshot %s, no longer has it, or can't decode it"
-                .formatted(Untrusted.line(snapshot)));
+        .isEqualTo("A has no finished part of snapshot %s".formatted(Untrusted.line(snapshot)));
     assertThat(reply.getRefused().getSubject()).isEqualTo(snapshot);
   }
 

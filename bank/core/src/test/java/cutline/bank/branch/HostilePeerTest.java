@@ -186,7 +186,8 @@ class HostilePeerTest {
                 .singleElement()
                 .satisfies(warning ->
                     assertThat(warning)
-                        .containsPattern("refused a connection from |started from an old copy")));
+                        .containsPattern(
+                            "refused a connection from |started with an empty store")));
   }
 
   static Stream<Arguments> unexpectedPeersAreRefused() {

@@ -111,12 +111,12 @@ class ClientTest {
     Client first = memory.join("1", bank(NONE));
     BankSnapshot alone = snapshot(first);
     assertThat(alone.snapshot().status()).isEqualTo(SnapshotStatus.INCOMPLETE);
-    assertThat(alone.snapshot().reason()).isEqualTo("2, 3 have never connected");
+    assertThat(alone.snapshot().reason()).isEqualTo("Clients 2, 3 have never connected");
     assertThat(alone.snapshot().id()).isNull();
     Client third = memory.join("3", bank(NONE));
     await()
         .atMost(MemoryBank.TIMEOUT)
-        .until(() -> "2 has never connected".equals(snapshot(third).snapshot().reason()));
+        .until(() -> "Client 2 has never connected".equals(snapshot(third).snapshot().reason()));
   }
 
   @Test
@@ -131,7 +131,7 @@ class ClientTest {
       assertThat(snapshot(clients.getFirst()).total()).isEqualTo(3_000);
       assertThat(connection.restore("2", new SnapshotId("1", 9, 9), MemoryBank.TIMEOUT).failure())
           .isEqualTo(
-              "2 has not finished its part of snapshot 1.9.9, no longer has it, or can't decode it");
+              "2 doesn't have snapshot 1.9.9; it keeps the last 16 complete ones of each initiator");
     }
   }
 
@@ -141,7 +141,7 @@ class ClientTest {
     SnapshotId id = new SnapshotId("1", 1, 1);
     try (BankConnection connection = memory.connection(bank(NONE), MemoryBank.TIMEOUT)) {
       assertThat(connection.restore("1", id, MemoryBank.TIMEOUT))
-          .isEqualTo(new BankConnection.RestoreResult(true, "2, 3 have never connected"));
+          .isEqualTo(new BankConnection.RestoreResult(true, "Clients 2, 3 have never connected"));
     }
   }
 

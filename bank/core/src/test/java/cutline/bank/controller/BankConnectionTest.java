@@ -158,7 +158,8 @@ class BankConnectionTest {
           .atMost(MemoryBank.TIMEOUT)
           .until(() -> ofA(connection, SHORT, true).getSent() > before.getSent() + 100);
       Peer c = ofA(connection, SHORT, true).getPeers(1);
-      assertThat(c.getUnacknowledged()).isEqualTo(before.getPeers(1).getUnacknowledged());
+      assertThat(c.getUnacknowledgedTransfers())
+          .isEqualTo(before.getPeers(1).getUnacknowledgedTransfers());
     }
   }
 

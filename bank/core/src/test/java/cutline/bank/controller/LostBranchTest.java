@@ -14,7 +14,9 @@ import cutline.bank.protocol.BankRequests;
 import cutline.bank.wire.Request;
 import cutline.core.SnapshotStatus;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -25,11 +27,14 @@ class LostBranchTest {
 
   private static final Duration SHORT = Duration.ofSeconds(1);
 
-  /** With this seed, the controller chooses A to initiate the second snapshot, and C the third. */
+  /**
+   * With this seed, the controller would choose A to initiate the second snapshot, and C the third.
+   */
   private static final long THEN_A_THEN_C = 2;
 
   private final MemoryBank branches = new MemoryBank("A", "B", "C");
   private final BankDefinition bank = branches.of(3_000);
+  private final Set<String> awaited = new HashSet<>();
 
   @AfterEach
   void close() {
@@ -41,7 +46,9 @@ class LostBranchTest {
     ControllerListener log =
         new ControllerListener() {
           @Override
-          public void waiting(List<String> names) {}
+          public SnapshotProgress taking() {
+            return (_, _, _, missing) -> awaited.addAll(missing);
+          }
 
           @Override
           public void running(BankDefinition running, boolean attached) {
@@ -74,14 +81,18 @@ class LostBranchTest {
               }
             });
     RecordingListener.assertExact(snapshots.getFirst());
-    assertIncomplete(snapshots.get(1), "A", "no report from C");
-    assertThat(snapshots.get(1).snapshot().id()).isNotNull();
-    assertIncomplete(snapshots.get(2), "C", "no answer from C (no process is listening as C)");
-    assertThat(snapshots.get(2).snapshot().id()).isNull();
+    snapshots.subList(1, 3).forEach(lost -> assertIncomplete(lost, "no report from C"));
   }
 
-  private static void assertIncomplete(BankSnapshot lost, String initiator, String reason) {
-    assertThat(lost.snapshot().initiator()).isEqualTo(initiator);
+  @Test
+  void branchesThatCannotReachEachOtherAreNamed() throws Exception {
+    branches.firewalled.add("C");
+    assertIncomplete(take(1, _ -> {}).getFirst(), "no connection between A and C, B and C");
+    assertThat(awaited).contains("a connection between A and C, B and C");
+  }
+
+  private static void assertIncomplete(BankSnapshot lost, String reason) {
+    assertThat(lost.snapshot().id()).as("the initiator has answered").isNotNull();
     assertThat(lost.snapshot().status()).isEqualTo(SnapshotStatus.INCOMPLETE);
     assertThat(lost.snapshot().reason()).isEqualTo(reason);
     assertThat(lost.isInconsistent()).isFalse();
@@ -136,7 +147,7 @@ class LostBranchTest {
   }
 
   private static boolean tellsOfALostState(String warning) {
-    return warning.startsWith("C was started from an old copy of its state");
+    return warning.startsWith("C was started with an empty store");
   }
 
   @Test

@@ -2,13 +2,17 @@ package cutline.bank.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import cutline.bank.MemoryBank;
+import cutline.bank.RawConnection;
 import cutline.bank.RecordingListener;
 import cutline.bank.config.BankDefinition;
 import cutline.bank.controller.ControllerException.Kind;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
+import cutline.bank.protocol.BankRequests;
+import cutline.bank.wire.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -61,6 +65,32 @@ class SecondControllerTest {
   }
 
   @Test
+  void theLastControllersPaceAppliesAlsoAfterARestart() throws Exception {
+    TrafficSettings idle = TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 7);
+    branches.take(BankDefinition.ofBranches(4_000, bank.members(), idle), 1);
+    assertThat(branches.status("A").getSent()).isZero();
+    branches.take(bank, 1);
+    await().atMost(MemoryBank.TIMEOUT).until(() -> branches.status("A").getSent() > 5);
+    branches.kill("A");
+    branches.restart("A");
+    await().atMost(MemoryBank.TIMEOUT).until(() -> branches.status("A").getSent() > 5);
+  }
+
+  /** If each controller gave the odd dollar to its own first branch, the bank would have $4,002. */
+  @Test
+  void aReorderedFileFinishesAndResumesTheSameBank() throws Exception {
+    try (MemoryBank other = new MemoryBank("A", "B");
+        RawConnection killed = new RawConnection(other.transport("controller"), "A")) {
+      killed.ask(
+          Request.newBuilder()
+              .setInitBranch(BankRequests.initBranch(other.of(4_001), "A"))
+              .build());
+      other.take(other.of(4_001, List.of("B", "A")), 2).assertExact(2);
+      other.take(other.of(4_001), 2).assertExact(2);
+    }
+  }
+
+  @Test
   void anotherTotalIsRefused() throws Exception {
     branches.take(bank, 1);
     assertRefused(
@@ -77,7 +107,7 @@ class SecondControllerTest {
     differences.put("this bank also has a branch D", branches.of(4_000, List.of("A", "B", "C")));
     differences.put("this bank has no branch E", branches.of(4_000));
     differences.put(
-        "this bank started with different balances",
+        "this bank wasn't started from a snapshot",
         bank.withOrigin("00000000-A.1.1", List.of(4_000L, 0L, 0L, 0L)));
     differences.forEach((difference, other) ->
         assertRefused(Kind.OTHER_SETTINGS, ": " + difference, () -> branches.take(other, 1)));

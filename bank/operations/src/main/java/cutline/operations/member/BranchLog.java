@@ -12,18 +12,17 @@ import java.util.function.Consumer;
 /** Prints what a branch does, and adds its bank to the {@link RunningBanks}. */
 public final class BranchLog extends MemberLog {
 
-  private final String name;
   private final RunningBanks banks;
 
   public BranchLog(
       String name,
+      StoreLocation store,
       Consumer<String> lines,
       boolean quiet,
       RunningBanks banks,
       BiConsumer<HaltCause, String> halted,
       MemberEventWriter eventLog) {
-    super(lines, quiet, halted, eventLog);
-    this.name = name;
+    super(name, store, lines, quiet, halted, eventLog);
     this.banks = banks;
   }
 

@@ -67,7 +67,7 @@ final class SnapshotNarrator {
           narration(id).closed(from, held);
       case ProcessEvent.PartComplete(var part) -> narration(part.id()).finished(part);
       case ProcessEvent.SnapshotFailed(var id, var reason) ->
-          narration(id).end("gave up (%s)".formatted(Untrusted.line(reason)));
+          narration(id).end("gave up: %s".formatted(Untrusted.line(reason)));
       case ProcessEvent.Sent<?, ?> _, ProcessEvent.Resumed<?, ?> _ -> {}
     }
   }
@@ -159,7 +159,7 @@ final class SnapshotNarrator {
     void finished(LocalSnapshot<BranchState, Transfer> part) {
       List<Transfer> inFlight = part.channels().values().stream().flatMap(List::stream).toList();
       print(
-          "finished its part: a balance of $%,d, and $%,d in flight"
+          "finished its part: balance $%,d, and $%,d in flight"
               .formatted(part.state().balance(), BankSnapshot.sum(inFlight)));
     }
 

@@ -33,7 +33,7 @@ public final class NaiveSumText {
       verdict = "right, but only by luck";
     }
     return List.of(
-        "Naive snapshot        balances $%,-8d %s".formatted(sum, verdict),
+        "Naive sum  balances $%,-8d %s".formatted(sum, verdict),
         "  asked one after another, so moving money can be missed or counted twice");
   }
 }

@@ -48,9 +48,7 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
       throw new Refusal(branch + " is already dead");
     }
     local.kill(branch);
-    long held = channelsTo(branch).stream().mapToLong(Peer::getUnacknowledged).sum();
-    return "%1$s killed. The other branches keep $%2$,d for %1$s until it restarts."
-        .formatted(branch, held);
+    return "%1$s killed. Any money in flight to %1$s waits until it restarts.".formatted(branch);
   }
 
   @Override
@@ -59,7 +57,6 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
     if (isAlive && !local.absent().containsKey(branch)) {
       throw new Refusal(branch + " is running");
     }
-    int waiting = channelsTo(branch).stream().mapToInt(Peer::getUnacknowledgedTransfers).sum();
     try {
       if (!isAlive) { // Otherwise, the branch is already starting.
         local.start(branch);
@@ -74,24 +71,13 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
     }
 
     List<String> disconnected = disconnected(status);
-    return "%s recovered from its store, with %,d transfer%s waiting for it%s. Balance now: $%,d"
+    return "%s recovered from its store%s. Balance now: $%,d"
         .formatted(
             branch,
-            waiting,
-            waiting == 1 ? "" : "s",
             disconnected.isEmpty()
                 ? ""
                 : ", but isn't connected to %s yet".formatted(String.join(", ", disconnected)),
             status.getBalance());
-  }
-
-  private List<Peer> channelsTo(String branch) throws InterruptedException {
-    try (BankConnection connection = local.connectPresent(ANSWER_TIMEOUT)) {
-      return connection.statuses(ANSWER_TIMEOUT, true).values().stream()
-          .flatMap(status -> status.getPeersList().stream())
-          .filter(peer -> peer.getName().equals(branch))
-          .toList();
-    }
   }
 
   /**

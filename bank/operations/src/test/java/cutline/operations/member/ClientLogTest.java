@@ -14,10 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class ClientLogTest {
 
+  private static final StoreLocation STORE = new StoreLocation("/data/1", "delete it");
+
   private final List<String> lines = new ArrayList<>();
   private final Map<HaltCause, String> halts = new HashMap<>();
   private final ClientLog log =
-      new ClientLog("1", lines::add, false, halts::put, MemberEventWriter.NONE);
+      new ClientLog("1", STORE, lines::add, false, halts::put, MemberEventWriter.NONE);
 
   @Test
   void logsTransfers() {
@@ -31,7 +33,8 @@ class ClientLogTest {
 
   @Test
   void quietLeavesOutTransfers() {
-    ClientLog quiet = new ClientLog("1", lines::add, true, halts::put, MemberEventWriter.NONE);
+    ClientLog quiet =
+        new ClientLog("1", STORE, lines::add, true, halts::put, MemberEventWriter.NONE);
     quiet.sent("3", 40, 1_960);
     quiet.received("2", 1_200, 3_160);
     quiet.connected("2");
@@ -80,6 +83,14 @@ class ClientLogTest {
   void aClientThatMustNotContinueStops() {
     log.halted(HaltCause.FENCED, "1 stops: a later incarnation of 1 is known");
     assertThat(halts).containsEntry(HaltCause.FENCED, "1 stops: a later incarnation of 1 is known");
+  }
+
+  @Test
+  void namesTheEmptyDirectoryAndHowToStartOver() {
+    log.warning(new Warning(Warning.Kind.LOST_STATE, "1 was started with an empty store"));
+    assertThat(lines)
+        .containsExactly(
+            "Client 1 can't rejoin its bank, because /data/1 was empty. Start it with its earlier data. Or, to start over, stop all members and delete it");
   }
 
   private void unreachable(String peer, DialFailure failure) {

@@ -55,7 +55,7 @@ class SnapshotNarratorTest {
             "caught that $5 in flight: C sent it before its marker",
             "received a marker from C",
             "recorded the channel from C: it held $5",
-            "finished its part: a balance of $900, and $5 in flight");
+            "finished its part: balance $900, and $5 in flight");
   }
 
   @Test

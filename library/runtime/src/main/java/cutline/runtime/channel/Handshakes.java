@@ -58,6 +58,7 @@ public final class Handshakes {
   private long comparesUntil = Long.MAX_VALUE;
 
   private boolean trustsState;
+  private boolean hasWarnedOfState;
 
   public Handshakes(
       NodeContext<?, ?> context,
@@ -136,18 +137,30 @@ public final class Handshakes {
   }
 
   private void stopAsOutdated(Peer by, String sentence) {
-    if (by.outdatedReason() == null) {
+    if (!hasWarnedOfState || peers.outdatedReason() == null) {
+      hasWarnedOfState = true;
       context.warn(
-          new Warning(
-              Warning.Kind.OUTDATED_STATE,
-              context.name()
-                  + " was started from an old copy of its state and has closed all connections: "
-                  + sentence
-                  + ". Put back the newest copy. If there is none, start a new system from a saved"
-                  + " snapshot"));
+          isStranger(by)
+              ? lostState(by)
+              : new Warning(
+                  Warning.Kind.OUTDATED_STATE,
+                  "%s was started from an old copy of its state and has closed all connections: %s. Put back the newest copy"
+                      .formatted(context.name(), sentence)));
     }
     peers.setOutdatedReason(by, sentence);
     peers.forEach(peers::disconnect);
+  }
+
+  /** Returns whether this process's store has no trace of the peer. */
+  private boolean isStranger(Peer peer) {
+    return peer.incarnation() == null && local.epoch() == 0;
+  }
+
+  private Warning lostState(Peer witness) {
+    return new Warning(
+        Warning.Kind.LOST_STATE,
+        "%s was started with an empty store, but %s knows it from before. Start it with its earlier store"
+            .formatted(context.name(), witness.name()));
   }
 
   /**
@@ -322,8 +335,12 @@ public final class Handshakes {
     boolean isNews = peer == null;
     if (peer != null) {
       switch (refusal.getCode()) {
-        case FENCED ->
-            halt.accept(HaltCause.FENCED, "%s says: %s".formatted(session.remote(), reason));
+        case FENCED -> {
+          if (isStranger(peer)) {
+            context.listener().warning(lostState(peer)); // No commit follows.
+          }
+          halt.accept(HaltCause.FENCED, "%s says: %s".formatted(session.remote(), reason));
+        }
         case OUTDATED -> stopAsOutdated(peer, reason);
         case CONNECTED -> peer.link().reportsOtherIncarnation(now);
         default -> {}
@@ -332,7 +349,8 @@ public final class Handshakes {
           refusal.getCode() == Refusal.Code.NOT_READY
               || (refusal.getCode() == Refusal.Code.CONNECTED
                   && !peer.link().otherIncarnationIsStable(now));
-      isNews = !maySettle && peer.link().isNews(reason);
+      isNews =
+          !maySettle && refusal.getCode() != Refusal.Code.OUTDATED && peer.link().isNews(reason);
     }
     if (isNews) {
       context.warn(

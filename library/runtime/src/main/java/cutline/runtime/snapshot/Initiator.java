@@ -286,7 +286,8 @@ public final class Initiator<S, M> {
       names.add(
           backlog == 0
               ? peer.name()
-              : "%s (backlog from %s: %,d)".formatted(peer.name(), context.name(), backlog));
+              : "%s (messages still in flight from %s: %,d)"
+                  .formatted(peer.name(), context.name(), backlog));
     }
     return names.toString();
   }

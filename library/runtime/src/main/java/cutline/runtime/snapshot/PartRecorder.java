@@ -335,6 +335,16 @@ public final class PartRecorder<S, M> {
     return part != null && part.isComplete && !part.hasUnreadable;
   }
 
+  /** Says why a part is not {@linkplain #isReadable readable}. */
+  String unreadableReason(SnapshotId id) {
+    if (!has(id)) {
+      return "%s doesn't have snapshot %s; it keeps the last %d complete ones of each initiator"
+          .formatted(context.name(), id, KEPT);
+    }
+    return "%s %s its part of snapshot %s"
+        .formatted(context.name(), isFinished(id) ? "can't decode" : "has not finished", id);
+  }
+
   /** Returns this process's part of a snapshot if it {@link #isReadable}. */
   Optional<LocalSnapshot<S, M>> find(SnapshotId id) throws Store.StoreException {
     if (!isReadable(id)) {

@@ -452,8 +452,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
 
   private @Nullable String refusalReason(SnapshotId snapshot, boolean isComplete) {
     if (!snapshots.isReadable(snapshot)) {
-      return "%s has not finished its part of snapshot %s, no longer has it, or can't decode it"
-          .formatted(context.name(), snapshot);
+      return snapshots.unreadableReason(snapshot);
     }
     if (!isComplete) {
       return "snapshot %s is not complete, so it can't be restored".formatted(snapshot);

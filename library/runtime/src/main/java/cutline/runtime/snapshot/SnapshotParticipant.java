@@ -373,6 +373,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     return recorder.isReadable(id);
   }
 
+  String unreadableReason(SnapshotId id) {
+    return recorder.unreadableReason(id);
+  }
+
   /**
    * Returns whether this process still has its part of a snapshot, and knows that the snapshot is
    * COMPLETE.

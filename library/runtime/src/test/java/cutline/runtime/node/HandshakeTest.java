@@ -144,7 +144,7 @@ class HandshakeTest extends HandshakeFixture {
       PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
       b.step().after(Link.MAX_REDIAL_DELAY);
     }
-    assertThat(b.told.warnings).hasSize(3).doesNotHaveDuplicates();
+    assertThat(b.told.warnings).hasSize(2).doesNotHaveDuplicates();
   }
 
   @Test

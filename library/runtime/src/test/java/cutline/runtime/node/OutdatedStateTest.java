@@ -70,11 +70,11 @@ class OutdatedStateTest extends HandshakeFixture {
       assertThat(b.access().peers()).allMatch(PeerStatus::isConnected);
       assertThat(b.pay("C", 5)).isEmpty();
     }
-    assertThat(b.told.warnings.getFirst())
-        .isEqualTo(
-            "B was started from an old copy of its state and has closed all connections: A has"
-                + " received 1 entries, but was sent only 0. Put back the newest copy."
-                + " If there is none, start a new system from a saved snapshot");
+    // The first time, B has never met A.
+    assertThat(b.told.warnings)
+        .containsExactly(
+            "B was started with an empty store, but A knows it from before. Start it with its earlier store",
+            "B was started from an old copy of its state and has closed all connections: 1 entries from A were acknowledged, but only 0 were received. Put back the newest copy");
     assertThat(b.told.warningKinds).contains(Warning.Kind.OUTDATED_STATE);
   }
 
@@ -85,8 +85,7 @@ class OutdatedStateTest extends HandshakeFixture {
     assertThat(a.isClosed()).isTrue();
     assertThat(b.pay("A", 5)).isPresent();
     assertThatThrownBy(b.access()::requireUpToDate).hasMessageEndingWith("we have received more");
-    assertThat(b.told.warningKinds)
-        .containsExactly(Warning.Kind.OUTDATED_STATE, Warning.Kind.REFUSED);
+    assertThat(b.told.warningKinds).containsExactly(Warning.Kind.LOST_STATE);
   }
 
   /**

@@ -383,8 +383,7 @@ class RestoreCoordinatorTest extends RestoreScene {
     SnapshotId second = new SnapshotId("A", 1, 2);
     assertThat(a.initiate("second", TIMEOUT)).isEqualTo(new Initiation.Started(second));
     assertThat(a.restore("to an open one", second, TIMEOUT))
-        .hasValue(
-            "A has not finished its part of snapshot A.1.2, no longer has it, or can't decode it");
+        .hasValue("A has not finished its part of snapshot A.1.2");
     a.restore("back", FIRST, TIMEOUT);
     assertThat(a.told.decisionsOn("second").getFirst().status()).isEqualTo(SnapshotStatus.ABORTED);
     assertThat(a.told.decisionsOn("second").getFirst().reason())

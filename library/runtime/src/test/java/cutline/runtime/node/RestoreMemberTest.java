@@ -224,7 +224,7 @@ class RestoreMemberTest extends RestoreScene {
     b.says(prepare(3, OF_B, 1, new SnapshotId("C", 1, 9)));
     assertThat(votes(b).getFirst().getReason())
         .isEqualTo(
-            "A has not finished its part of snapshot C.1.9, no longer has it, or can't decode it");
+            "A doesn't have snapshot C.1.9; it keeps the last 16 complete ones of each initiator");
     b.says(prepare(4, "B.1.2", 3, FIRST));
     assertThat(votes(b).getLast().getReason())
         .isEqualTo("A is in epoch 0, but B is in a different epoch");

@@ -415,7 +415,8 @@ class SnapshotInitiatorTest extends SnapshotScene {
     a.initiate("request", TIMEOUT);
     b.says(marker(1, FIRST, 0), report(2, FIRST, local(7, "A", "C")));
     a.after(TIMEOUT);
-    assertThat(onlyDecision().reason()).isEqualTo("no report from C (backlog from A: 1)");
+    assertThat(onlyDecision().reason())
+        .isEqualTo("no report from C (messages still in flight from A: 1)");
 
     c.close();
     a.initiate("offline", Duration.ZERO);
