@@ -102,8 +102,8 @@
  * @property {number|null} last
  * @property {Member[]} members
  * @property {string|null} slowest
- * @property {{asked: {process: string, at: number, balance: number}[], sum: number,
- *     difference: number|null}|null} naive
+ * @property {{asked: {process: string, at: number, seq: number, balance: number}[], sum: number,
+ *     difference: number|null, errors: {missed: number, twice: number}|null}|null} naive
  * @property {Violation[]|null} violations
  *
  * @typedef {object} LogInfo

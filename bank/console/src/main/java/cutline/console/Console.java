@@ -28,7 +28,7 @@ public final class Console implements AutoCloseable {
         new ConsoleServer(
             address.resolved(),
             address.port(),
-            port -> address.with(port).hosts(),
+            address.urlHost(),
             keys,
             log,
             origin,

@@ -1,11 +1,7 @@
 package cutline.console;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 
 /** The host and port on which the console listens. */
 public record ConsoleAddress(String host, int port) {
@@ -46,26 +42,7 @@ public record ConsoleAddress(String host, int port) {
     return !resolved().isLoopbackAddress();
   }
 
-  ConsoleAddress with(int other) {
-    return new ConsoleAddress(host, other);
-  }
-
-  String authority() {
-    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
-  }
-
-  /** Returns every {@code Host} header that a browser may send to this address. */
-  Set<String> hosts() {
-    Set<String> hosts = new LinkedHashSet<>();
-    hosts.add(authority());
-    if (!isPublic()) {
-      hosts.add("localhost:" + port);
-      hosts.add((resolved() instanceof Inet6Address ? "[::1]:" : LOOPBACK + ":") + port);
-    }
-    if (port == 80) {
-      // Browsers leave out port 80, because it is the default.
-      List.copyOf(hosts).forEach(name -> hosts.add(name.substring(0, name.lastIndexOf(':'))));
-    }
-    return hosts;
+  String urlHost() {
+    return host.indexOf(':') < 0 ? host : "[" + host + "]";
   }
 }

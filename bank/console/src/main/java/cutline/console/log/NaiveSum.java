@@ -1,20 +1,29 @@
 package cutline.console.log;
 
 import cutline.trace.Event;
+import cutline.trace.EventDetails;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of asking one process after another for its balance and adding up the answers. {@code
- * difference} is the sum minus the bank's total.
+ * difference} is the sum minus the bank's total. {@code errors} explains it, and is {@code null} if
+ * the log lacks some of the transfers.
  */
-public record NaiveSum(List<Answer> asked, BigInteger sum, @Nullable BigInteger difference) {
+public record NaiveSum(
+    List<Answer> asked, BigInteger sum, @Nullable BigInteger difference, @Nullable Errors errors) {
 
-  public record Answer(String process, long at, long balance) {}
+  /** The balance includes the process's events up to the number {@code seq}. */
+  public record Answer(String process, long at, long seq, long balance) {}
+
+  /** The dollars that are in none of the balances, and those that are in two. */
+  public record Errors(BigInteger missed, BigInteger twice) {}
 
   /**
    * Simulates asking one process after another for its balance, from the time {@code from} to the
@@ -28,9 +37,12 @@ public record NaiveSum(List<Answer> asked, BigInteger sum, @Nullable BigInteger 
     for (int i = 0; i < processes.size(); i++) {
       times.put(processes.get(i), from + (to - from) * i / Math.max(1, processes.size() - 1));
     }
+    Map<String, Long> counted = new HashMap<>();
+    processes.forEach(process -> counted.put(process, state.seq()));
     events.stream()
         .filter(event -> event.at() <= times.getOrDefault(event.process(), 0L))
-        .forEach(state::apply);
+        .forEach(event -> counted.put(event.process(), event.seq()));
+    Errors errors = advance(state, events, counted);
     List<Answer> answers = new ArrayList<>();
     BigInteger sum = BigInteger.ZERO;
     for (String process : processes) {
@@ -38,10 +50,34 @@ public record NaiveSum(List<Answer> asked, BigInteger sum, @Nullable BigInteger 
       if (balance == null) {
         return null;
       }
-      answers.add(new Answer(process, times.getOrDefault(process, 0L), balance));
+      answers.add(
+          new Answer(
+              process,
+              times.getOrDefault(process, 0L),
+              counted.getOrDefault(process, 0L),
+              balance));
       sum = sum.add(BigInteger.valueOf(balance));
     }
-    return new NaiveSum(
-        answers, sum, expected == null ? null : sum.subtract(BigInteger.valueOf(expected)));
+    BigInteger difference = expected == null ? null : sum.subtract(BigInteger.valueOf(expected));
+    boolean addsUp = errors.twice().subtract(errors.missed()).equals(difference);
+    return new NaiveSum(answers, sum, difference, addsUp ? errors : null);
+  }
+
+  /** Applies each process's events up to its number in {@code counted}. */
+  private static Errors advance(LogState state, List<Event> events, Map<String, Long> counted) {
+    Set<List<String>> sentLater = new HashSet<>();
+    BigInteger twice = BigInteger.ZERO;
+    for (Event event : events) {
+      if (event.seq() <= counted.getOrDefault(event.process(), 0L)) {
+        state.apply(event);
+        if (event.details() instanceof EventDetails.Receive receive
+            && sentLater.contains(List.of(receive.from(), event.process(), receive.message()))) {
+          twice = twice.add(BigInteger.valueOf(receive.amount()));
+        }
+      } else if (event.details() instanceof EventDetails.Send send) {
+        sentLater.add(List.of(event.process(), send.to(), send.message()));
+      }
+    }
+    return new Errors(state.inFlightTotal(), twice);
   }
 }

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** One snapshot's progress and result, reconstructed from a log's events. */
@@ -319,7 +320,7 @@ public final class SnapshotTrack {
   @JsonProperty
   public long durationMicros() {
     return decision == null
-        ? Math.max(0, lastComplete() - firstRecord())
+        ? Math.max(0, completions().max().orElse(0) - firstRecord())
         : decision.took().toNanos() / 1_000;
   }
 
@@ -331,11 +332,9 @@ public final class SnapshotTrack {
         .orElse(0);
   }
 
-  long lastComplete() {
-    return parts.values().stream()
-        .mapToLong(part -> part.complete == null ? 0 : part.complete)
-        .max()
-        .orElse(0);
+  /** Returns when each process finished its part; 0 if it hasn't. */
+  LongStream completions() {
+    return parts.values().stream().mapToLong(part -> part.complete == null ? 0 : part.complete);
   }
 
   @JsonProperty

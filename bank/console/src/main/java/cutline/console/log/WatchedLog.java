@@ -116,7 +116,7 @@ public final class WatchedLog {
             history.at(snapshot.first() - 1),
             history.events(snapshot.first(), snapshot.last(), MAX_EVENTS),
             snapshot.firstRecord(),
-            snapshot.lastComplete(),
+            snapshot.completions().min().orElse(0), // Later events may not have arrived yet.
             shape.header().total());
   }
 

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Checks the {@code Host} and {@code Origin} headers and the key of each request. A route without a
@@ -28,11 +29,15 @@ final class AccessControl {
 
   private static final String ACCESS = "cutline.access";
 
-  private final Set<String> hosts;
+  /** The port can be any, because a tunnel such as {@code ssh -L} has its own. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d{1,5})?");
+
+  private final String authority;
   private final AccessKeys keys;
 
-  AccessControl(Set<String> hosts, AccessKeys keys) {
-    this.hosts = hosts;
+  AccessControl(String authority, AccessKeys keys) {
+    this.authority = authority;
     this.keys = keys;
   }
 
@@ -60,14 +65,21 @@ final class AccessControl {
     request.header("Cross-Origin-Opener-Policy", "same-origin");
     request.header("Cache-Control", "no-store");
     List<String> names = Collections.list(request.req().getHeaders("Host"));
-    if (names.size() != 1 || !hosts.contains(names.getFirst())) {
+    if (names.size() != 1 || !isOwn(names.getFirst())) {
       throw new ForbiddenResponse("Unknown host name. Use the address that the command printed.");
     }
     for (String origin : Collections.list(request.req().getHeaders("Origin"))) {
-      if (!origin.startsWith("http://") || !hosts.contains(origin.substring(7))) {
+      if (!origin.equals("http://" + names.getFirst())) {
         throw new ForbiddenResponse("Requests from other web pages are refused.");
       }
     }
+  }
+
+  /** Browsers leave out port 80, because it is the default. */
+  private boolean isOwn(String host) {
+    return authority.equals(host)
+        || authority.equals(host + ":80")
+        || LOOPBACK.matcher(host).matches();
   }
 
   private void checkAccess(Context request) {

@@ -17,9 +17,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.IntFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.eclipse.jetty.http.HttpException;
@@ -68,13 +66,13 @@ public final class ConsoleServer implements AutoCloseable {
   private final Javalin server;
 
   /**
-   * If {@code port} is taken, the server uses the next free port. {@code hosts} returns the
-   * accepted {@code Host} headers for a port, with the preferred header first.
+   * If {@code port} is taken, the server uses the next free port. {@code host} is the address as it
+   * appears in a URL.
    */
   public ConsoleServer(
       InetAddress address,
       int port,
-      IntFunction<Set<String>> hosts,
+      String host,
       AccessKeys keys,
       WatchedLog log,
       @Nullable Origin origin,
@@ -82,15 +80,15 @@ public final class ConsoleServer implements AutoCloseable {
       throws IOException {
     ServerSocketChannel socket = listen(address, port);
     this.port = socket.socket().getLocalPort();
-    Set<String> names = hosts.apply(this.port);
-    this.url = "http://" + names.iterator().next();
+    String authority = host + ":" + this.port;
+    this.url = "http://" + authority;
     String run = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     WatchedLogs logs = new WatchedLogs(log, origin);
     this.streams = new Streams(run, logs);
     this.server =
         Javalin.create(config -> {
           configure(config, socket, idle);
-          new AccessControl(names, keys).register(config.routes);
+          new AccessControl(authority, keys).register(config.routes);
           new LogApi(run, logs).register(config.routes);
           new CommandApi(logs).register(config.routes);
           new SimulationApi(logs).register(config.routes);

@@ -97,21 +97,34 @@ export class App extends EventTarget {
     return done;
   }
 
-  /** The snapshot that the user chose. Otherwise, the latest snapshot that started before the current position, preferably a decided one. */
-  get snapshot() {
-    const begun = this.snapshots.filter((one) => this.player.following || Number(one.first) <= this.player.seq);
-    return (
-      this.snapshots.find((one) => one.id === this.pinned) ??
-      begun.findLast((one) => one.status !== "UNDECIDED") ??
-      begun.at(-1) ??
-      this.snapshots[0]
-    );
+  /** The id of the open lesson; null if the log isn't a lesson's. */
+  get lesson() {
+    return this.logs.find((one) => one.id === this.player.log)?.lesson ?? null;
   }
 
-  /** The latest snapshot that was decided before the current position. */
+  /** The snapshots that a screen may show: the one that the user chose, or else all that have begun. */
+  get #candidates() {
+    const chosen = this.snapshots.filter((one) => one.id === this.pinned);
+    const { following, seq } = this.player;
+    return chosen.length > 0 ? chosen : this.snapshots.filter((one) => following || Number(one.first) <= seq);
+  }
+
+  /** The snapshot whose progress is shown, even if it is still running. */
+  get newest() {
+    return this.#candidates.at(-1);
+  }
+
+  /** The snapshot whose cut is drawn, preferably a decided one. */
+  get snapshot() {
+    return this.#candidates.findLast((one) => one.status !== "UNDECIDED") ?? this.newest ?? this.snapshots[0];
+  }
+
+  /** The snapshot whose total is shown, which must have been decided before the current position. */
   get latest() {
     const { following, seq } = this.player;
-    return this.snapshots.findLast(({ status, last }) => status !== "UNDECIDED" && (following || Number(last) <= seq));
+    return this.#candidates.findLast(
+      ({ status, last }) => status !== "UNDECIDED" && (following || Number(last) <= seq),
+    );
   }
 
   /** @param {string|null} snapshot */
@@ -131,9 +144,16 @@ export class App extends EventTarget {
       this.notify(
         this.player.mode === "live"
           ? "View only. To control the bank, use the “Page:” link."
-          : `A ${this.player.mode} can't be controlled.`,
+          : `A ${this.player.mode} can't be controlled.${this.lesson === null ? "" : " The tab “Bank” ends the lesson."}`,
       );
       return;
+    }
+    if (command === "snapshot") {
+      // Whoever takes a snapshot wants to see it.
+      if (!this.player.following) {
+        await this.player.follow();
+      }
+      this.pin(null);
     }
     try {
       await post("/api/commands", { command, process, snapshot });

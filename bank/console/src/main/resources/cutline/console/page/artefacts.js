@@ -102,8 +102,8 @@ function download(href, name) {
   link.remove();
 }
 
-/** Copies a link to this log, position and screen. Opening a link to a simulation runs it again. @param {App} app */
-export async function copyLink(app) {
+/** Returns a link to this log, position and screen. Opening a link to a simulation runs it again. @param {App} app */
+export function linkTo(app) {
   const { player } = app;
   const info = app.logs.find((log) => log.id === player.log);
   const t = player.following ? null : player.seq;
@@ -111,7 +111,12 @@ export async function copyLink(app) {
     info?.mode === "simulation"
       ? { lesson: info.lesson, scenario: info.lesson ? null : info.scenario, seed: info.seed, t }
       : { log: player.log === "main" ? null : player.log, t };
-  const link = new URL(address(location.pathname, query) + location.hash, location.href).href;
+  return new URL(address(location.pathname, query) + location.hash, location.href).href;
+}
+
+/** @param {App} app */
+export async function copyLink(app) {
+  const link = linkTo(app);
   history.replaceState(null, "", link);
   try {
     await navigator.clipboard.writeText(link);

@@ -72,8 +72,7 @@ class BankScreen extends HTMLElement {
   /** Shows the latest snapshot or, if there is none, a link to the first lesson. */
   render() {
     const app = /** @type {App} */ (this.#app);
-    const { player, snapshots } = app;
-    const last = snapshots.findLast((one) => player.following || Number(one.first) <= player.seq);
+    const { player, newest: last } = app;
     if (!last) {
       const begin = async () => {
         const [first] = await get("/api/lessons");

@@ -2,6 +2,7 @@
 
 import "./run-strip.js";
 import { get } from "./api.js";
+import { legend } from "./dialogs.js";
 import { h, setText } from "./dom.js";
 import { nothingYet } from "./snapshot-button.js";
 import { strip } from "./snapshot-strip.js";
@@ -20,8 +21,15 @@ const LUCK = "right, by luck";
 class CompareScreen extends HTMLElement {
   #strip = strip("differences", "The naive sum's error at each snapshot", (id) => this.#app?.pin(id));
   #summary = h("p", { class: "summary" });
-  #left = panel("Chandy–Lamport", "exact", "■ a branch records its balance");
-  #right = panel("Naive sum", LUCK, "● a branch is asked for its balance");
+  #left = panel("Snapshot", "exact", [
+    ["record", "a branch records its balance"],
+    ["line money", "transfer"],
+    ["line recorded", "counted as in flight"],
+  ]);
+  #right = panel("Naive sum", LUCK, [
+    ["asked", "a branch is asked for its balance"],
+    ["line wrong", "missed, or counted twice (2 ×)"],
+  ]);
   #replay = h("button", { type: "button" }, "Play it");
   #none = h("div");
   #body = h("div");
@@ -93,8 +101,24 @@ class CompareScreen extends HTMLElement {
     );
     if (current.id !== this.#current?.id || current.consistent !== this.#current?.consistent) {
       this.#current = current;
+      this.#describe(current);
       this.#draw(current);
     }
+  }
+
+  /** @param {Snapshot} snapshot */
+  #describe({ id, balanceTotal, inFlightTotal, naive }) {
+    setText(this.#left.title, `Snapshot ${id}`);
+    setText(
+      this.#left.story,
+      `${dollars(balanceTotal)} recorded and ${dollars(inFlightTotal)} in flight, each counted once`,
+    );
+    setText(
+      this.#right.story,
+      naive?.errors
+        ? `missed ${dollars(naive.errors.missed)} in flight, counted ${dollars(naive.errors.twice)} twice`
+        : "The log doesn't account for every transfer.",
+    );
   }
 
   /** @param {Snapshot} snapshot */
@@ -139,16 +163,11 @@ class CompareScreen extends HTMLElement {
           before: (event) => event.seq < Number(one.recordedSeq),
         })),
     });
-    setText(
-      this.#left.story,
-      `${dollars(snapshot.balanceTotal)} recorded and ${dollars(snapshot.inFlightTotal)} in flight, each counted once`,
-    );
-    const { lost, twice } = this.#right.strip.show({
+    this.#right.strip.show({
       ...stretch,
       counts: false,
-      readings: asked.map((one) => ({ ...one, before: (event) => event.at <= one.at })),
+      readings: asked.map((one) => ({ ...one, before: (event) => event.seq <= one.seq })),
     });
-    setText(this.#right.story, `missed ${dollars(lost)} in flight, counted ${dollars(twice)} twice`);
   }
 
   /** Shows what each side has counted up to a time. @param {Snapshot} snapshot @param {number} at */
@@ -192,8 +211,9 @@ function difference(off) {
 
 /** @typedef {ReturnType<typeof panel>} Panel */
 
-/** @param {string} name @param {string} right the verdict if the total is correct @param {string} legend */
-function panel(name, right, legend) {
+/** @param {string} name @param {string} right the verdict if the total is correct @param {string[][]} symbols */
+function panel(name, right, symbols) {
+  const title = h("h2", {}, name);
   const sum = h("output");
   const verdict = h("span", { class: "verdict" });
   const story = h("p", { class: "story" });
@@ -201,13 +221,13 @@ function panel(name, right, legend) {
   const section = h(
     "section",
     { "aria-label": name },
-    h("h2", {}, name),
+    title,
     h("div", { class: "sum" }, sum, verdict),
     story,
     strip,
-    h("p", { class: "hint" }, legend),
+    legend(symbols),
   );
-  return { section, sum, verdict, story, strip, right };
+  return { section, title, sum, verdict, story, strip, right };
 }
 
 customElements.define("compare-screen", CompareScreen);

@@ -27,7 +27,12 @@ export class ConservationBar extends HTMLElement {
         this.#flight.box,
         plus("="),
         this.#total.box,
-        h("div", { class: "bar", "aria-hidden": true }, this.#held, this.#moving, this.#missing),
+        h(
+          "div",
+          { class: "view" },
+          h("span", {}, "This total is a view that no branch has"),
+          h("div", { class: "bar", "aria-hidden": true }, this.#held, this.#moving, this.#missing),
+        ),
       ),
       this.#snapshot.box,
       this.#naive.box,

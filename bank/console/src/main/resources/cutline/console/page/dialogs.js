@@ -54,18 +54,21 @@ export function help(keys) {
   );
 }
 
-/** Explains the symbols in the picture of the bank. */
-export function legend() {
+const BANK_LEGEND = [
+  ["money", "money in flight"],
+  ["marker", "marker"],
+  ["half", "recording"],
+  ["channel", "channel being recorded"],
+  ["recorded", "in flight at the cut"],
+  ["late", "sent after the cut"],
+  ["full", "done"],
+];
+
+/** Explains the symbols in a picture. @param {string[][]} symbols each symbol's style and meaning */
+export function legend(symbols = BANK_LEGEND) {
   return h(
     "ul",
     { class: "legend" },
-    ...[
-      ["money", "money in flight"],
-      ["marker", "marker"],
-      ["half", "recording"],
-      ["recorded", "in flight at the cut"],
-      ["late", "sent after the cut"],
-      ["full", "done"],
-    ].map(([sign, what]) => h("li", {}, h("span", { class: `swatch ${sign}`, "aria-hidden": true }), what)),
+    ...symbols.map(([sign, what]) => h("li", {}, h("span", { class: `swatch ${sign}`, "aria-hidden": true }), what)),
   );
 }

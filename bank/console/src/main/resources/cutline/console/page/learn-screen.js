@@ -92,8 +92,7 @@ class LearnScreen extends HTMLElement {
   async show(app) {
     this.#app = app;
     const { player } = app;
-    const info = app.logs.find((one) => one.id === player.log);
-    this.#id = info?.lesson ?? null;
+    this.#id = app.lesson;
     this.#run = app.runs.get(player.log);
     this.#overview.hidden = this.#id !== null;
     this.#lesson.hidden = this.#id === null || !this.#run;
@@ -272,6 +271,7 @@ class LearnScreen extends HTMLElement {
     this.#stage.said = app.naive;
     this.#showAnswers(asked);
     app.player.dispatchEvent(new CustomEvent("change"));
+    app.dispatchEvent(new CustomEvent("step"));
     setText(this.#place, this.#position);
     this.#caption.replaceChildren(
       ...(this.#steps[at]?.captions ?? []).map((caption) =>

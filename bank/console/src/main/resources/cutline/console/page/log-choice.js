@@ -1,13 +1,17 @@
 /** Shows the open log's mode and title, and a button that returns to the log with which the page began. */
 
 import { h, setText } from "./dom.js";
+import { navigate } from "./navigation.js";
 
 /** @typedef {import("./app.js").App} App */
 
 export class LogChoice extends HTMLElement {
   #mode = h("span", { class: "mode" });
   #title = h("span", { class: "title" });
-  #home = h("button", { type: "button", onclick: () => this.#app?.open("main") });
+  #home = h("button", {
+    type: "button",
+    onclick: () => (this.#app?.lesson ? navigate(this.#app, "bank") : this.#app?.open("main")),
+  });
   /** @type {App|null} */
   #app = null;
   #offline = false;

@@ -15,6 +15,7 @@ import { choose, help } from "./dialogs.js";
 import { h, set, setText } from "./dom.js";
 import { offerChange } from "./fork.js";
 import { copyLink, exports, openLink } from "./artefacts.js";
+import { followAddress, navigate } from "./navigation.js";
 import { exported } from "./site.js";
 
 /**
@@ -55,6 +56,10 @@ const tabs = SCREENS.map(([id, name], index) =>
   h("a", { href: `#${id}`, title: `${name} (${index + 1})` }, String(name)),
 );
 nav.append(...tabs);
+tabs[0]?.addEventListener("click", (event) => {
+  event.preventDefault();
+  navigate(app, "bank");
+});
 
 /** @param {string} id */
 function go(id) {
@@ -82,6 +87,9 @@ function command(command) {
   const state = app.player.state;
   if (!state) {
     return;
+  }
+  if (command === "naive" && current === "compare" && app.may(command)) {
+    navigate(app, "bank"); // Compare shows only the naive sum that belongs to its snapshot.
   }
   if (command === "snapshot" || command === "naive") {
     app.command(command);
@@ -128,7 +136,7 @@ const actions = [
     key: String(index + 1),
     name: String(name),
     group: "View",
-    act: () => (location.hash = String(id)),
+    act: () => navigate(app, String(id)),
   })),
   {
     key: "X",
@@ -179,7 +187,6 @@ document.addEventListener("keydown", (event) => {
   }
 });
 
-addEventListener("hashchange", () => go(location.hash.slice(1)));
 document.addEventListener("visibilitychange", () => app.player.show(!document.hidden));
 
 main.addEventListener("seek", (event) => {
@@ -244,7 +251,7 @@ try {
   await takeKey();
   await app.refreshLogs();
   await openLink(app);
-  go(location.hash.slice(1));
+  followAddress(app, go);
   requestAnimationFrame((now) => {
     before = now;
     frame(now);

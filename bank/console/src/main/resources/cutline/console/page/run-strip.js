@@ -3,7 +3,8 @@
  * by a snapshot or by asking one branch after another. Messages that cross the line are highlighted.
  */
 
-import { s, set, within } from "./dom.js";
+import { arrowhead } from "./arrowhead.js";
+import { h, s, set, within } from "./dom.js";
 import { dollars, short } from "./format.js";
 import { messageOf } from "./key.js";
 import { Labels } from "./labels.js";
@@ -36,6 +37,7 @@ const MAX_TAGS = 8;
 
 export class RunStrip extends HTMLElement {
   #svg = s("svg", { role: "img" });
+  #arrowhead = arrowhead();
   #cursor = s("line", { class: "cursor" });
   /** @type {Stretch|null} */
   #stretch = null;
@@ -44,7 +46,7 @@ export class RunStrip extends HTMLElement {
   #sizes = new ResizeObserver(() => this.#draw());
 
   connectedCallback() {
-    this.replaceChildren(this.#svg);
+    this.replaceChildren(this.#svg, h("div", { class: "time-axis" }, h("span", {}, "time →")));
     this.#sizes.observe(this);
   }
 
@@ -67,10 +69,7 @@ export class RunStrip extends HTMLElement {
     });
   }
 
-  /**
-   * @param {Stretch} stretch
-   * @returns {{lost: number, twice: number}} money in neither balance, and money in both
-   */
+  /** @param {Stretch} stretch */
   show(stretch) {
     this.#stretch = stretch;
     const readings = new Map(stretch.readings.map((one) => [one.process, one]));
@@ -81,9 +80,6 @@ export class RunStrip extends HTMLElement {
       return { ...message, kind: wasSent === wasReceived ? "other" : wasSent ? "lost" : "twice" };
     });
     this.#draw();
-    const sum = (/** @type {string} */ kind) =>
-      this.#messages.reduce((all, one) => all + (one.kind === kind ? one.amount : 0), 0);
-    return { lost: sum("lost"), twice: sum("twice") };
   }
 
   /** @param {number} at */
@@ -110,11 +106,11 @@ export class RunStrip extends HTMLElement {
     if (!stretch || width < 100) {
       return;
     }
-    const lane = Math.max(26, Math.min(72, 300 / stretch.processes.length));
+    const lane = Math.max(26, Math.min(72, 224 / stretch.processes.length));
     const height = TOP * 2 + stretch.processes.length * lane;
     const y = (/** @type {string} */ name) => TOP + lane / 2 + stretch.processes.indexOf(name) * lane;
     set(this.#svg, { width, height, viewBox: `0 0 ${width} ${height}` });
-    this.#svg.replaceChildren(s("title", {}, "When each branch's balance was read"));
+    this.#svg.replaceChildren(s("title", {}, "When each branch's balance was read"), this.#arrowhead);
     for (const name of stretch.processes) {
       this.#svg.append(
         s("line", { class: "lane", x1: LEFT - 10, x2: width, y1: y(name), y2: y(name) }),
@@ -145,6 +141,7 @@ export class RunStrip extends HTMLElement {
       }
       const line = s("line", {
         class: `message ${kind === "lost" && stretch.counts ? "forward" : kind}`,
+        "marker-end": `url(#${this.#arrowhead.id})`,
         x1,
         x2,
         y1: y(from),

@@ -35,7 +35,7 @@ export function summary(snapshot) {
       ? `${sign} ${words}`
       : `${sign} ${dollars(balanceTotal)} + ${dollars(inFlightTotal)} in flight = ${dollars(total)}, ${words}`,
     !durationMicros ? "" : duration(durationMicros),
-    !slowest ? "" : status === "UNDECIDED" ? `waiting for ${slowest}` : `${slowest} was last`,
+    !slowest ? "" : status === "UNDECIDED" ? `waiting for ${slowest}` : `${slowest} finished last`,
     reason ?? "",
     ...(violations ?? []).map((one) => one.sentence),
   ]
@@ -78,7 +78,7 @@ class SnapshotsScreen extends HTMLElement {
       ),
     );
     this.#follow.addEventListener("click", () =>
-      this.#app?.pin(this.#app.pinned === null ? (this.#app.snapshots.at(-1)?.id ?? null) : null),
+      this.#app?.pin(this.#app.pinned === null ? (this.#app.newest?.id ?? null) : null),
     );
   }
 
@@ -95,8 +95,8 @@ class SnapshotsScreen extends HTMLElement {
   }
 
   render() {
-    const { snapshots, pinned } = /** @type {App} */ (this.#app);
-    const current = snapshots.find((one) => one.id === pinned) ?? snapshots.at(-1);
+    const { snapshots, pinned, newest } = /** @type {App} */ (this.#app);
+    const current = newest ?? snapshots[0];
     this.#follow.setAttribute("aria-pressed", String(pinned === null));
     this.#none.hidden = current !== undefined;
     this.#detail.hidden = current === undefined;

@@ -2,6 +2,7 @@
 
 import "./space-time.js";
 import { explain, get } from "./api.js";
+import { legend } from "./dialogs.js";
 import { h, setText } from "./dom.js";
 import { dollars } from "./format.js";
 import { snapshotButton } from "./snapshot-button.js";
@@ -11,6 +12,13 @@ import { snapshotButton } from "./snapshot-button.js";
  * @typedef {import("./space-time.js").SpaceTime} SpaceTime
  * @typedef {import("./types.js").Snapshot} Snapshot
  */
+
+const LEGEND = [
+  ["line money", "transfer"],
+  ["line recorded", "in flight at the cut: sent before it, received after it"],
+  ["line marker", "marker"],
+  ["record", "a branch records its balance"],
+];
 
 class SpaceTimeScreen extends HTMLElement {
   #diagram = /** @type {SpaceTime} */ (h(/** @type {any} */ ("space-time")));
@@ -53,6 +61,7 @@ class SpaceTimeScreen extends HTMLElement {
       ),
       this.#verdict,
       this.#diagram,
+      legend(LEGEND),
     );
   }
 
@@ -62,8 +71,6 @@ class SpaceTimeScreen extends HTMLElement {
     this.#straight.addEventListener("click", () => {
       this.#straight.setAttribute("aria-pressed", String(!this.#pressed));
       if (this.#app) {
-        // Keep showing this cut when new snapshots arrive.
-        this.#app.pinned = this.#choice.value || null;
         this.#load(true);
       }
     });
@@ -176,7 +183,9 @@ class SpaceTimeScreen extends HTMLElement {
       if (sign) {
         this.#verdict.classList.add(chosen.consistent ? "good" : "bad");
       }
-      const why = diagram.straight ? "No message runs backwards, so the cut could have been a single moment. " : "";
+      const why = diagram.straight
+        ? "Every arrow still points forward in time, so the cut could have been a single moment. "
+        : "";
       setText(this.#verdict, sign + why + sum);
     } else {
       setText(this.#verdict, chosen.reason ?? `${chosen.id} is under way.`);

@@ -4,6 +4,7 @@
  * a message fires `message`.
  */
 
+import { arrowhead } from "./arrowhead.js";
 import { h, s, set } from "./dom.js";
 import { dollars, short } from "./format.js";
 import { key } from "./key.js";
@@ -50,6 +51,7 @@ export class SpaceTime extends HTMLElement {
   #messages = [];
   /** @type {Map<string, {line: SVGPolylineElement, label: SVGTextElement, past: SVGPolygonElement|null}>} */
   #cuts = new Map();
+  #arrowhead = arrowhead();
   #playhead = s("line", { class: "playhead" });
   #laneHeight = 90;
   #width = 600;
@@ -67,7 +69,7 @@ export class SpaceTime extends HTMLElement {
   continues = false;
 
   connectedCallback() {
-    this.replaceChildren(this.#names, this.#scroller);
+    this.replaceChildren(this.#names, this.#scroller, h("div", { class: "time-axis" }, h("span", {}, "time →")));
     this.#sizes.observe(this);
     this.#svg.onclick = (event) => {
       const target = /** @type {SVGElement} */ (event.target);
@@ -193,7 +195,10 @@ export class SpaceTime extends HTMLElement {
     delete this.dataset.cursor;
     this.classList.remove("straight");
     const cut = diagram.cuts.find((one) => one.snapshot === this.#chosen);
-    this.#svg.replaceChildren(s("title", {}, `Space-time diagram of events ${diagram.from} to ${diagram.to}`));
+    this.#svg.replaceChildren(
+      s("title", {}, `Space-time diagram of events ${diagram.from} to ${diagram.to}`),
+      this.#arrowhead,
+    );
     set(this.#svg, { height });
     const past = cut ? s("polygon", { class: "past" }) : null;
     if (past) {
@@ -216,7 +221,7 @@ export class SpaceTime extends HTMLElement {
       const label = s(
         "text",
         { class: main ? "cut-name chosen" : "cut-name", y: 18 },
-        main ? `cut ${one.snapshot}` : one.snapshot,
+        main ? `cut of snapshot ${one.snapshot}` : one.snapshot,
       );
       this.#cuts.set(one.snapshot, { line, label, past: main ? past : null });
       this.#svg.append(line, label);
@@ -266,10 +271,13 @@ export class SpaceTime extends HTMLElement {
           : future
             ? "future"
             : "before";
-    const line = s("line", { class: `message ${kind}${guilty ? " guilty" : ""}` });
+    const line = s("line", {
+      class: `message ${kind}${guilty ? " guilty" : ""}`,
+      "marker-end": `url(#${this.#arrowhead.id})`,
+    });
     const hit = s("line", { class: "hit" });
     hit.dataset.index = String(index);
-    const about = money ? dollars(message.amount) : `marker for ${message.snapshot}`;
+    const about = money ? dollars(message.amount) : `marker for snapshot ${message.snapshot}`;
     const crossing = backward ? ", sent after the cut but received before it" : forward ? ", in flight at the cut" : "";
     hit.append(s("title", {}, `${message.from} → ${message.to}: ${about}${crossing}`));
     const tag = guilty
@@ -344,7 +352,7 @@ export class SpaceTime extends HTMLElement {
       }
       const all = [[first[0], 26], ...points, [last[0], Number(this.#svg.getAttribute("height")) - 8]];
       line.setAttribute("points", all.map((p) => `${p[0]?.toFixed(1)},${p[1]}`).join(" "));
-      label.setAttribute("x", String(first[0]));
+      label.setAttribute("x", String(Math.max(first[0] ?? 0, label.getComputedTextLength() / 2)));
       past?.setAttribute("points", `0,26 ${all.map((p) => p.join(",")).join(" ")} 0,${all.at(-1)?.[1]}`);
     }
   }

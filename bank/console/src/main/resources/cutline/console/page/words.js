@@ -7,7 +7,9 @@ import { dollars } from "./format.js";
  * @returns {string}
  */
 export function words(event) {
-  const { process, to, from, snapshot } = event;
+  const { process, to, from } = event;
+  // A scenario's ids are plain numbers, which look like amounts.
+  const snapshot = /^\d+$/.test(event.snapshot ?? "") ? `snapshot ${event.snapshot}` : event.snapshot;
   switch (event.type) {
     case "send":
       return `${process} sends ${dollars(event.amount)} to ${to}`;

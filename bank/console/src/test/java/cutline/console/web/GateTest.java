@@ -92,8 +92,9 @@ class GateTest {
   @ValueSource(
       strings = {
         "Host: evil.example",
-        "Host: 127.0.0.1",
-        "Host: 127.0.0.1:1",
+        "Host: localhost.evil.example",
+        "Host: localhost:9000\r\nOrigin: http://localhost:9001",
+        "HOST\r\nOrigin: http://127.0.0.1:1",
         "Host: evil.example:80\r\nX: 1",
         "HOST\r\nOrigin: http://evil.example",
         "HOST\r\nOrigin: null",
@@ -111,7 +112,8 @@ class GateTest {
     launch();
     int port = console.web.port();
     assertThat(raw("GET /api/state HTTP/1.1", "Host: localhost:" + port)).contains("200");
-    assertThat(raw("GET /api/state HTTP/1.1", "HOST\r\nOrigin: http://localhost:" + port))
+    assertThat(
+            raw("GET /api/state HTTP/1.1", "Host: localhost:9000\r\nOrigin: http://localhost:9000"))
         .contains("200");
   }
 

@@ -79,8 +79,8 @@ class LogApiTest {
     try (TestConsole console = TestConsole.launched(TestLogs.replay())) {
       assertThat(console.get("/api/snapshots").body())
           .contains(
-              "\"naive\":{\"asked\":[{\"process\":\"A\",\"at\":20,\"balance\":960},"
-                  + "{\"process\":\"B\",\"at\":51,\"balance\":1040}],\"sum\":2000,\"difference\":0}");
+              "\"naive\":{\"asked\":[{\"process\":\"A\",\"at\":20,\"seq\":1,\"balance\":960},"
+                  + "{\"process\":\"B\",\"at\":41,\"seq\":4,\"balance\":1040}],\"sum\":2000,\"difference\":0,");
     }
   }
 

@@ -11,8 +11,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import tools.jackson.databind.JsonNode;
@@ -44,13 +42,7 @@ final class TestConsole implements AutoCloseable {
     try {
       web =
           new ConsoleServer(
-              InetAddress.getLoopbackAddress(),
-              port,
-              bound -> new LinkedHashSet<>(List.of("127.0.0.1:" + bound, "localhost:" + bound)),
-              keys,
-              log,
-              null,
-              idle);
+              InetAddress.getLoopbackAddress(), port, "127.0.0.1", keys, log, null, idle);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

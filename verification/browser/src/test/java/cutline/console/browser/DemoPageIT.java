@@ -2,15 +2,22 @@ package cutline.console.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.Tmux;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("long")
 class DemoPageIT {
@@ -27,7 +34,7 @@ class DemoPageIT {
   }
 
   @Test
-  void snapshotKillAndRestartWithKeysOnly() throws Exception {
+  void allScreensAgreeAfterTheKeysOfTheReadme() throws Exception {
     Map<String, String> all = Map.of("CUTLINE_RUNTIME_DIR", directory.resolve("run").toString());
     try (Tmux tmux =
         Tmux.start(
@@ -45,16 +52,21 @@ class DemoPageIT {
               .findFirst()
               .orElseThrow();
       Page page = browser.page();
+      page.setViewportSize(1280, 720);
       page.navigate(link);
+      page.locator("g.node").first().waitFor();
+      visitALesson(page);
       Browser.awaitText(page.locator("#in-flight"), "\\$[1-9].*");
 
       page.keyboard().press("s");
       page.locator("g.node[data-phase=recording]").first().waitFor();
       Browser.awaitText(page.locator(".last"), ".*= \\$4,000, exact.*");
 
+      page.keyboard().press("n");
+      Browser.awaitText(page.locator("#naive"), "\\$[\\d,]+");
+
       page.keyboard().press("k");
       page.locator("dialog[open]").waitFor();
-      page.keyboard().press("Tab");
       page.keyboard().press("Enter");
       page.locator("g.node[data-phase=down]").first().waitFor();
       assertThat(page.locator("g.node[data-phase=down]").count()).isOne();
@@ -65,17 +77,88 @@ class DemoPageIT {
 
       page.keyboard().press("s");
       Browser.awaitText(page.locator(".last"), ".*waiting for [A-D].*");
+      assertThat(page.locator("#notices").boundingBox().x)
+          .as("notices are beside the picture")
+          .isGreaterThanOrEqualTo(page.locator("bank-stage").boundingBox().width);
       page.keyboard().press("r");
       page.waitForCondition(() -> page.locator("g.node[data-phase=down]").count() == 0);
       Browser.awaitText(page.locator(".last"), ".*= \\$4,000, exact.*");
       Browser.awaitText(page.locator("#total"), "\\$4,000");
 
-      page.keyboard().press("3");
-      page.locator(".strip .good").nth(1).waitFor();
-      page.keyboard().press("n");
-      Browser.awaitText(page.locator("#naive"), "\\$[\\d,]+");
+      page.keyboard().press("2");
+      page.locator(".cut.chosen").waitFor();
+      page.keyboard().press("x");
+      Browser.awaitText(page.locator("p.verdict"), "✓ Every arrow .*");
+      takeASnapshotAndCompareTheScreens(page);
+      page.locator("[role=option]").first().click(); // Even a chosen snapshot gives way.
+      takeASnapshotAndCompareTheScreens(page);
       tmux.line("q");
       tmux.awaitLine("^Reproduce: .*");
     }
+  }
+
+  private static void visitALesson(Page page) {
+    page.keyboard().press("5");
+    page.locator(".card").first().click();
+    Locator place = page.locator(".lesson:not([hidden]) .place");
+    Browser.awaitText(place, "step 1 .*");
+    page.locator("button.next").click();
+    Browser.awaitText(place, "step 2 .*");
+    page.reload();
+    Browser.awaitText(place, "step 2 .*");
+    page.goBack();
+    page.locator(".card").first().waitFor();
+    page.goForward();
+    Browser.awaitText(place, "step 2 .*");
+    page.locator("nav a").first().click();
+    Browser.awaitText(page.locator(".mode"), "LIVE");
+    page.goBack();
+    Browser.awaitText(place, "step 2 .*");
+    page.locator(".lesson .quiet").click();
+    page.locator(".card").first().waitFor();
+    page.keyboard().press("1");
+    page.locator("bank-screen g.node").first().waitFor();
+  }
+
+  private static void takeASnapshotAndCompareTheScreens(Page page) {
+    int index = snapshots(page).size();
+    page.keyboard().press("s");
+    page.waitForCondition(() -> snapshots(page).path(index).path("naive").isObject());
+    JsonNode snapshot = snapshots(page).get(index);
+    String id = snapshot.get("id").stringValue();
+    String balances = dollars(snapshot.get("balanceTotal"));
+    String inFlight = dollars(snapshot.get("inFlightTotal"));
+    assertThat(inFlight).isNotEqualTo("$0");
+
+    String sum = "%s + %s in flight = $4,000".formatted(balances, inFlight);
+    assertShows(page, "2", "space-time-screen", sum.replace(" +", " recorded +"), "snapshot " + id);
+    assertShows(page, "1", ".last", id, sum);
+    assertShows(page, "3", ".titles", id, sum);
+    assertShows(page, "4", ".figure.snapshot", id, "$4,000");
+    assertShows(
+        page,
+        "4",
+        ".panels",
+        id,
+        "$4,000",
+        balances,
+        inFlight,
+        dollars(snapshot.get("naive").get("sum")));
+    assertThat(page.locator("#naive").isVisible()).as("a second naive sum").isFalse();
+  }
+
+  private static JsonNode snapshots(Page page) {
+    return JsonMapper.shared().readTree(Browser.answer(page, "/api/snapshots"));
+  }
+
+  private static String dollars(JsonNode amount) {
+    return String.format(Locale.ROOT, "$%,d", amount.longValue());
+  }
+
+  private static void assertShows(Page page, String key, String where, String... texts) {
+    page.keyboard().press(key);
+    Browser.awaitText(
+        page.locator(where),
+        Stream.of(texts).map(Pattern::quote).collect(Collectors.joining(".*", ".*", ".*")));
   }
 }

@@ -156,7 +156,8 @@ class ReplayPageIT {
     Browser.awaitText(page.locator("snapshots-screen .titles"), ".*under way.*");
     page.locator(".strip").focus();
     page.keyboard().press("ArrowLeft");
-    Browser.awaitText(page.locator("snapshots-screen .titles"), ".*= \\$4,000, exact.*was last.*");
+    Browser.awaitText(
+        page.locator("snapshots-screen .titles"), ".*= \\$4,000, exact.*finished last.*");
     assertThat(page.locator("snapshot-gantt .part").count()).isEqualTo(4);
     page.keyboard().press("4");
     Browser.awaitText(page.locator(".panels section").first(), ".*\\$4,000\\s*✓ exact.*");
