@@ -87,6 +87,7 @@ class PlantedBugsTest {
     SENTENCES.put(
         Bug.EMIT_BEFORE_COMMIT,
         "[A-E] was started from an old copy of its state and has closed all connections: .*"
+            + "|[A-E] was started with an empty store, .*"
             + "|[A-E] was told that its change is durable, but the change is not");
     SENTENCES.put(Bug.NO_DEDUPLICATION, "[A-E] applied " + MESSAGE + " twice");
     SENTENCES.put(

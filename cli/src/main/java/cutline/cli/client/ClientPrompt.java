@@ -110,7 +110,9 @@ final class ClientPrompt {
       new CommandLine.RunLast().execute(commands.parseArgs(words));
     } catch (ParameterException e) {
       Throwable clearest = e.getCause() instanceof TypeConversionException cause ? cause : e;
-      io.log(Untrusted.line(String.valueOf(clearest.getMessage())));
+      io.log(
+          Untrusted.line(
+              String.valueOf(clearest.getMessage()).replaceFirst(" (at|from) index \\d+", "")));
     }
   }
 

@@ -2,6 +2,7 @@ package cutline.cli.command;
 
 import cutline.operations.member.WarningLog;
 import cutline.runtime.Ticker;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -17,11 +18,15 @@ import java.util.logging.SimpleFormatter;
 public final class DependencyLog extends Handler {
 
   /**
-   * Warns if the machine has no network card. It is a field because the JDK forgets a logger's
-   * level unless somebody holds on to the logger.
+   * Loggers that are turned off. They are in a field because the JDK forgets a logger's level
+   * unless somebody holds on to the logger.
    */
-  private static final Logger MAC_ADDRESS =
-      Logger.getLogger("io.netty.util.internal.MacAddressUtil");
+  private static final List<Logger> SILENCED =
+      List.of(
+          // Warns if the machine has no network card.
+          Logger.getLogger("io.netty.util.internal.MacAddressUtil"),
+          // Repeats the Host header of anyone's request.
+          Logger.getLogger("org.eclipse.jetty.util.HostPort"));
 
   private final WarningLog warnings;
 
@@ -31,7 +36,7 @@ public final class DependencyLog extends Handler {
 
   public static void to(Consumer<String> lines) {
     LogManager.getLogManager().reset();
-    MAC_ADDRESS.setLevel(Level.OFF);
+    SILENCED.forEach(logger -> logger.setLevel(Level.OFF));
     Logger root = Logger.getLogger("");
     root.setLevel(Level.WARNING);
     root.addHandler(new DependencyLog(lines));

@@ -122,6 +122,7 @@ public final class ControllerRunner implements ControllerListener {
   private void printWaiting(List<String> awaited) {
     if (!awaited.isEmpty() && !Set.copyOf(awaited).equals(lastWaiting)) {
       lastWaiting = Set.copyOf(awaited);
+      progress.erase();
       err.printf("waiting for %s%n", String.join(", ", awaited));
       err.flush();
     }
@@ -166,12 +167,11 @@ public final class ControllerRunner implements ControllerListener {
 
   @Override
   public SnapshotProgress taking() {
-    if (!isTerminal) {
-      return (_, _, _, awaited) -> printWaiting(awaited);
-    }
-    ProgressBar markers = newProgress();
-    progress = markers;
-    return (_, arrived, all, awaited) -> markers.show("markers", awaited, arrived, all);
+    progress = newProgress();
+    return (_, arrived, all, awaited) -> {
+      printWaiting(awaited);
+      progress.show("markers", awaited, arrived, all);
+    };
   }
 
   @Override

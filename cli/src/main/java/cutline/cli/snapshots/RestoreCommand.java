@@ -126,7 +126,7 @@ final class RestoreCommand extends RunningBankCommand {
   }
 
   private static String howToStartFrom(ArchivedSnapshot archived) {
-    return "choose a later snapshot. Branches can also start a new bank from this one: restart each with empty data, and add `--from %s` to ./controller (see docs/use/bank.md#adding-or-removing-branches)"
+    return "choose a later snapshot. Branches can also start a new bank from this one: restart each with a new --data directory or schema, and add `--from %s` to ./controller (see docs/use/bank.md#adding-or-removing-branches)"
         .formatted(ArchiveName.of(archived).qualified());
   }
 }

@@ -69,6 +69,11 @@ public final class ProgressBar implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    erase();
+  }
+
+  /** Makes room for a line that stays. */
+  public synchronized void erase() {
     if (shown) {
       shown = false;
       terminal.print(ERASE);

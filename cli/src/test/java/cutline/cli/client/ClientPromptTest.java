@@ -64,7 +64,7 @@ class ClientPromptTest {
         "frobnicate       | no command 'frobnicate'; type help for a list",
         "a\u001b[A        | no command 'a [a'; type help for a list",
         "transfer 2       | Missing required parameter: 'AMOUNT'",
-        "transfer 2 4 5   | Unmatched argument at index 3: '5'",
+        "transfer 2 4 5   | Unmatched argument: '5'",
         "balance --yaml   | Unknown option: '--yaml'",
         "transfer 2 4.5   | '4.5' is not an amount (expected whole dollars, as in 40 or $40)",
         "transfer 2 0     | 0 can't be sent: the minimum is $1",

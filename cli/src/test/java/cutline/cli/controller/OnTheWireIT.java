@@ -83,6 +83,7 @@ class OnTheWireIT {
         "--count=" + count,
         "--interval=200ms",
         "--every=50ms",
+        "--delay=0ms..500ms",
         "--timeout=1h");
   }
 

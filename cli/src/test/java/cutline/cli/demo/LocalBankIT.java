@@ -104,7 +104,7 @@ class LocalBankIT implements BankCommands.Listener {
         awaitProven(header, 1);
         assertThat(type(commands, "c")).startsWith("No snapshot that was started here is running.");
         assertThat(type(commands, "k B"))
-            .isEqualTo("B killed. Any money in flight to B waits until it restarts.");
+            .isEqualTo("B killed. Money in flight to or from B waits until it restarts.");
         assertThat(type(commands, "k B")).isEqualTo("B is already dead");
         assertThat(type(commands, "s B")).isEqualTo("B can't initiate a snapshot (killed)");
         assertThat(type(commands, "n")).contains("✗ no balance from B (killed)");
@@ -117,7 +117,7 @@ class LocalBankIT implements BankCommands.Listener {
         assertThat(new RunningBanks().list())
             .anyMatch(each -> each.bank().equals(definition.address()));
         assertThat(type(commands, "restart b"))
-            .matches("B recovered from its store\\. Balance now: .*");
+            .matches("B recovered its balance and its transfers in flight\\.");
         assertThat(type(commands, "restart B")).isEqualTo("B is running");
         assertThatThrownBy(() -> type(commands, "kill Z")).hasMessage("No branch Z. Branches: A B");
         awaitSnapshots(2);

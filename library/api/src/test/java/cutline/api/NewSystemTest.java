@@ -146,7 +146,7 @@ class NewSystemTest {
     b.close();
     var empty = start(fresh("B", "AB"));
     CutlineTest.assertRefused(
-        empty.run((till, _) -> till.cash++), Reason.OUTDATED_STATE, "old copy");
+        empty.run((till, _) -> till.cash++), Reason.OUTDATED_STATE, "without its latest state");
   }
 
   @Test

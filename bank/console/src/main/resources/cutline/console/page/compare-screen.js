@@ -65,7 +65,6 @@ class CompareScreen extends HTMLElement {
   show(app) {
     this.#app = app;
     this.#current = null;
-    this.#none.replaceChildren(nothingYet(app));
     this.#none.hidden = true;
     this.#body.hidden = true;
   }
@@ -80,7 +79,10 @@ class CompareScreen extends HTMLElement {
   render() {
     const app = /** @type {App} */ (this.#app);
     const snapshots = app.snapshots.filter((one) => one.naive !== null && one.total !== null && one.first !== null);
-    const current = snapshots.find((one) => one.id === app.snapshot?.id) ?? snapshots.at(-1) ?? null;
+    const current = snapshots.find((one) => one.id === app.snapshot?.id) ?? null;
+    this.#none.replaceChildren(
+      app.snapshot ? nothingYet(app, `Snapshot ${app.snapshot.id} has no sums to compare.`) : nothingYet(app),
+    );
     this.#none.hidden = current !== null;
     this.#body.hidden = current === null;
     if (!current) {
@@ -130,7 +132,12 @@ class CompareScreen extends HTMLElement {
     let events = [];
     try {
       events = (
-        await get("/api/log", { log: player.log, after, limit: Math.min(2_000, until - after), types: "send,receive" })
+        await get("/api/log", {
+          log: player.log,
+          after,
+          limit: Math.min(2_000, until - after),
+          types: "send,receive,restore",
+        })
       ).events;
     } catch {
       // If the events can't be fetched, draw the picture without messages.

@@ -30,7 +30,7 @@ export class ConservationBar extends HTMLElement {
         h(
           "div",
           { class: "view" },
-          h("span", {}, "This total is a view that no branch has"),
+          h("span", {}, "The page reads all logs. No branch has this view"),
           h("div", { class: "bar", "aria-hidden": true }, this.#held, this.#moving, this.#missing),
         ),
       ),

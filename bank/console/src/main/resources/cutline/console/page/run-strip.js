@@ -201,6 +201,9 @@ function messages(events) {
     const name = messageOf(event);
     if (type === "send") {
       found.set(name, { sent: event, received: null, from: process, to: String(event.to), amount });
+    } else if (type === "restore") {
+      // The restore has undone this branch's transfers in flight.
+      found.forEach((money, key) => money.from === process && !money.received && found.delete(key));
     } else if (type === "receive") {
       found.set(name, {
         sent: found.get(name)?.sent ?? null,

@@ -15,6 +15,6 @@ export function snapshotButton(app) {
 }
 
 /** Returns the hint that a screen shows while there is no snapshot. @param {App} app */
-export function nothingYet(app) {
-  return h("div", { class: "empty" }, h("p", {}, "No snapshots yet."), app.may("snapshot") && snapshotButton(app));
+export function nothingYet(app, text = "No snapshots yet.") {
+  return h("div", { class: "empty" }, h("p", {}, text), app.may("snapshot") && snapshotButton(app));
 }

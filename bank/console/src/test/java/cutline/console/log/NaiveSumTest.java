@@ -26,7 +26,8 @@ class NaiveSumTest {
       long total = plan.opening().values().stream().mapToLong(Long::longValue).sum();
       for (SnapshotTrack snapshot : completeSnapshots(plan)) {
         NaiveSum naive = requireNonNull(snapshot.naive());
-        NaiveSum.Errors errors = requireNonNull(naive.errors(), "seed " + seed);
+        NaiveSum.Errors errors =
+            requireNonNull(naive.errors(), "it doesn't add up with seed " + seed);
         long answers = naive.asked().stream().mapToLong(NaiveSum.Answer::balance).sum();
         assertThat(naive.sum()).isEqualTo(answers);
         assertThat(naive.sum().add(errors.missed()).subtract(errors.twice())).isEqualTo(total);

@@ -1,4 +1,4 @@
-/** Saves snapshots as signed files, and reads them back. */
+/** Saves snapshots as files, and reads them back. */
 @NullMarked
 package cutline.bank.archive;
 

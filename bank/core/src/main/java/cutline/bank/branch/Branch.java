@@ -182,7 +182,7 @@ public final class Branch implements AutoCloseable {
     if (!after.equals(before)) {
       node.useSettings(after);
       save(access, node);
-      access.afterCommit(() -> environment.listener().addressesChanged(before, after));
+      access.afterCommit(() -> environment.listener().settingsChanged(before, after));
     }
   }
 

@@ -117,11 +117,8 @@ final class SnapshotTaker {
         _ -> initSnapshot(request, false),
         (branch, reply) -> {
           reachability.heard(branch, reply, ticker.nanos());
-          if (progress != null && reply.hasStatus() && answers.id != null) {
+          if (reply.hasStatus() && answers.id != null) {
             closed.merge(branch, closed(answers.id, reply.getStatus()), Math::max);
-            int arrived = closed.values().stream().mapToInt(Integer::intValue).sum();
-            int all = members.size() * (members.size() - 1);
-            progress.markers(answers.id, arrived, all, awaited(reachability, asked));
           }
           return branch.equals(initiator) && handle(answers, request, reply);
         },
@@ -134,6 +131,11 @@ final class SnapshotTaker {
             : new MemberConnections.PeriodicAction(
                 INQUIRY_INTERVAL,
                 _ -> {
+                  if (answers.id != null) {
+                    int arrived = closed.values().stream().mapToInt(Integer::intValue).sum();
+                    int all = members.size() * (members.size() - 1);
+                    progress.markers(answers.id, arrived, all, awaited(reachability, asked));
+                  }
                   connections.tell(INQUIRY);
                   if (progress.isCancelled()) {
                     connections.request(List.of(initiator), _ -> initSnapshot(request, true));

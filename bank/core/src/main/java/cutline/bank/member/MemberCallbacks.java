@@ -23,7 +23,7 @@ public interface MemberCallbacks extends TransferListener, NodeListener<BranchSt
 
   default void joined(BankDefinition bank) {}
 
-  default void addressesChanged(BankDefinition before, BankDefinition after) {}
+  default void settingsChanged(BankDefinition before, BankDefinition after) {}
 
   /** {@code line} contains the time, who gave the command, and the command. */
   default void commandGiven(String line) {}

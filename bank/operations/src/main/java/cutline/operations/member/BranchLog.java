@@ -35,7 +35,7 @@ public final class BranchLog extends MemberLog {
   }
 
   @Override
-  public void addressesChanged(BankDefinition before, BankDefinition after) {
+  public void settingsChanged(BankDefinition before, BankDefinition after) {
     for (Member member : after.members()) {
       if (!before.members().contains(member)) {
         lines.accept(

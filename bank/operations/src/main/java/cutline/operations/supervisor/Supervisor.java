@@ -48,7 +48,8 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
       throw new Refusal(branch + " is already dead");
     }
     local.kill(branch);
-    return "%1$s killed. Any money in flight to %1$s waits until it restarts.".formatted(branch);
+    return "%1$s killed. Money in flight to or from %1$s waits until it restarts."
+        .formatted(branch);
   }
 
   @Override
@@ -71,13 +72,12 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
     }
 
     List<String> disconnected = disconnected(status);
-    return "%s recovered from its store%s. Balance now: $%,d"
+    return "%s recovered its balance and its transfers in flight%s."
         .formatted(
             branch,
             disconnected.isEmpty()
                 ? ""
-                : ", but isn't connected to %s yet".formatted(String.join(", ", disconnected)),
-            status.getBalance());
+                : ", but isn't connected to %s yet".formatted(String.join(", ", disconnected)));
   }
 
   /**

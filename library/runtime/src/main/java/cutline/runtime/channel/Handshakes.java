@@ -140,7 +140,7 @@ public final class Handshakes {
     if (!hasWarnedOfState || peers.outdatedReason() == null) {
       hasWarnedOfState = true;
       context.warn(
-          isStranger(by)
+          wasStoreEmpty(by)
               ? lostState(by)
               : new Warning(
                   Warning.Kind.OUTDATED_STATE,
@@ -151,9 +151,12 @@ public final class Handshakes {
     peers.forEach(peers::disconnect);
   }
 
-  /** Returns whether this process's store has no trace of the peer. */
-  private boolean isStranger(Peer peer) {
-    return peer.incarnation() == null && local.epoch() == 0;
+  /** A store that has never known a peer still counts as empty at the next start. */
+  private boolean wasStoreEmpty(Peer witness) {
+    return witness.incarnation() == null
+        && local.epoch() == 0
+        && (!local.isResumed()
+            || peers.list().stream().allMatch(peer -> peer.incarnation() == null));
   }
 
   private Warning lostState(Peer witness) {
@@ -336,7 +339,7 @@ public final class Handshakes {
     if (peer != null) {
       switch (refusal.getCode()) {
         case FENCED -> {
-          if (isStranger(peer)) {
+          if (wasStoreEmpty(peer)) {
             context.listener().warning(lostState(peer)); // No commit follows.
           }
           halt.accept(HaltCause.FENCED, "%s says: %s".formatted(session.remote(), reason));

@@ -109,8 +109,7 @@ public final class PeerSet implements Iterable<Peer> {
     if (outdatedReason != null) {
       throw new RefusedException(
           RefusedException.Kind.OUTDATED_STATE,
-          "this process was started from an empty directory or an old copy of its state: "
-              + outdatedReason);
+          "this process was started without its latest state: " + outdatedReason);
     }
   }
 

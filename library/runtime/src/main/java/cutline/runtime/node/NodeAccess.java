@@ -144,7 +144,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return state.get().restorable();
   }
 
-  /** Returns the message that is blocked on each blocked channel, sorted by sender. */
+  /** Returns the message at the head of each blocked channel, sorted by sender. */
   public List<BlockedMessage<M>> blockedMessages() {
     return state.get().blockedMessages();
   }

@@ -59,8 +59,7 @@ class OutdatedStateTest extends HandshakeFixture {
       assertThat(a(hello).refusalHeard().map(Refusal::getCode)).contains(Code.LOG_MISMATCH);
       assertThat(c.isClosed()).isTrue();
       assertThat(b.pay("C", 5).orElseThrow())
-          .startsWith(
-              "this process was started from an empty directory or an old copy of its state: ");
+          .startsWith("this process was started without its latest state: ");
       b.step().after(Link.MAX_REDIAL_DELAY);
       c = PlayedPeer.accepts(b, "C");
       c.says(c.hello());
@@ -75,7 +74,6 @@ class OutdatedStateTest extends HandshakeFixture {
         .containsExactly(
             "B was started with an empty store, but A knows it from before. Start it with its earlier store",
             "B was started from an old copy of its state and has closed all connections: 1 entries from A were acknowledged, but only 0 were received. Put back the newest copy");
-    assertThat(b.told.warningKinds).contains(Warning.Kind.OUTDATED_STATE);
   }
 
   @Test

@@ -144,6 +144,14 @@ class DemoPageIT {
         balances,
         inFlight,
         dollars(snapshot.get("naive").get("sum")));
+    // The kill may have left a gap in the log, but a whole snapshot has followed it.
+    JsonNode errors = snapshot.get("naive").get("errors");
+    assertShows(
+        page,
+        "4",
+        ".panels",
+        "missed " + dollars(errors.get("missed")),
+        dollars(errors.get("twice")) + " twice");
     assertThat(page.locator("#naive").isVisible()).as("a second naive sum").isFalse();
   }
 
