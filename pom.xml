@@ -32,6 +32,7 @@
     <module>library/tcp</module>
     <module>library/quic</module>
     <module>library/rocksdb</module>
+    <module>library/postgres</module>
     <module>library/api</module>
     <module>bank/trace</module>
     <module>bank/core</module>
@@ -156,6 +157,11 @@
       <dependency>
         <groupId>dev.cutline</groupId>
         <artifactId>cutline-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.cutline</groupId>
+        <artifactId>cutline-postgres</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -48,6 +48,11 @@
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
+        <artifactId>cutline-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.cutline</groupId>
         <artifactId>cutline-api</artifactId>
         <version>${project.version}</version>
       </dependency>

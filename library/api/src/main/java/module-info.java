@@ -1,9 +1,11 @@
 /** Runs your own program as a node that takes part in snapshots of the whole system. */
 module cutline.api {
   requires com.fasterxml.jackson.annotation;
+  requires cutline.postgres;
   requires cutline.rocksdb;
   requires cutline.runtime;
   requires cutline.tcp;
+  requires transitive java.sql;
   requires static micrometer.core;
   requires static org.jspecify;
   requires tools.jackson.databind;

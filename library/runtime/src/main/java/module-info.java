@@ -13,6 +13,7 @@ module cutline.runtime {
       cutline.cli,
       cutline.grader,
       cutline.operations,
+      cutline.postgres,
       cutline.quic,
       cutline.rocksdb,
       cutline.simulation,
@@ -26,7 +27,6 @@ module cutline.runtime {
   exports cutline.runtime.memory to
       cutline.api,
       cutline.cli,
-      cutline.operations,
       cutline.simulation;
   exports cutline.runtime.node to
       cutline.api,

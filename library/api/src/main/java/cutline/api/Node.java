@@ -6,7 +6,7 @@ import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
-import cutline.rocksdb.WaitingStore;
+import cutline.postgres.PostgresStore;
 import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
@@ -75,7 +75,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** How long a node with a new directory waits for its peers to say that it had another one. */
+  /** How long a node with a new store waits for its peers to say that it had another one. */
   private static final Duration OBJECTION_TIMEOUT = Duration.ofSeconds(2);
 
   final String name;
@@ -155,7 +155,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
-   * A node can't tell a new directory from a lost one, but its peers can. This method waits for the
+   * A node can't tell a new store from a lost one, but its peers can. This method waits for the
    * peers that the node has never been connected to, so that they can object before it confirms
    * anything.
    */
@@ -256,22 +256,22 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
               throw new RefusedException(Reason.BUSY, busy.reason());
             }
           });
-      failOnFullDisk(taken, timeout);
+      failIfStoreWaits(taken, timeout);
       return taken
           .whenComplete((result, failure) -> snapshots.remove(request))
           .thenCompose(result -> withKeyedState(result, timeout));
     });
   }
 
-  /** The node's thread can't notice a timeout while it waits for room on the disk. */
-  private void failOnFullDisk(CompletableFuture<?> future, Duration timeout) {
+  /** The node's thread can't notice a timeout while it waits for its store. */
+  private void failIfStoreWaits(CompletableFuture<?> future, Duration timeout) {
     requests.whileOverdue(
-        future, timeout, () -> diskFull().ifPresent(future::completeExceptionally));
+        future, timeout, () -> storeRefusal().ifPresent(future::completeExceptionally));
   }
 
-  private Optional<RefusedException> diskFull() {
-    return Optional.ofNullable(store.fullReason())
-        .map(reason -> new RefusedException(Reason.STORE_FULL, reason));
+  private Optional<RefusedException> storeRefusal() {
+    Reason reason = store instanceof PostgresStore ? Reason.STORE_UNAVAILABLE : Reason.STORE_FULL;
+    return Optional.ofNullable(store.waitReason()).map(why -> new RefusedException(reason, why));
   }
 
   private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
@@ -280,7 +280,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     SnapshotId id = Objects.requireNonNull(result.id());
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
     start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
-    failOnFullDisk(fetched, timeout);
+    failIfStoreWaits(fetched, timeout);
     return fetched.thenApply(keyed -> {
       lastSnapshot = System.nanoTime();
       return new GlobalSnapshot<>(
@@ -394,7 +394,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * Every request passes through here, so none is confirmed by a node that can't keep its effects.
    */
   private <T> CompletableFuture<T> onNode(Function<NodeAccess<S, M>, T> action) {
-    Optional<RefusedException> full = diskFull();
+    Optional<RefusedException> full = storeRefusal();
     if (full.isPresent()) {
       return CompletableFuture.failedFuture(full.get());
     }
@@ -424,14 +424,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
-   * Stops the node. All pending futures fail. If the node has a directory (see {@link
-   * NodeBuilder#store}), the next start resumes from the stored state.
+   * Stops the node. All pending futures fail. If the node has a {@linkplain
+   * NodeBuilder#store(java.nio.file.Path) store}, the next start resumes from the stored state.
    */
   @Override
   public void close() {
-    if (store instanceof WaitingStore disk) {
-      disk.stopWaiting();
-    }
+    store.stopWaiting();
     driver.close();
     network.close();
     store.close();

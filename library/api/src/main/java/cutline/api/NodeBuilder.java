@@ -5,6 +5,7 @@ import cutline.core.Topology;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
 import cutline.netty.NettyNetwork;
+import cutline.postgres.PostgresStore;
 import cutline.rocksdb.WaitingStore;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
@@ -22,8 +23,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Configures and starts a node. Call {@link Cutline#node} to get a builder. */
@@ -40,11 +43,15 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   private String system = "cutline";
   private int port = -1;
   private @Nullable String host;
-  private @Nullable Path directory;
-  private boolean isInMemory;
+  private @Nullable StoreOpener opener;
+  private String storeName = "";
   private @Nullable Path snapshot;
   private @Nullable Credentials credentials;
   private @Nullable Codec<S, M> codec;
+
+  private interface StoreOpener {
+    Store open(Consumer<String> report) throws Store.StoreException;
+  }
 
   NodeBuilder(String name, A application) {
     this.name = name;
@@ -100,10 +107,30 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   /**
    * Sets the directory in which the node stores its state, so that the node can resume after a
-   * restart. Either this setting or {@link #inMemory} is required.
+   * restart. A store or {@link #inMemory} is required.
    */
   public NodeBuilder<S, M, A> store(Path directory) {
-    this.directory = Objects.requireNonNull(directory);
+    storeName = directory.toString();
+    opener = report -> new WaitingStore(directory, report);
+    return this;
+  }
+
+  /**
+   * Keeps the node's state in PostgreSQL, so that the node can resume on any machine. The state is
+   * found by the node's name, in the connection's current schema, so give each system its own
+   * schema. The first start creates the tables.
+   *
+   * <p>The node keeps one connection, and ends it physically when it is closed. While the database
+   * is unavailable, pending requests wait, and new ones are refused with {@link
+   * RefusedException.Reason#STORE_UNAVAILABLE}.
+   *
+   * @param database connects to the primary server with PostgreSQL's JDBC driver. It may be a pool,
+   *     but must not lead through a transaction pooler
+   */
+  public NodeBuilder<S, M, A> store(DataSource database) {
+    Objects.requireNonNull(database);
+    storeName = "its database";
+    opener = report -> PostgresStore.open(database, name, report);
     return this;
   }
 
@@ -112,14 +139,14 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * All of it is lost when the node stops, so the node can't rejoin the others.
    */
   public NodeBuilder<S, M, A> inMemory() {
-    directory = null;
-    isInMemory = true;
+    storeName = "its memory";
+    opener = report -> new MemoryStore();
     return this;
   }
 
   /**
    * Starts a new system from a file written by {@link GlobalSnapshot#save}. All nodes in the new
-   * system need the same file, the same {@link #peers} and a new directory. They refuse connections
+   * system need the same file, the same {@link #peers} and a new store. They refuse connections
    * from all other nodes, including those in the old system.
    *
    * <p>This node starts with its state and keyed state from the snapshot, and receives the messages
@@ -127,8 +154,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * initial state. Every process in the snapshot must be one of the peers; see {@link
    * GlobalSnapshot#without}.
    *
-   * <p>The snapshot is applied only at the first start. Later starts resume from the directory,
-   * with or without this setting.
+   * <p>The snapshot is applied only at the first start. Later starts resume from the store, with or
+   * without this setting.
    */
   public NodeBuilder<S, M, A> startFrom(Path savedSnapshot) {
     snapshot = savedSnapshot;
@@ -159,8 +186,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   /**
    * Starts the node, or resumes it if it has run before.
    *
-   * <p>With a new directory, this method waits up to two seconds for the peers. If one of them
-   * knows that this node had another directory, the node refuses all requests with {@link
+   * <p>With a new store, this method waits up to two seconds for the peers. If one of them knows
+   * that this node had another store, the node refuses all requests with {@link
    * RefusedException.Reason#OUTDATED_STATE}. A peer that is offline can object only later, and the
    * changes that the node has confirmed until then never reach its peers.
    *
@@ -187,7 +214,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
                       ? "a codec"
                       : "a port to listen on: add its own address to the peers"));
     }
-    if (directory == null && !isInMemory) {
+    if (opener == null) {
       throw new IllegalStateException(
           name
               + " needs a place for its state: call store(directory), or inMemory() if it may be lost");
@@ -202,21 +229,18 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       if (credentials == null) {
         network.requireSameUser(UserKey.ofThisUser());
       }
-      Store store =
-          directory == null
-              ? new MemoryStore()
-              : new WaitingStore(directory, line -> Node.LOG.log(Level.WARNING, line));
+      Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line));
       try {
         String fullName = origin == null ? Origin.resume(store, system) : origin.applyOnce(store);
         NodeConfig config = NodeConfig.of(fullName, name, topology);
         var node = new Node<>(config, application, chosen, store, network, peers, address);
-        if (directory != null) {
+        if (store.waitsForDisk()) {
           node.awaitObjections();
         }
         return node;
       } catch (Store.StoreException e) {
         store.close();
-        throw new IOException("%s can't use %s: %s".formatted(name, directory, e.getMessage()), e);
+        throw new IOException("%s can't use %s: %s".formatted(name, storeName, e.getMessage()), e);
       } catch (Throwable e) {
         store.close();
         throw e;

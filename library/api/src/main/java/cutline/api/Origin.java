@@ -58,7 +58,7 @@ record Origin(Path file, String system, ProcessPart part) {
     } else if (!stored.equals(system)) {
       throw new Store.StoreException(
           ("it belongs to the system '%s', but with %s and these peers, the system is '%s': use a"
-                  + " new directory, or leave out the snapshot to resume the existing system")
+                  + " new store, or leave out the snapshot to resume the existing system")
               .formatted(stored, file, system));
     }
     return system;

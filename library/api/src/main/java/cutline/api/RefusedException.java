@@ -17,6 +17,8 @@ public final class RefusedException extends RuntimeException {
     CHANNEL_FULL,
     /** This node's disk is full. The node continues by itself once there is room. */
     STORE_FULL,
+    /** This node is waiting for its database, and continues by itself once that is back. */
+    STORE_UNAVAILABLE,
     /** The request needs all nodes, but some aren't connected. See {@link Node#awaitPeers}. */
     PEER_OFFLINE,
     /** Some nodes didn't deliver their part of a snapshot in time. */
@@ -25,7 +27,7 @@ public final class RefusedException extends RuntimeException {
     NOT_FOUND,
     /** The snapshot, restore or delivery started, but had to be abandoned. */
     FAILED,
-    /** This node was started from an empty or old directory. Start it from the current one. */
+    /** This node was started from an empty or old store. Start it from the current one. */
     OUTDATED_STATE,
     /** This node has stopped. See {@link Node#ended}. */
     STOPPED

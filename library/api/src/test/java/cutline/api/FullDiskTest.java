@@ -37,7 +37,7 @@ class FullDiskTest {
     }
 
     @Override
-    public @Nullable String fullReason() {
+    public @Nullable String waitReason() {
       return reason;
     }
 

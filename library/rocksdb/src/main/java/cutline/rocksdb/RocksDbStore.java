@@ -2,6 +2,7 @@ package cutline.rocksdb;
 
 import cutline.runtime.Batch;
 import cutline.runtime.Store;
+import cutline.runtime.Utf8Keys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

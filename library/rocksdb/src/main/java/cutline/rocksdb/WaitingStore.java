@@ -27,7 +27,7 @@ public final class WaitingStore implements Store {
   private final Consumer<String> report;
   private final CountDownLatch givenUp = new CountDownLatch(1);
   private RocksDbStore store;
-  private volatile @Nullable String fullReason;
+  private volatile @Nullable String waitReason;
 
   /**
    * Opens a store, like {@link RocksDbStore#open}. {@code report} is also told when a wait starts
@@ -40,11 +40,11 @@ public final class WaitingStore implements Store {
   }
 
   @Override
-  public @Nullable String fullReason() {
-    return fullReason;
+  public @Nullable String waitReason() {
+    return waitReason;
   }
 
-  /** Makes commits fail instead of waiting, from now on. */
+  @Override
   public void stopWaiting() {
     givenUp.countDown();
   }
@@ -58,14 +58,14 @@ public final class WaitingStore implements Store {
       String reason =
           "the disk of %s is full: work continues once you have freed some space"
               .formatted(directory);
-      fullReason = reason;
+      waitReason = reason;
       report.accept(reason);
       try {
         do {
           pause(e);
         } while (directory.toFile().getUsableSpace() < MIN_FREE_BYTES || !repeat(batch));
       } finally {
-        fullReason = null;
+        waitReason = null;
       }
       report.accept("the disk of %s has room again".formatted(directory));
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import cutline.runtime.Batch;
 import cutline.runtime.Store;
 import cutline.runtime.Store.StoreException;
+import cutline.runtime.contract.Contents;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import cutline.runtime.Store.StoreException;
+import cutline.runtime.contract.Contents;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,7 @@ class FaultyDiskTest {
       FaultyDisk.fill(directory);
       history.commit(store, 100);
       assertThat(String.join("\n", lines)).containsSubsequence("is full", "has room again");
-      assertThat(store.fullReason()).isNull();
+      assertThat(store.waitReason()).isNull();
       assertThat(error(() -> Opening.quietly(directory))).as("still locked").isNotEmpty();
       store.stopWaiting();
       FaultyDisk.fill(directory);

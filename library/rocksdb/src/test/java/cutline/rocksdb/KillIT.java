@@ -3,6 +3,7 @@ package cutline.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import cutline.runtime.contract.Contents;
 import cutline.testing.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;

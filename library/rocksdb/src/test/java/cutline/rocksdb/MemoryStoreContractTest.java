@@ -1,6 +1,7 @@
 package cutline.rocksdb;
 
 import cutline.runtime.Store;
+import cutline.runtime.contract.StoreContract;
 import cutline.runtime.memory.MemoryStore;
 
 class MemoryStoreContractTest extends StoreContract {
@@ -8,12 +9,12 @@ class MemoryStoreContractTest extends StoreContract {
   private final MemoryStore memory = new MemoryStore();
 
   @Override
-  Store open() {
+  protected Store open() {
     return memory;
   }
 
   @Override
-  Store reopen() {
+  protected Store reopen() {
     return memory;
   }
 }

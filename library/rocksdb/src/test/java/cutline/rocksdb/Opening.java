@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import cutline.runtime.Store.StoreException;
+import cutline.runtime.contract.Contents;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.runtime.Batch;
+import cutline.runtime.contract.Contents;
 import cutline.runtime.memory.MemoryStore;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,7 @@ package cutline.rocksdb;
 
 import cutline.runtime.Store;
 import cutline.runtime.Store.StoreException;
+import cutline.runtime.contract.StoreContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -10,12 +11,12 @@ class RocksDbStoreContractTest extends StoreContract {
   @TempDir Path directory;
 
   @Override
-  Store open() throws StoreException {
+  protected Store open() throws StoreException {
     return Opening.quietly(directory);
   }
 
   @Override
-  Store reopen() throws StoreException {
+  protected Store reopen() throws StoreException {
     return open();
   }
 }

@@ -14,11 +14,15 @@ public interface Store extends AutoCloseable {
   void commit(Batch batch) throws StoreException;
 
   /**
-   * Returns why a commit is waiting for room on the disk, in a sentence; {@code null} if none is.
+   * Returns why a commit is waiting for a full disk or an absent server, in a sentence; {@code
+   * null} if none is.
    */
-  default @Nullable String fullReason() {
+  default @Nullable String waitReason() {
     return null;
   }
+
+  /** From now on, makes calls fail instead of waiting. Any thread may call this. */
+  default void stopWaiting() {}
 
   /** Calls {@code visitor} for each key that starts with {@code prefix}, in ascending order. */
   void scan(String prefix, BiConsumer<String, byte[]> visitor) throws StoreException;

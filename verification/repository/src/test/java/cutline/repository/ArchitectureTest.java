@@ -78,6 +78,7 @@ class ArchitectureTest {
             "tcp",
             "quic",
             "rocksdb",
+            "postgres",
             "api",
             "trace",
             "bank",
@@ -110,6 +111,8 @@ class ArchitectureTest {
         .definedBy(QUIC)
         .layer("rocksdb")
         .definedBy(ROCKSDB)
+        .layer("postgres")
+        .definedBy("cutline.postgres")
         .layer("api")
         .definedBy(API)
         .layer("trace")
@@ -143,6 +146,8 @@ class ArchitectureTest {
         .mayOnlyAccessLayers("core")
         .whereLayer("rocksdb")
         .mayOnlyAccessLayers("runtime", "core")
+        .whereLayer("postgres")
+        .mayOnlyAccessLayers("runtime")
         .whereLayer("netty")
         .mayOnlyAccessLayers("runtime", "core")
         .whereLayer("tcp")
@@ -150,7 +155,7 @@ class ArchitectureTest {
         .whereLayer("quic")
         .mayOnlyAccessLayers("netty", "runtime", "core")
         .whereLayer("api")
-        .mayOnlyAccessLayers("tcp", "rocksdb", "netty", "runtime", "core")
+        .mayOnlyAccessLayers("tcp", "rocksdb", "postgres", "netty", "runtime", "core")
         .whereLayer("trace")
         .mayOnlyAccessLayers("core")
         .whereLayer("bank")
@@ -182,6 +187,7 @@ class ArchitectureTest {
             "tcp",
             "quic",
             "rocksdb",
+            "postgres",
             "trace",
             "bank",
             "simulation",

@@ -1,4 +1,4 @@
-package cutline.rocksdb;
+package cutline.runtime.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,13 +12,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-abstract class StoreContract {
+public abstract class StoreContract {
 
-  Store store;
+  protected Store store;
 
-  abstract Store open() throws StoreException;
+  protected abstract Store open() throws StoreException;
 
-  abstract Store reopen() throws StoreException;
+  protected abstract Store reopen() throws StoreException;
 
   @BeforeEach
   void begin() throws StoreException {

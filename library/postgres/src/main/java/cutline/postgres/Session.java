@@ -1,0 +1,125 @@
+package cutline.postgres;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientException;
+import java.sql.SQLWarning;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import javax.sql.DataSource;
+
+/**
+ * One connection to a server. The driver runs on a thread of its own, because nothing reliably ends
+ * a call that is connecting or writing to a silent server. The caller just stops waiting for it.
+ */
+final class Session implements AutoCloseable {
+
+  /** Long enough for the driver to give up on several hosts. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(1);
+
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("postgresql").daemon().factory());
+  private final CompletableFuture<Connection> connection = new CompletableFuture<>();
+  private final BooleanSupplier givesUp;
+
+  /** While the caller waits, {@code givesUp} is asked once a second. */
+  Session(BooleanSupplier givesUp) {
+    this.givesUp = givesUp;
+  }
+
+  void connect(DataSource source) throws SQLException {
+    await(
+        CONNECT_TIMEOUT,
+        () -> {
+          Connection made = source.getConnection();
+          connection.complete(made);
+          made.setAutoCommit(true);
+          made.setNetworkTimeout(Runnable::run, 0);
+          return made;
+        });
+  }
+
+  /** Sends all statements in one round trip, and returns the rows of the first one. */
+  List<Object[]> execute(Sql sql, Duration timeout) throws SQLException {
+    return await(
+        timeout,
+        () -> {
+          try (PreparedStatement statement = connection.join().prepareStatement(sql.text())) {
+            for (int i = 0; i < sql.parameters().size(); i++) {
+              statement.setObject(i + 1, sql.parameters().get(i));
+            }
+            boolean hasRows = statement.execute();
+            // If its wait for the standby is canceled, a commit succeeds with only a warning.
+            SQLWarning warning = statement.getWarnings();
+            if (warning != null) {
+              throw new SQLTransientException(warning.getMessage(), warning);
+            }
+            return hasRows ? rows(statement.getResultSet()) : List.of();
+          }
+        });
+  }
+
+  private static List<Object[]> rows(ResultSet result) throws SQLException {
+    List<Object[]> rows = new ArrayList<>();
+    int columns = result.getMetaData().getColumnCount();
+    while (result.next()) {
+      Object[] row = new Object[columns];
+      for (int i = 0; i < columns; i++) {
+        row[i] = result.getObject(i + 1);
+      }
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  private <T> T await(Duration timeout, Callable<T> work) throws SQLException {
+    Future<T> result = thread.submit(work);
+    for (long seconds = 1; ; seconds++) {
+      try {
+        return result.get(1, TimeUnit.SECONDS);
+      } catch (TimeoutException e) {
+        if (seconds >= timeout.toSeconds() || givesUp.getAsBoolean()) {
+          throw new SQLTimeoutException(
+              "the server or its synchronous standby hasn't answered for %d s".formatted(seconds));
+        }
+      } catch (ExecutionException e) {
+        throw e.getCause() instanceof SQLException failure
+            ? failure
+            : new SQLException(e.getCause());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new SQLException("the wait was interrupted", e);
+      }
+    }
+  }
+
+  /** Ends the connection in the background, even one that the driver makes later. */
+  @Override
+  public void close() {
+    var unused =
+        connection.thenAcceptAsync(Session::end, task -> Thread.ofPlatform().daemon().start(task));
+    thread.shutdownNow();
+  }
+
+  /** A pool would keep a connection that is only closed, along with its lock and its settings. */
+  private static void end(Connection connection) {
+    try (connection) {
+      connection.abort(Runnable::run);
+    } catch (SQLException e) {
+      // A pool may complain that the connection has ended.
+    }
+  }
+}

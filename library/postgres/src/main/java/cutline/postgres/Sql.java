@@ -1,0 +1,18 @@
+package cutline.postgres;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** One or more statements, with a parameter for each question mark. */
+record Sql(String text, List<Object> parameters) {
+
+  static Sql of(String text, Object... parameters) {
+    return new Sql(text, List.of(parameters));
+  }
+
+  Sql then(Sql next) {
+    List<Object> all = new ArrayList<>(parameters);
+    all.addAll(next.parameters);
+    return new Sql(text + ";" + next.text, all);
+  }
+}

@@ -1,0 +1,47 @@
+package cutline.postgres;
+
+import java.net.UnknownHostException;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.util.List;
+
+/** Interprets errors by their SQLSTATE (PostgreSQL's manual, appendix A). */
+final class SqlErrors {
+
+  static final String READ_ONLY = "25006";
+  static final String NO_SCHEMA = "3F000";
+  static final String LOCKED = "55P03";
+
+  /** The classes of lost connections, conflicts, exhausted resources, shutdowns and I/O errors. */
+  private static final List<String> PASSING =
+      List.of("08", "40", "53", "57", "58", READ_ONLY, LOCKED);
+
+  private SqlErrors() {}
+
+  static boolean mayPass(SQLException e) {
+    return e instanceof SQLTransientException
+        || PASSING.stream().anyMatch(String.valueOf(e.getSQLState())::startsWith);
+  }
+
+  /** Leaves out the server's details, which may quote stored data. */
+  static String reason(SQLException e) {
+    String line = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    String reason =
+        line.replaceFirst("^(ERROR|FATAL): ", "").replaceFirst("\\.( Check that .*)?$", "");
+    return e.getCause() instanceof UnknownHostException host
+        ? "the host %s is unknown".formatted(host.getMessage())
+        : reason;
+  }
+
+  static String withRemedy(SQLException e) {
+    return reason(e)
+        + switch (String.valueOf(e.getSQLState())) {
+          case "08001" -> "; check the address, and that a primary server is running there";
+          case "08004", "28P01" -> "; check the user, and its password in ~/.pgpass";
+          case "3D000", NO_SCHEMA -> "; create it, with this role as its owner";
+          case "42501" -> "; use a role that owns the schema and its tables";
+          case READ_ONLY -> "; connect to the primary, with targetServerType=primary";
+          default -> "";
+        };
+  }
+}

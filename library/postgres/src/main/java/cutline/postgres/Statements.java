@@ -1,0 +1,188 @@
+package cutline.postgres;
+
+import cutline.runtime.Batch;
+import cutline.runtime.Utf8Keys;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The SQL with which one owner reads and writes a member's rows. */
+record Statements(String member, long owner) {
+
+  static final int VERSION = 1;
+
+  static final int PAGE_ROWS = 1_000;
+
+  /** A page ends with the value that reaches this size. */
+  static final int PAGE_BYTES = 1 << 20;
+
+  /**
+   * The SQLSTATE of a failed check of the owner and the commit number. A check divides by the
+   * number of matching rows, because an error also stops the statements that were sent with it.
+   */
+  static final String CHECK_FAILED = "22012";
+
+  /** Returns the schema and whether the server is read-only, and overrides the role's settings. */
+  static final Sql CONFIGURE =
+      Sql.of(
+          """
+          SELECT current_schema, current_setting('transaction_read_only')::boolean;
+          SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES
+            -- Never use the tables of another schema.
+            ('search_path', quote_ident(current_schema)),
+            -- A commit waits for the disk and any synchronous standby, and warns if it has not.
+            ('synchronous_commit',
+              CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END),
+            ('client_min_messages', 'warning'),
+            ('default_transaction_isolation', 'read committed'),
+            -- The lock of a dead machine is free after about 25 seconds. An idle process keeps its lock.
+            ('tcp_keepalives_idle', '10'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3'),
+            ('tcp_user_timeout', '25000'),
+            ('idle_session_timeout', '0'), ('statement_timeout', '0'), ('transaction_timeout', '0'),
+            ('lock_timeout', '0'),
+            -- A plan that is made while the table is small must still use the index later.
+            ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('jit', 'off'),
+            ('plan_cache_mode', 'force_generic_plan')
+          ) AS ours (name, wanted) USING (name)\
+          """);
+
+  /** Members may start at the same time, so they take turns. */
+  static final Sql CREATE_TABLES =
+      Sql.of(
+          """
+          DO $$ BEGIN
+            PERFORM pg_advisory_xact_lock(hashtextextended('cutline ' || current_schema, 0));
+            IF NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = current_schema AND tablename = 'cutline_version') THEN
+              CREATE TABLE cutline_version AS SELECT %d AS version;
+              CREATE TABLE cutline_member (name text PRIMARY KEY, owner bigint NOT NULL, commits bigint NOT NULL);
+              CREATE TABLE cutline_entry (member text COLLATE "C", key bytea, value bytea NOT NULL, PRIMARY KEY (member, key))
+                WITH (fillfactor = 70);
+              -- Most large values are messages, which are deleted too soon to be worth compressing.
+              ALTER TABLE cutline_entry ALTER value SET STORAGE EXTERNAL;
+            END IF;
+          END $$\
+          """
+              .formatted(VERSION));
+
+  static final Sql READ_VERSION = Sql.of("SELECT max(version) FROM cutline_version");
+
+  /** Waits briefly, because the server needs a moment to notice that a process has just ended. */
+  Sql lock() {
+    return Sql.of(
+        """
+        SET lock_timeout = '3s';
+        SELECT pg_advisory_lock(hashtextextended('cutline ' || current_schema || ' ' || ?, 0));
+        SET lock_timeout = 0\
+        """,
+        member);
+  }
+
+  /**
+   * Sets the owner, which counts as a commit, and returns its number. The empty changes fail if the
+   * role lacks a privilege.
+   */
+  Sql claim() {
+    return Sql.of(
+            """
+            INSERT INTO cutline_member AS old VALUES (?, ?, 1)
+            ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, commits = old.commits + 1
+            RETURNING commits\
+            """,
+            member,
+            owner)
+        .then(delete(List.of()))
+        .then(put(List.of(), List.of()));
+  }
+
+  /** Returns the number of the last commit, and whether this is still the owner. */
+  Sql readOwner() {
+    return Sql.of("SELECT commits, owner = ? FROM cutline_member WHERE name = ?", owner, member);
+  }
+
+  /**
+   * Makes a batch the commit with this number. If the answer is lost, send it again: applying a
+   * batch twice changes nothing, and the second commit waits for the standby, too.
+   */
+  Sql commit(long number, Batch batch) {
+    Sql sql =
+        Sql.of(
+            """
+            BEGIN;
+            WITH own AS (
+              UPDATE cutline_member SET commits = ? WHERE name = ? AND owner = ? AND commits IN (?, ?) RETURNING 1)
+            SELECT 1 / count(*) FROM own\
+            """,
+            number,
+            member,
+            owner,
+            number - 1,
+            number);
+    for (String prefix : batch.deletedPrefixes()) {
+      sql =
+          sql.then(
+              Sql.of(
+                  "DELETE FROM cutline_entry WHERE member = ? AND key >= ? AND key < ?",
+                  member,
+                  Utf8Keys.bytes(prefix),
+                  Utf8Keys.upperBound(prefix)));
+    }
+    List<byte[]> deleted = new ArrayList<>();
+    List<byte[]> keys = new ArrayList<>();
+    List<byte[]> values = new ArrayList<>();
+    batch
+        .changes()
+        .forEach((key, value) -> {
+          if (value == null) {
+            deleted.add(Utf8Keys.bytes(key));
+          } else {
+            keys.add(Utf8Keys.bytes(key));
+            values.add(value);
+          }
+        });
+    if (!deleted.isEmpty()) {
+      sql = sql.then(delete(deleted));
+    }
+    return sql.then(put(keys, values)).then(Sql.of("COMMIT"));
+  }
+
+  /** With {@code key = ANY (?)}, a plan for a small table would read all of the member's keys. */
+  private Sql delete(List<byte[]> keys) {
+    return Sql.of(
+        """
+        DELETE FROM cutline_entry WHERE ctid = ANY (ARRAY(
+          SELECT (SELECT ctid FROM cutline_entry WHERE member = ? AND key = gone) FROM unnest(?) AS gone))\
+        """,
+        member,
+        keys.toArray(byte[][]::new));
+  }
+
+  private Sql put(List<byte[]> keys, List<byte[]> values) {
+    return Sql.of(
+        """
+        INSERT INTO cutline_entry SELECT ?, * FROM unnest(?, ?)
+        ON CONFLICT (member, key) DO UPDATE SET value = excluded.value\
+        """,
+        member,
+        keys.toArray(byte[][]::new),
+        values.toArray(byte[][]::new));
+  }
+
+  /** Returns the first keys and values in a range, and then checks that nobody else has written. */
+  Sql page(long commits, byte[] from, byte[] to) {
+    return Sql.of(
+        """
+        SELECT key, value FROM (
+          SELECT key, value, sum(length(value)) OVER (ORDER BY key) - length(value) AS earlier
+          FROM cutline_entry WHERE member = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?
+        ) AS page WHERE earlier < ? ORDER BY key;
+        SELECT 1 / count(*) FROM cutline_member WHERE name = ? AND owner = ? AND commits = ?\
+        """,
+        member,
+        from,
+        to,
+        PAGE_ROWS,
+        PAGE_BYTES,
+        member,
+        owner,
+        commits);
+  }
+}

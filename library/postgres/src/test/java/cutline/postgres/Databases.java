@@ -1,0 +1,62 @@
+package cutline.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import cutline.runtime.Batch;
+import cutline.runtime.Store;
+import cutline.servers.PostgresCluster;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** What the store's tests do with their servers. */
+final class Databases {
+
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private Databases() {}
+
+  /** Connects as an ordinary role to the first of the servers that is running. */
+  static PGSimpleDataSource source(PostgresCluster... servers) {
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    String hosts =
+        Stream.of(servers)
+            .map(server -> "127.0.0.1:" + server.port())
+            .collect(Collectors.joining(","));
+    source.setUrl("jdbc:postgresql://%s/bank?user=app&hostRecheckSeconds=0".formatted(hosts));
+    return source;
+  }
+
+  /** Runs SQL as the superuser, and returns the first value; empty if there is none. */
+  static String sql(PostgresCluster server, String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(server.jdbcUrl("bank", "postgres"));
+        Statement statement = connection.createStatement()) {
+      return statement.execute(sql) && statement.getResultSet().next()
+          ? statement.getResultSet().getString(1)
+          : "";
+    }
+  }
+
+  static Batch put(String key) {
+    Batch batch = new Batch();
+    batch.put(key, key.getBytes(UTF_8));
+    return batch;
+  }
+
+  static Future<String> commitInBackground(Store store, String key) {
+    FutureTask<String> commit =
+        new FutureTask<>(() -> {
+          store.commit(put(key));
+          return key;
+        });
+    Thread.ofPlatform().daemon().start(commit);
+    return commit;
+  }
+}

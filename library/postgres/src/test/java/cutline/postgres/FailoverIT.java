@@ -1,0 +1,113 @@
+package cutline.postgres;
+
+import static cutline.postgres.Databases.TIMEOUT;
+import static cutline.postgres.Databases.commitInBackground;
+import static cutline.postgres.Databases.put;
+import static cutline.postgres.Databases.source;
+import static cutline.postgres.Databases.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import cutline.runtime.Store;
+import cutline.runtime.contract.Contents;
+import cutline.servers.PostgresCluster;
+import cutline.testing.Prerequisite;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+@Tag("long")
+@SuppressWarnings("NullAway.Init") // JUnit starts the servers.
+class FailoverIT {
+
+  private static final String WAITING =
+      "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND usename = 'app'";
+
+  @AutoClose private PostgresCluster primary;
+  @AutoClose private PostgresCluster standby;
+  @AutoClose private Store store;
+  private PGSimpleDataSource source;
+
+  /** The role's settings would confirm commits too early, and hide the warning that says so. */
+  @BeforeEach
+  void start() throws Exception {
+    Prerequisite.require(PostgresCluster.isInstalled(), "postgresql");
+    primary = new PostgresCluster("log_connections = on");
+    primary.create("bank");
+    sql(primary, "ALTER ROLE app SET synchronous_commit = off");
+    sql(primary, "ALTER ROLE app SET client_min_messages = error");
+    source = source(primary);
+    store = PostgresStore.open(source, "A", _ -> {});
+    standby = primary.standby();
+    source.setServerNames(new String[] {"127.0.0.1", "127.0.0.1"});
+    source.setPortNumbers(new int[] {primary.port(), standby.port()});
+  }
+
+  private void makeSynchronous() throws Exception {
+    sql(primary, "ALTER SYSTEM SET synchronous_standby_names = '*'");
+    primary.kill();
+    primary.start();
+    standby.kill(); // Otherwise, it would reconnect only after five seconds.
+    standby.start();
+    store.commit(put("before"));
+  }
+
+  /** In both cases, the primary has the commit. A terminated session also loses the answer. */
+  @ParameterizedTest
+  @ValueSource(strings = {"pg_cancel_backend", "pg_terminate_backend"})
+  void aCommitIsRepeatedUntilTheStandbyHasIt(String interruption) throws Exception {
+    makeSynchronous();
+    standby.kill();
+    Future<String> commit = commitInBackground(store, "during");
+    String first =
+        await().atMost(TIMEOUT).until(() -> sql(primary, WAITING), pid -> !pid.isEmpty());
+    sql(primary, "SELECT %s(%s)".formatted(interruption, first));
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> sql(primary, WAITING), pid -> !pid.isEmpty() && !pid.equals(first));
+    assertThat(commit).isNotDone();
+
+    standby.start();
+    commit.get();
+    primary.kill();
+    sql(standby, "SELECT pg_promote()");
+    store.commit(put("after"));
+    assertThat(Contents.of(store, "")).containsOnlyKeys("before", "during", "after");
+  }
+
+  @Test
+  void anOldPrimaryThatReturnsReadOnlyIsNotBelieved() throws Exception {
+    primary.kill();
+    sql(standby, "SELECT pg_promote()");
+    store.commit(put("new"));
+    standby.kill();
+    primary.shell("touch data/standby.signal && : >log");
+    primary.start();
+
+    Future<String> commit = commitInBackground(store, "during");
+    primary.shell(
+        "timeout 120 sh -c 'until [ $(grep -c \"authorized: user=app\" log) -gt 1 ]; do sleep 0.1; done'");
+    assertThat(commit).as("after two connections to the old primary").isNotDone();
+    source.setTargetServerType("primary");
+    standby.start();
+    commit.get();
+    assertThat(Contents.of(store, "")).containsOnlyKeys("new", "during");
+  }
+
+  @Test
+  void anAsynchronousStandbyThatHasLostCommitsStopsTheMember() throws Exception {
+    standby.kill();
+    store.commit(put("lost"));
+    primary.kill();
+    standby.start();
+    sql(standby, "SELECT pg_promote()");
+    assertThatThrownBy(() -> store.commit(put("after")))
+        .hasMessageStartingWith("the database has lost confirmed commits (it has 1 of 2)");
+  }
+}

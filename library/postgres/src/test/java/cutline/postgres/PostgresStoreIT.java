@@ -1,0 +1,236 @@
+package cutline.postgres;
+
+import static cutline.postgres.Databases.TIMEOUT;
+import static cutline.postgres.Databases.commitInBackground;
+import static cutline.postgres.Databases.put;
+import static cutline.postgres.Databases.source;
+import static cutline.postgres.Databases.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import cutline.runtime.Batch;
+import cutline.runtime.Store;
+import cutline.runtime.Store.StoreException;
+import cutline.runtime.contract.Contents;
+import cutline.runtime.contract.StoreContract;
+import cutline.servers.Ports;
+import cutline.servers.PostgresCluster;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+@SuppressWarnings("NullAway.Init") // JUnit starts the server.
+class PostgresStoreIT extends StoreContract {
+
+  private static final String END_CONNECTIONS =
+      "SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity WHERE usename = 'app'";
+
+  private static PostgresCluster server;
+  private static int schemas;
+
+  private final PGSimpleDataSource source = source(server);
+  private final Queue<String> reports = new ConcurrentLinkedQueue<>();
+  private String schema;
+
+  @BeforeAll
+  static void startServer() throws Exception {
+    server = new PostgresCluster();
+    server.create("bank");
+  }
+
+  @AfterAll
+  static void stopServer() throws IOException {
+    server.close();
+  }
+
+  @Override
+  protected Store open() throws StoreException {
+    useNewSchema();
+    return reopen();
+  }
+
+  private void useNewSchema() {
+    schema = "bank" + ++schemas;
+    assertThatCode(() -> sql(server, "CREATE SCHEMA %s AUTHORIZATION app".formatted(schema)))
+        .doesNotThrowAnyException();
+    source.setCurrentSchema(schema);
+  }
+
+  @Override
+  protected Store reopen() throws StoreException {
+    return PostgresStore.open(source, "A", reports::add);
+  }
+
+  @Test
+  void membersAndSchemasAreSeparateAndHaveOneConnectionEach() throws Exception {
+    store.commit(put("a"));
+    try (Store member = PostgresStore.open(source, "B", reports::add);
+        Store namesake = open()) {
+      assertThat(Contents.of(member, "")).isEmpty();
+      assertThat(Contents.of(namesake, "")).isEmpty();
+      await()
+          .atMost(TIMEOUT)
+          .until(() ->
+              sql(server, "SELECT count(*) FROM pg_stat_activity WHERE usename = 'app'")
+                  .equals("3"));
+    }
+  }
+
+  @Test
+  void membersMayStartAtTheSameTime() throws Exception {
+    useNewSchema();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (Future<PostgresStore> started :
+          Stream.of("A", "B", "C", "D")
+              .map(name -> threads.submit(() -> PostgresStore.open(source, name, reports::add)))
+              .toList()) {
+        started.get().close();
+      }
+    }
+  }
+
+  /** A change of the owner shows where the first page ends. */
+  @ParameterizedTest
+  @CsvSource({"2500, 1, 1000", "9, 300000, 4", "2, 2000000, 1"})
+  void aScanReadsSmallPagesAndChecksTheOwnerForEach(int keys, int bytes, int page)
+      throws Exception {
+    Batch batch = new Batch();
+    IntStream.range(0, keys).forEach(key -> batch.put("" + key, new byte[bytes]));
+    store.commit(batch);
+    List<String> seen = new ArrayList<>();
+    store.scan("", (key, _) -> seen.add(key));
+    assertThat(seen).isEqualTo(batch.changes().keySet().stream().sorted().toList());
+
+    seen.clear();
+    assertThatThrownBy(() ->
+            store.scan(
+                "",
+                (key, _) -> {
+                  if (seen.isEmpty()) {
+                    changeMember("owner = 7");
+                  }
+                  seen.add(key);
+                }))
+        .hasMessageContaining("has replaced this one");
+    assertThat(seen).hasSize(page);
+  }
+
+  private void changeMember(String change) {
+    assertThatCode(() -> sql(server, "UPDATE %s.cutline_member SET %s".formatted(schema, change)))
+        .doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "owner = 7, has replaced this one",
+    "commits = commits - 1, has lost confirmed commits"
+  })
+  void safetyDoesNotRestOnTheLock(String change, String reason) throws Exception {
+    changeMember(change);
+    assertThatThrownBy(() -> store.commit(put("a"))).hasMessageContaining(reason);
+    store = reopen();
+    assertThat(Contents.of(store, "")).isEmpty();
+  }
+
+  @Test
+  void aSecondProcessIsRefusedUntilTheFirstLosesItsConnection() throws Exception {
+    assertThatThrownBy(this::reopen).hasMessageStartingWith("A is already in use by another");
+    store.commit(put("first"));
+    sql(server, END_CONNECTIONS);
+    try (Store second = reopen()) {
+      assertThatThrownBy(() -> store.commit(put("late")))
+          .hasMessageContaining("has replaced this one");
+      assertThat(Contents.of(second, "")).containsOnlyKeys("first");
+    }
+  }
+
+  @Test
+  void aCrashOfTheServerIsAPauseUnlessTheStoreIsClosed() throws Exception {
+    store.commit(put("before"));
+    Store closed = PostgresStore.open(source, "B", _ -> {});
+    server.kill();
+    Future<String> commit = commitInBackground(store, "during");
+    try {
+      Future<String> abandoned = commitInBackground(closed, "b");
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> store.waitReason() != null && closed.waitReason() != null);
+      closed.close();
+      assertThatThrownBy(abandoned::get).hasCauseInstanceOf(StoreException.class);
+    } finally {
+      server.start();
+    }
+    commit.get();
+    assertThat(Contents.of(store, "")).containsOnlyKeys("before", "during");
+    assertThat(store.waitReason()).isNull();
+    assertThat(String.join("\n", reports))
+        .matches("A is waiting for its database: .*\nA has its database again, and continues");
+  }
+
+  @Test
+  void closingEndsAPooledConnection() throws Exception {
+    store.close();
+    try (Connection physical = source.getConnection()) {
+      physical.setAutoCommit(false);
+      Connection lent =
+          proxy(
+              Connection.class,
+              (_, method, arguments) ->
+                  method.getName().equals("close") ? null : method.invoke(physical, arguments));
+      try (Store pooled =
+          PostgresStore.open(proxy(DataSource.class, (_, _, _) -> lent), "A", reports::add)) {
+        pooled.commit(put("a"));
+      }
+      store = reopen();
+      assertThat(Contents.of(store, "")).containsOnlyKeys("a");
+    }
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  @Test
+  void badInputGetsOneSentence() throws Exception {
+    assertRefused(wrong -> wrong.setPassword("secret"), "password authentication failed.*pgpass");
+    assertRefused(
+        wrong -> wrong.setDatabaseName("none"), "database .none. does not exist; create.*");
+    assertRefused(wrong -> wrong.setPortNumbers(new int[] {Ports.free()}), ".* refused; check .*");
+    assertRefused(wrong -> wrong.setCurrentSchema("none"), "the schema doesn't exist.*");
+    assertRefused(
+        wrong -> wrong.setUser("backup"), "permission denied for table .*; use a role .*");
+    sql(server, "REVOKE DELETE ON %s.cutline_entry FROM app".formatted(schema));
+    assertRefused(_ -> {}, "permission denied for table cutline_entry; .*");
+    sql(server, "UPDATE %s.cutline_version SET version = 2".formatted(schema));
+    assertRefused(_ -> {}, "the tables have version 2, .*");
+  }
+
+  private void assertRefused(Consumer<PGSimpleDataSource> mistake, String message) {
+    PGSimpleDataSource wrong = source(server);
+    wrong.setCurrentSchema(schema);
+    mistake.accept(wrong);
+    assertThatThrownBy(() -> PostgresStore.open(wrong, "B", reports::add))
+        .isInstanceOf(StoreException.class)
+        .hasMessageMatching(message);
+  }
+}
