@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>dev.cutline</groupId>
+      <artifactId>cutline-postgres</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.cutline</groupId>
       <artifactId>cutline-bank</artifactId>
     </dependency>
     <dependency>
@@ -76,6 +80,10 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
     </dependency>
   </dependencies>
 
@@ -167,6 +175,16 @@
           <artifactId>cutline-runtime</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.cutline</groupId>
+          <artifactId>cutline-backup-servers</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.zonky.test.postgres</groupId>
+          <artifactId>embedded-postgres-binaries-${postgresql.platform}</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

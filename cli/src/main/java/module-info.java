@@ -5,12 +5,15 @@ open module cutline.cli {
   requires cutline.core;
   requires cutline.grader;
   requires cutline.operations;
+  requires cutline.postgres;
   requires cutline.rocksdb;
   requires cutline.runtime;
   requires cutline.simulation;
   requires cutline.tcp;
   requires cutline.trace;
   requires info.picocli;
+  requires java.naming;
+  requires org.postgresql.jdbc;
   requires io.netty.common;
   requires java.logging;
   requires java.management;

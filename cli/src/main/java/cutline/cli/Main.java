@@ -214,6 +214,7 @@ public final class Main implements Runnable {
     String name = command.getCommandSpec().qualifiedName();
     String message =
         String.valueOf(e.getMessage())
+            .replaceAll("(?s)(postgres(ql)?://).*", "$1…'") // A URL may contain a password.
             .replaceFirst("positional parameter at index \\S+ \\((\\S+)\\)", "$1")
             .replaceFirst("^Unmatched (arguments?) (?:at|from) index \\d+", "Unexpected $1");
     command.getErr().println(Untrusted.line(name + ": " + message + suggestion(e)));

@@ -1,5 +1,6 @@
 package cutline.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import cutline.cli.testing.Program;
@@ -22,6 +23,7 @@ final class Machines implements AutoCloseable {
   private final Path directory;
   private final List<Program> programs = new ArrayList<>();
   private final List<Long> pids = new ArrayList<>();
+  private long router;
 
   Machines(Path directory) {
     this.directory = directory;
@@ -37,7 +39,7 @@ final class Machines implements AutoCloseable {
     assumeTrue(
         start(directory, "unshare", "-rnm", "true").exitCode() == 0,
         "user namespaces are disabled");
-    long router = hold(directory, "unshare -rn", "echo 1 >/proc/sys/net/ipv4/ip_forward");
+    router = hold(directory, "unshare -rn", "echo 1 >/proc/sys/net/ipv4/ip_forward");
     for (String machine : NAMES) {
       Path home = Files.createDirectory(directory.resolve(machine));
       for (String launcher : List.of("branch", "client", "controller", "cutline")) {
@@ -94,6 +96,15 @@ final class Machines implements AutoCloseable {
         "sh",
         "-c",
         "cd && " + line);
+  }
+
+  /** Makes the router drop all packets from and to a machine, or pass them again. */
+  void isolate(String machine, boolean isIsolated) throws Exception {
+    String rules =
+        "ip rule %1$s from %2$s blackhole; ip rule %1$s to %2$s blackhole"
+            .formatted(isIsolated ? "add" : "del", address(machine));
+    assertThat(on(machine, "nsenter -t %d -n sh -ec '%s'".formatted(router, rules)).exitCode())
+        .isZero();
   }
 
   void writeEverywhere(String file, String text) throws IOException {

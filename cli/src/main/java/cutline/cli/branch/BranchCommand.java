@@ -4,13 +4,13 @@ import cutline.bank.branch.Branch;
 import cutline.bank.config.Member;
 import cutline.bank.member.MemberEnvironment;
 import cutline.cli.command.CommandException;
-import cutline.cli.command.DataDirectoryOptions;
 import cutline.cli.command.DependencyLog;
 import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.ListenAddress;
 import cutline.cli.command.LogOptions;
 import cutline.cli.command.ShutdownLatch;
+import cutline.cli.command.StoreOptions;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
 import cutline.cli.command.UsageErrors;
@@ -88,13 +88,13 @@ public final class BranchCommand implements Callable<Integer> {
   private boolean ledger;
 
   @Mixin private LogOptions logOptions = new LogOptions();
-  @Mixin private DataDirectoryOptions dataOptions = new DataDirectoryOptions();
+  @Mixin private StoreOptions storeOptions = new StoreOptions();
   @Mixin private TransportOptions transportOptions = new TransportOptions();
   @Mixin private TlsOptions tls = new TlsOptions();
 
   @Override
   public Integer call() throws Exception {
-    dataOptions.prepare();
+    storeOptions.prepare(name + "-" + port);
     TransportProtocol protocol = transportOptions.protocol();
     check();
     String address = address(protocol);
@@ -106,11 +106,10 @@ public final class BranchCommand implements Callable<Integer> {
       Signals.register("INT", () -> {});
     }
     ShutdownLatch shutdown = new ShutdownLatch();
-    String directory = name + "-" + port;
     RunningBanks banks = new RunningBanks();
     try (AsyncLog log = AsyncLog.onStandardError();
         Network network = tls.open(protocol);
-        Store store = dataOptions.open(directory, log::line);
+        Store store = storeOptions.open(name, log::line);
         MemberEventWriter eventLog = logOptions.open(log::line)) {
       DependencyLog.to(log::line);
       MemberEnvironment environment =
@@ -120,11 +119,11 @@ public final class BranchCommand implements Callable<Integer> {
               store,
               Ticker.system(),
               Clock.systemUTC(),
-              dataOptions.executor(network.executor()),
+              storeOptions.executor(network.executor()),
               new SecureRandom()::nextLong,
               new BranchLog(
                   name,
-                  dataOptions.location(directory),
+                  storeOptions.location(),
                   log::line,
                   quiet,
                   banks,
@@ -143,7 +142,7 @@ public final class BranchCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       return interrupts.exitCode();
     } catch (Store.StoreException e) {
-      throw dataOptions.unusable(directory, e);
+      throw storeOptions.unusable(e);
     } finally {
       banks.remove();
     }

@@ -8,13 +8,13 @@ import cutline.bank.config.ClientsFile;
 import cutline.bank.config.Member;
 import cutline.bank.member.MemberEnvironment;
 import cutline.cli.command.CommandException;
-import cutline.cli.command.DataDirectoryOptions;
 import cutline.cli.command.DependencyLog;
 import cutline.cli.command.FileNames;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.ListenAddress;
 import cutline.cli.command.LogOptions;
 import cutline.cli.command.ShutdownLatch;
+import cutline.cli.command.StoreOptions;
 import cutline.cli.command.TlsOptions;
 import cutline.cli.command.TransportOptions;
 import cutline.cli.command.UsageErrors;
@@ -100,7 +100,7 @@ public final class ClientCommand implements Callable<Integer> {
   private boolean quiet;
 
   @Mixin private LogOptions logOptions = new LogOptions();
-  @Mixin private DataDirectoryOptions dataOptions = new DataDirectoryOptions();
+  @Mixin private StoreOptions storeOptions = new StoreOptions();
   @Mixin private ArchiveOptions archiveOptions = new ArchiveOptions();
   @Mixin private WebOptions webOptions = new WebOptions();
   @Mixin private TransportOptions transportOptions = new TransportOptions();
@@ -108,7 +108,7 @@ public final class ClientCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    dataOptions.prepare();
+    storeOptions.prepare("client-" + id);
     UsageErrors.require(spec, !timeout.isZero(), "--timeout must be greater than 0s");
     ClientsConfig config = ClientsFile.read(file);
     TransportProtocol protocol =
@@ -130,7 +130,7 @@ public final class ClientCommand implements Callable<Integer> {
     ShutdownLatch shutdown = new ShutdownLatch();
     try (ClientIo io = openIo(bank);
         MemberEventWriter eventLog = logOptions.open(io::log);
-        Store store = dataOptions.open("client-" + id, io::log);
+        Store store = storeOptions.open(id, io::log);
         Network network = tls.open(protocol)) {
       DependencyLog.to(io::log);
       MemberEnvironment environment =
@@ -140,15 +140,10 @@ public final class ClientCommand implements Callable<Integer> {
               store,
               Ticker.system(),
               Clock.systemUTC(),
-              dataOptions.executor(network.executor()),
+              storeOptions.executor(network.executor()),
               random::nextLong,
               new ClientLog(
-                  id,
-                  dataOptions.location("client-" + id),
-                  io::log,
-                  quiet,
-                  shutdown::halted,
-                  eventLog),
+                  id, storeOptions.location(), io::log, quiet, shutdown::halted, eventLog),
               true,
               false);
       Client client = new Client(id, bank, environment);
@@ -174,7 +169,7 @@ public final class ClientCommand implements Callable<Integer> {
         return runPrompt(client, prompt, io, shutdown, interrupts);
       }
     } catch (Store.StoreException e) {
-      throw dataOptions.unusable("client-" + id, e);
+      throw storeOptions.unusable(e);
     }
   }
 

@@ -25,6 +25,8 @@ public final class DependencyLog extends Handler {
       List.of(
           // Warns if the machine has no network card.
           Logger.getLogger("io.netty.util.internal.MacAddressUtil"),
+          // Repeats the database's URL, which may contain a password.
+          Logger.getLogger("org.postgresql"),
           // Repeats the Host header of anyone's request.
           Logger.getLogger("org.eclipse.jetty.util.HostPort"));
 

@@ -17,24 +17,25 @@ final class ControllerHints {
   private ControllerHints() {}
 
   static CommandException addTo(ControllerException e, BankDefinition bank, @Nullable Path tls) {
-    String absent = e.branch();
+    String detail = e.detail();
     String hint =
         switch (e.kind()) {
-          case UNREACHABLE -> absent == null ? null : howToStart(absent, bank, tls);
+          case UNREACHABLE -> detail == null ? null : howToStart(detail, bank, tls);
           case LOST_STATE ->
-              "start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches with new directories, and then a new bank from a snapshot (./controller --from ID)";
-          case OTHER_SETTINGS -> howToStartOver(bank);
+              "start this branch with its previous --data or --store. If that data is gone, start all branches with new directories or schemas, and then a new bank from a snapshot (./controller --from ID)";
+          case OTHER_SETTINGS ->
+              howToStartOver(bank, detail == null ? "delete their data" : detail);
           case CONFLICT -> null;
         };
     return new CommandException(ExitCode.of(e), String.valueOf(e.getMessage()), hint);
   }
 
-  private static String howToStartOver(BankDefinition bank) {
+  private static String howToStartOver(BankDefinition bank, String deletion) {
     // A bank that starts from a snapshot needs the archive in cutline-data, so that must stay.
     String step =
         bank.origin().isEmpty()
-            ? "run `rm -r cutline-data` (or delete their --data directories)"
-            : "give each a new directory (./branch --data DIR)";
+            ? deletion
+            : "give each a new directory (./branch --data DIR) or schema";
     return "to resume this bank, use its settings. To start over, stop all branches and %s"
         .formatted(step);
   }

@@ -33,21 +33,20 @@ class ControllerHintsTest {
   void otherSettingsCanBeResumedOrDeleted() {
     assertThat(hint(Kind.OTHER_SETTINGS, BANK))
         .isEqualTo(
-            "to resume this bank, use its settings. To start over, stop all branches and run `rm -r cutline-data` (or delete their --data directories)");
+            "to resume this bank, use its settings. To start over, stop all branches and delete their data");
   }
 
   @Test
   void theArchiveThatABankStartsFromIsNeverDeleted() {
     assertThat(hint(Kind.OTHER_SETTINGS, BANK.withOrigin("00000000-A.1.1", List.of(10L))))
         .contains("give each a new directory")
-        .doesNotContain("rm -r");
+        .doesNotContain("delete");
   }
 
   @Test
   void lostStateIsPutBackOrReplacedByASnapshot() {
     assertThat(hint(Kind.LOST_STATE, BANK))
         .isEqualTo(
-            "start this branch with its previous directory (./branch --data DIR) or, if that directory is gone, start all branches"
-                + " with new directories, and then a new bank from a snapshot (./controller --from ID)");
+            "start this branch with its previous --data or --store. If that data is gone, start all branches with new directories or schemas, and then a new bank from a snapshot (./controller --from ID)");
   }
 }

@@ -124,7 +124,12 @@ public final class Branch implements AutoCloseable {
     }
     Optional<String> difference = node.bank().difference(bank);
     if (difference.isPresent()) {
-      refuse(connection, Refused.Code.OTHER_BANK, difference.get());
+      Refused.Builder refused =
+          Refused.newBuilder()
+              .setCode(Refused.Code.OTHER_BANK)
+              .setReason(difference.get())
+              .setStartOver(environment.listener().howToStartOver());
+      BankReplies.send(connection, Reply.newBuilder().setRefused(refused).build());
       return;
     }
     if (node.bank().id().equals(bank.id())) {
@@ -240,6 +245,7 @@ public final class Branch implements AutoCloseable {
 
   @Override
   public void close() {
+    environment.store().stopWaiting();
     MemberNode node = node();
     if (node != null) {
       node.close();

@@ -164,6 +164,7 @@ public final class Client implements AutoCloseable {
 
   @Override
   public void close() {
+    environment.store().stopWaiting();
     node.close();
   }
 }

@@ -273,7 +273,9 @@ public final class Controller implements AutoCloseable {
       Kind kind =
           refused.getCode() == Refused.Code.OTHER_BANK ? Kind.OTHER_SETTINGS : Kind.CONFLICT;
       String reason = Untrusted.line(refused.getReason());
-      return Optional.of(new ControllerException(kind, branch + ": " + reason));
+      String startOver =
+          refused.getStartOver().isEmpty() ? null : Untrusted.line(refused.getStartOver());
+      return Optional.of(new ControllerException(kind, branch + ": " + reason, startOver));
     }
     String name = reply.getStatus().getName();
     if (reply.hasStatus() && !name.equals(branch)) {

@@ -19,15 +19,15 @@ public final class ControllerException extends Exception {
   }
 
   private final Kind kind;
-  private final @Nullable String branch;
+  private final @Nullable String detail;
 
   public ControllerException(Kind kind, String message) {
     this(kind, message, null);
   }
 
-  ControllerException(Kind kind, String message, @Nullable String branch) {
+  ControllerException(Kind kind, String message, @Nullable String detail) {
     super(message);
-    this.branch = branch;
+    this.detail = detail;
     this.kind = kind;
   }
 
@@ -35,8 +35,12 @@ public final class ControllerException extends Exception {
     return kind;
   }
 
-  /** Returns a branch at whose address nothing listens; {@code null} if there is none. */
-  public @Nullable String branch() {
-    return branch;
+  /**
+   * Returns what a hint needs; {@code null} if it is unknown. For {@code UNREACHABLE}, that is a
+   * branch at whose address nothing listens. For {@code OTHER_SETTINGS}, it is how to delete the
+   * branches' state.
+   */
+  public @Nullable String detail() {
+    return detail;
   }
 }

@@ -38,4 +38,9 @@ public interface MemberCallbacks extends TransferListener, NodeListener<BranchSt
    * earlier incarnation may have died before it logged the last restore.
    */
   default void startedInEpoch(long epoch) {}
+
+  /** Returns the step that deletes the stopped members' state, for users; empty if unknown. */
+  default String howToStartOver() {
+    return "";
+  }
 }

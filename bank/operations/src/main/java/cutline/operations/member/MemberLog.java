@@ -78,6 +78,11 @@ abstract class MemberLog implements MemberCallbacks {
   }
 
   @Override
+  public String howToStartOver() {
+    return store.howToStartOver();
+  }
+
+  @Override
   public void retrieved(SnapshotId snapshot) {
     if (narrator != null) {
       narrator.retrieved(snapshot);
