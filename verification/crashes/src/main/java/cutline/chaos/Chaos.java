@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -63,6 +64,7 @@ final class Chaos implements AutoCloseable {
       TransportProtocol protocol,
       long total,
       TrafficSettings traffic,
+      String store,
       Consumer<String> progress)
       throws IOException,
           ConfigurationException,
@@ -76,14 +78,16 @@ final class Chaos implements AutoCloseable {
             BankDefinition.ofBranches(total, LocalBank.members(branches), traffic)
                 .withOrder(protocol.order()),
             ThisProgram.command(),
-            List.of("--ledger"),
+            List.of("--ledger", "--store", store),
             _ -> {},
             false);
     bank.onNotice(failures::add);
     bank.initBranches();
   }
 
-  ChaosReport run(long seed, int kills) throws CommandException, InterruptedException {
+  /** {@code betweenBursts} may cause other faults. No branch is starting meanwhile. */
+  ChaosReport run(long seed, int kills, Callable<?> betweenBursts)
+      throws CommandException, InterruptedException {
     BankDefinition definition = bank.definition();
     ChaosPlan plan = ChaosPlan.of(seed, definition.names(), kills);
     long start = System.nanoTime();
@@ -102,6 +106,7 @@ final class Chaos implements AutoCloseable {
       faults.put(fault.branch(), threads.submit(() -> harm(fault, plan.kills())));
       if (++startedFaults % BURST == 0) {
         await(faults.values());
+        await(List.of(threads.submit(betweenBursts)));
         awaitSnapshot();
       }
     }
@@ -121,8 +126,9 @@ final class Chaos implements AutoCloseable {
         ChaosAudit.of(definition.names(), statuses));
   }
 
-  private void await(Collection<Future<Void>> tasks) throws CommandException, InterruptedException {
-    for (Future<Void> task : tasks) {
+  private void await(Collection<? extends Future<?>> tasks)
+      throws CommandException, InterruptedException {
+    for (Future<?> task : tasks) {
       try {
         task.get();
       } catch (ExecutionException e) {
@@ -177,7 +183,7 @@ final class Chaos implements AutoCloseable {
    * Waits until the bank has completed one more snapshot. Otherwise, a slow machine might never
    * complete a snapshot, because some branch would always be down.
    */
-  private void awaitSnapshot() throws InterruptedException {
+  void awaitSnapshot() throws InterruptedException {
     long before = complete();
     long deadline = System.nanoTime() + deadline(LONG_TIMEOUT).toNanos();
     while (complete() == before && System.nanoTime() < deadline) {

@@ -99,8 +99,9 @@ public final class ChaosCommand implements Callable<Integer> {
             protocol,
             total,
             TrafficSettings.irregular(every, delay, MAX_AMOUNT, chosen),
+            "rocksdb",
             progress)) {
-      ChaosReport report = chaos.run(chosen, kills);
+      ChaosReport report = chaos.run(chosen, kills, () -> null);
       (json ? List.of(report.json()) : report.lines()).forEach(System.out::println);
       return report.exitCode();
     } catch (InterruptedException e) {
