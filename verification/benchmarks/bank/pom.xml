@@ -32,6 +32,10 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.cutline</groupId>
+      <artifactId>cutline-backup-servers</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -68,6 +69,8 @@ public final class KeyedLoad {
             case "pause" -> LONGEST_DELAY.get();
             case "messages" -> rateAtFullSpeed(0);
             case "updates" -> rateAtFullSpeed(1);
+            case "single" -> rateOfSingleUpdates();
+            case "steady" -> minuteOfSteadyLoad();
             case "check" -> checkSnapshot();
             default -> throw new IllegalArgumentException("unknown command: " + command);
           };
@@ -122,18 +125,37 @@ public final class KeyedLoad {
   }
 
   private long rateAtFullSpeed(int dollars) throws Exception {
+    return rate(
+        () ->
+            new Customers(
+                BRANCHES,
+                branch -> send(branch, randomDeposits(branch, BATCH, dollars, System.nanoTime()))),
+        FULL_SPEED_ROUND);
+  }
+
+  private long rate(Supplier<Customers> load, Duration time) throws Exception {
     long before = ARRIVED.sum();
     long start = System.nanoTime();
-    try (var _ =
-        new Customers(
-            BRANCHES,
-            branch -> send(branch, randomDeposits(branch, BATCH, dollars, System.nanoTime())))) {
-      Thread.sleep(FULL_SPEED_ROUND);
+    try (var _ = load.get()) {
+      Thread.sleep(time);
     }
     awaitInFlight(0);
     long rate = Math.round((ARRIVED.sum() - before) * 1e9 / (System.nanoTime() - start));
     awaitIdle();
     return rate;
+  }
+
+  /** Each deposit waits until its sender has committed the previous one. */
+  private long rateOfSingleUpdates() throws Exception {
+    return rate(
+        () ->
+            new Customers(
+                1, branch -> send(branch, randomDeposits(branch, 1, 1, System.nanoTime()))),
+        FULL_SPEED_ROUND);
+  }
+
+  private long minuteOfSteadyLoad() throws Exception {
+    return rate(this::steadyLoad, Duration.ofMinutes(1));
   }
 
   private List<Deposit> randomDeposits(int from, int count, int dollars, long due) {

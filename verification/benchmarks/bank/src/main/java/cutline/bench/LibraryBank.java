@@ -20,6 +20,9 @@ import java.util.TreeMap;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** A bank that uses only the library's public API, with the JSON codec and the default settings. */
 final class LibraryBank implements KeyedBank {
@@ -57,29 +60,34 @@ final class LibraryBank implements KeyedBank {
     }
   }
 
-  private LibraryBank(Path directory) throws IOException {
+  private LibraryBank(Path directory, @Nullable DataSource database) throws IOException {
     file = directory.resolve("snapshot");
     Map<String, String> peers = freeAddresses();
     for (String name : NAMES) {
+      var node = Cutline.node(name, new Branch()).peers(peers).codec(CODEC);
       nodes.add(
-          Cutline.node(name, new Branch())
-              .peers(peers)
-              .store(directory.resolve(name))
-              .codec(CODEC)
-              .start());
+          (database == null ? node.store(directory.resolve(name)) : node.store(database)).start());
     }
     nodes.forEach(node -> node.awaitPeers(TIMEOUT).join());
   }
 
-  /** The arguments are the number of accounts and a working directory. */
+  /** The arguments are the number of accounts, a working directory and, optionally, a JDBC URL. */
   static void main(String[] arguments) throws Exception {
     Logger.getLogger("").setLevel(Level.SEVERE); // The first nodes would warn about the later ones.
-    LibraryBank bank = new LibraryBank(Path.of(arguments[1]));
+    LibraryBank bank =
+        new LibraryBank(
+            Path.of(arguments[1]), arguments.length > 2 ? database(arguments[2]) : null);
     try {
       new KeyedLoad(bank, Integer.parseInt(arguments[0])).serve();
     } finally {
       bank.nodes.forEach(Node::close);
     }
+  }
+
+  private static DataSource database(String url) {
+    PGSimpleDataSource database = new PGSimpleDataSource();
+    database.setUrl(url);
+    return database;
   }
 
   private static Map<String, String> freeAddresses() throws IOException {
