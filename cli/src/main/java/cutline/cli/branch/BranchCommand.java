@@ -161,7 +161,10 @@ public final class BranchCommand implements Callable<Integer> {
     } finally {
       branch.close();
       OptionalLong balance = branch.lastBalance();
-      String last = balance.isEmpty() ? "" : ". Balance: $%,d".formatted(balance.getAsLong());
+      String last =
+          balance.isEmpty() || shutdown.hasHalted()
+              ? ""
+              : ". Balance: $%,d".formatted(balance.getAsLong());
       log.accept(name + " stopped" + last);
     }
   }

@@ -130,7 +130,9 @@ public final class ClientCommand implements Callable<Integer> {
     ShutdownLatch shutdown = new ShutdownLatch();
     try (ClientIo io = openIo(bank);
         MemberEventWriter eventLog = logOptions.open(io::log);
-        Store store = storeOptions.open(id, io::log);
+        Store store =
+            storeOptions.open(
+                id, line -> io.log(line.startsWith(id + " ") ? "Client " + line : line));
         Network network = tls.open(protocol)) {
       DependencyLog.to(io::log);
       MemberEnvironment environment =
@@ -225,7 +227,8 @@ public final class ClientCommand implements Callable<Integer> {
         reader.join(READER_TIMEOUT); // The reader's thread restores the terminal.
       }
       client.close();
-      io.log("Client %s stopped. Balance: $%,d".formatted(client.id(), client.balance()));
+      String last = shutdown.hasHalted() ? "" : ". Balance: $%,d".formatted(client.balance());
+      io.log("Client " + client.id() + " stopped" + last);
     }
     SnapshotTally tally = prompt.tally();
     return interrupts.wasCaught() ? tally.exitCode(interrupts.exitCode()) : tally.exitCode();

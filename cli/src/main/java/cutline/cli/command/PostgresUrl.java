@@ -15,7 +15,7 @@ record PostgresUrl(String withoutParameters, DataSource source) {
   /**
    * A mistyped separator must not make a password part of a value that the server's errors quote.
    */
-  private static final Pattern PARAMETER = Pattern.compile("(\\w+)=(?!.*password=).*");
+  private static final Pattern PARAMETER = Pattern.compile("(?i)(\\w+)=(?!.*password=).*");
 
   /**
    * With these, the driver finds the primary among several hosts, even if one of them is silent.

@@ -8,12 +8,19 @@ import java.util.concurrent.ExecutionException;
 public final class ShutdownLatch {
 
   private final CompletableFuture<Void> shutdown = new CompletableFuture<>();
+  private volatile boolean hasHalted;
+
+  /** Whether the member has halted, so that its last changes may not have been committed. */
+  public boolean hasHalted() {
+    return hasHalted;
+  }
 
   public void request() {
     shutdown.complete(null);
   }
 
   public void halted(HaltCause cause, String reason) {
+    hasHalted = true;
     int exitCode = cause == HaltCause.BUG ? ExitCode.BUG : ExitCode.CONFIGURATION;
     shutdown.completeExceptionally(new CommandException(exitCode, reason));
   }

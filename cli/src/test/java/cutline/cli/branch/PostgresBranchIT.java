@@ -37,6 +37,7 @@ class PostgresBranchIT {
           server.kill();
           a.awaitErr("A is waiting for its database: .*");
           assertThat(a.signal("INT").exitCode()).isEqualTo(ExitCode.INTERRUPTED);
+          assertThat(a.err()).as("no uncommitted balance").contains("A stopped");
         }
       }
     }

@@ -74,6 +74,7 @@ class DatabaseIT {
             .until(() -> a.call((counter, _) -> counter.count).join() == expected);
 
         try (var b = start("B", server, "empty")) {
+          // On a busy machine, A may object only after the start.
           await()
               .atMost(Nodes.TIMEOUT)
               .untilAsserted(() ->

@@ -190,7 +190,7 @@ class NewSystemTest {
         .hasCauseInstanceOf(RefusedException.class);
     stop();
     assertThatThrownBy(() -> start(fresh("B", "AB").startFrom(file)))
-        .hasMessageContaining("use a new directory");
+        .hasMessageContaining("use a new store");
   }
 
   record Cash(long dollars) {

@@ -46,6 +46,9 @@ public final class PostgresStore implements Store {
   /** The number of the last commit that the server has confirmed. */
   private long commits;
 
+  /** Why this store can no longer be used; {@code null} while it can. */
+  private @Nullable String endReason;
+
   private volatile @Nullable String waitReason;
 
   private PostgresStore(DataSource source, String member, Consumer<String> report) {
@@ -90,7 +93,7 @@ public final class PostgresStore implements Store {
       throw new StoreException(
           SqlErrors.LOCKED.equals(e.getSQLState())
               ? member
-                  + " is already in use by another process; stop that process or, if its machine is gone, try again in a minute"
+                  + " is already in use by another process; if that process is gone, try again in a minute, with any synchronous standby running"
               : SqlErrors.withRemedy(e),
           e);
     }
@@ -124,7 +127,7 @@ public final class PostgresStore implements Store {
           "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous standby; return to the server that has them all, or start anew from a saved snapshot"
               .formatted(stored, commits));
     }
-    if (!(Boolean) found.getFirst()[1]) {
+    if (!(Boolean) found.getFirst()[1] || stored > commits + 1) {
       throw new StoreException(
           "another process was started as %s, and has replaced this one".formatted(member));
     }
@@ -162,6 +165,9 @@ public final class PostgresStore implements Store {
 
   /** Repeats the statements on new connections until they succeed, or never can. */
   private List<Object[]> execute(Sql sql) throws StoreException {
+    if (endReason != null) {
+      throw new StoreException(endReason);
+    }
     Duration timeout = ANSWER_TIMEOUT;
     try {
       while (true) {
@@ -180,7 +186,7 @@ public final class PostgresStore implements Store {
         }
       }
     } catch (StoreException e) {
-      disconnect();
+      end(String.valueOf(e.getMessage()));
       throw e;
     } finally {
       waitReason = null;
@@ -228,9 +234,14 @@ public final class PostgresStore implements Store {
     }
   }
 
+  private synchronized void end(String reason) {
+    endReason = reason;
+    disconnect();
+  }
+
   @Override
   public void close() {
     stopWaiting();
-    disconnect();
+    end("the store is closed");
   }
 }

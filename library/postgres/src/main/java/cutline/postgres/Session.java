@@ -44,12 +44,21 @@ final class Session implements AutoCloseable {
     await(
         CONNECT_TIMEOUT,
         () -> {
-          Connection made = source.getConnection();
+          Connection made = borrow(source);
           connection.complete(made);
           made.setAutoCommit(true);
           made.setNetworkTimeout(Runnable::run, 0);
           return made;
         });
+  }
+
+  /** Some pools give no SQLSTATE if they have no connection to lend. */
+  private static Connection borrow(DataSource source) throws SQLException {
+    try {
+      return source.getConnection();
+    } catch (SQLException e) {
+      throw e.getSQLState() == null ? new SQLTransientException(e.getMessage(), e) : e;
+    }
   }
 
   /** Sends all statements in one round trip, and returns the rows of the first one. */

@@ -38,7 +38,8 @@ record Statements(String member, long owner) {
             ('tcp_keepalives_idle', '10'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3'),
             ('tcp_user_timeout', '25000'),
             ('idle_session_timeout', '0'), ('statement_timeout', '0'), ('transaction_timeout', '0'),
-            ('lock_timeout', '0'),
+            -- Long enough for the server to notice that a process has just ended. Abandoned connections never queue up.
+            ('lock_timeout', '3s'),
             -- A plan that is made while the table is small must still use the index later.
             ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('jit', 'off'),
             ('plan_cache_mode', 'force_generic_plan')
@@ -50,6 +51,7 @@ record Statements(String member, long owner) {
       Sql.of(
           """
           DO $$ BEGIN
+            SET LOCAL lock_timeout = 0;
             PERFORM pg_advisory_xact_lock(hashtextextended('cutline ' || current_schema, 0));
             IF NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = current_schema AND tablename = 'cutline_version') THEN
               CREATE TABLE cutline_version AS SELECT %d AS version;
@@ -65,14 +67,9 @@ record Statements(String member, long owner) {
 
   static final Sql READ_VERSION = Sql.of("SELECT max(version) FROM cutline_version");
 
-  /** Waits briefly, because the server needs a moment to notice that a process has just ended. */
   Sql lock() {
     return Sql.of(
-        """
-        SET lock_timeout = '3s';
-        SELECT pg_advisory_lock(hashtextextended('cutline ' || current_schema || ' ' || ?, 0));
-        SET lock_timeout = 0\
-        """,
+        "SELECT pg_advisory_lock(hashtextextended('cutline ' || current_schema || ' ' || ?, 0))",
         member);
   }
 

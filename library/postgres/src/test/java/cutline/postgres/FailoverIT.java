@@ -82,6 +82,17 @@ class FailoverIT {
   }
 
   @Test
+  void closingEndsTheWaitForAnAnswer() throws Exception {
+    makeSynchronous();
+    standby.kill();
+    Future<String> commit = commitInBackground(store, "during");
+    await().atMost(TIMEOUT).until(() -> !sql(primary, WAITING).isEmpty());
+    store.close();
+    assertThatThrownBy(commit::get).hasMessageContaining("closed while it waited");
+    assertThatThrownBy(() -> store.commit(put("after"))).hasMessage("the store is closed");
+  }
+
+  @Test
   void anOldPrimaryThatReturnsReadOnlyIsNotBelieved() throws Exception {
     primary.kill();
     sql(standby, "SELECT pg_promote()");
