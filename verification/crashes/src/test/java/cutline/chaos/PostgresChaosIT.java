@@ -56,7 +56,7 @@ class PostgresChaosIT {
     try (Chaos chaos =
         new Chaos(4, TransportProtocol.TCP, 4_000, SocketBank.TRAFFIC, url, System.out::println)) {
       ChaosReport report = chaos.run(1, KILLS, () -> harmThePrimary(chaos));
-      report.lines().forEach(System.out::println);
+      System.out.println(report.json());
       assertThat(List.of(crashes, failovers)).containsExactly(CRASHES, FAILOVERS);
       // A snapshot may end after its deadline, because its initiator pauses with the database.
       assertThat(report.exitCode()).isNotEqualTo(ExitCode.INCONSISTENT);
