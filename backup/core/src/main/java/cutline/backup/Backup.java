@@ -201,7 +201,7 @@ public record Backup(Path directory) {
 
   /**
    * Verifies and restores the backup. Keep the application stopped until this method has returned.
-   * If it fails, call it again.
+   * If it fails, call it again. Once it has succeeded, it refuses the restored databases.
    *
    * @param target where to restore to. Topics must be missing or empty. So must databases, unless
    *     the backup has WAL positions: then their servers must have been recovered to those

@@ -140,7 +140,8 @@ class CompactedTopicIT {
       producer.send(record(2)).get();
     }
     Backup backup = app.take();
-    assertThat(restoredValues(backup)).hasSize(2);
+    Fixture.deleteTopics(app.name);
+    app.restoreAlmost(backup);
     Fixture.admin()
         .deleteRecords(Map.of(new TopicPartition(app.name, 0), RecordsToDelete.beforeOffset(1)))
         .all()
@@ -168,7 +169,7 @@ class CompactedTopicIT {
       }
       for (int run = 0; run < 2; run++) {
         app.said.clear();
-        app.restore(backup);
+        app.restoreAlmost(backup);
         assertThat(Fixture.unread("reader", app.name)).containsExactly("no key");
         assertThat(app.said).anyMatch(sentence -> sentence.contains("set cleanup.policy=compact"));
         assertThat(kafka.config(app.name).get("retention.ms").value()).isEqualTo("-1");

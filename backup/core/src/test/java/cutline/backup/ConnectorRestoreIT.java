@@ -29,6 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 class ConnectorRestoreIT {
 
   private static final List<String> DATABASES = List.of("orders", "payments", "shipping");
+  private static final String LAST_WORDS = "Before you start the application";
   private static final String PATIENT = ", 'timeoutSeconds': " + Fixture.TIMEOUT.toSeconds();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -170,12 +171,16 @@ class ConnectorRestoreIT {
 
   private void assertRestoresExactly(Backup backup, OutboxServers servers, List<String> saved)
       throws Exception {
-    for (int run = 0; run < 2; run++) {
-      assertThat(restore(backup, servers, OutboxServers.PASSWORD_SETTING))
-          .anyMatch(note -> note.contains("no offsets left for orders, payments"));
-      assertThat(byOutbox(servers.published())).isEqualTo(byOutbox(saved));
-      assertThat(servers.connect.names()).hasSize(4);
-    }
+    said.addAll(
+        Fixture.restoreUntil(
+            LAST_WORDS,
+            backup,
+            servers.configuration(SUPERUSER, DATABASES, OutboxServers.PASSWORD_SETTING, PATIENT)));
+    assertThat(byOutbox(servers.published())).isEqualTo(byOutbox(saved));
+    assertThat(restore(backup, servers, OutboxServers.PASSWORD_SETTING))
+        .anyMatch(note -> note.contains("no offsets left for orders, payments"));
+    assertThat(byOutbox(servers.published())).isEqualTo(byOutbox(saved));
+    assertThat(servers.connect.names()).hasSize(4);
     assertThat(servers.sql("shipping", "TABLE outbox UNION TABLE parcels UNION TABLE returns"))
         .isEmpty();
     sendEverywhere(servers, "after the restore");
@@ -248,10 +253,15 @@ class ConnectorRestoreIT {
       assertThat(restore(backup, servers, accepted, ", 'timeoutSeconds': 1"))
           .anyMatch(note -> note.endsWith("has skipped 2 of 2 replayed events (id 1, 2)"));
       servers.deleteConnectors();
+      servers.postgres.execute("DROP DATABASE orders WITH (FORCE)");
 
       printed = printedSettings(backup, servers);
       servers.connect.put(requireNonNull(printed.get("name")), printed);
-      restore(backup, servers, operator);
+      said.addAll(
+          Fixture.restoreUntil(
+              LAST_WORDS,
+              backup,
+              servers.configuration(SUPERUSER, List.of("orders"), operator, PATIENT)));
       assertThat(servers.published()).isEqualTo(sent);
       assertThat(said.toString()).doesNotContain(OutboxServers.CONNECTOR_PASSWORD);
 

@@ -207,10 +207,10 @@ class DatabaseRulesIT {
   }
 
   @Test
-  void aRepeatedRestoreSkipsAFinishedDatabaseAndSaysSo() throws Exception {
+  void aContinuedRestoreSkipsALoadedDatabaseAndSaysSo() throws Exception {
     Backup backup = app.takeWith(() -> app.sql("INSERT INTO sale VALUES (2)"));
-    app.restore(backup);
-    app.restore(backup);
+    Fixture.restoreUntil(
+        "Restored and analyzed", backup, configuration(postgres().url(app.copy, SUPERUSER)));
     assertThat(app.sqlInCopy("TABLE sale; SELECT attname FROM pg_stats WHERE tablename = 'sale'"))
         .containsExactly("1", "id");
     assertThatThrownBy(() -> app.restore(app.take())).hasMessageContaining("is not empty");
@@ -254,6 +254,9 @@ class DatabaseRulesIT {
         .hasMessageContaining("can't create it");
     app.assertRestoreRefused(backup, "the same names as the backup: a, b");
     backup.restore(two(app.copy, other.copy, SUPERUSER), Trust.SIGNED, _ -> {});
+    assertThatThrownBy(
+            () -> backup.restore(two(app.copy + "2", other.copy, SUPERUSER), Trust.SIGNED, _ -> {}))
+        .hasMessageContainingAll("database b", "was completed");
     assertThat(other.sqlInCopy("TABLE sale")).containsExactly("1");
   }
 

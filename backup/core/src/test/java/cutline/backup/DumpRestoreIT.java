@@ -45,7 +45,7 @@ class DumpRestoreIT {
     servers.addBallast();
     Backup backup = servers.take();
     assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
-    assertThat(servers.restore(backup, SUPERUSER)).containsExactly(TwoServers.UNCHECKED);
+    assertThat(servers.refusals(backup, SUPERUSER).getFirst()).contains("was completed");
     servers.assertSame();
   }
 
@@ -168,7 +168,8 @@ class DumpRestoreIT {
   @Test
   void aRefusedRestoreLeavesARunningOneAlone() throws Exception {
     servers.inSource(OWNER, "CREATE TABLE sale ()");
-    servers.source.execute("CREATE TABLE public.stock ()");
+    servers.source.execute(
+        "CREATE ROLE mended; CREATE TABLE public.stock (CHECK (to_regrole('mended') IS NOT NULL)); INSERT INTO public.stock DEFAULT VALUES");
     String json = "{\"databases\": {\"shop\": {\"url\": \"%s\"}, \"stock\": {\"url\": \"%s\"}}}";
     Configuration source =
         Configuration.parse(
@@ -178,15 +179,16 @@ class DumpRestoreIT {
     String stock = servers.target.url("stock", SUPERUSER);
     Configuration target = Configuration.parse(json.formatted(shop, stock));
     Backup backup = Backup.take(source, servers.directory, BackupMethod.DUMP, _ -> {});
-    backup.restore(target, Trust.SIGNED, _ -> {});
-    Fixture.sql(stock, "DROP TABLE stock; CREATE TABLE unmarked ()");
+    assertThatThrownBy(() -> backup.restore(target, Trust.SIGNED, _ -> {}))
+        .hasMessageContaining("stock is only partly loaded");
+    servers.target.execute("CREATE ROLE mended");
 
     String name = "cutline restore " + UUID.nameUUIDFromBytes("shop".getBytes(UTF_8));
     try (Session running = Session.open(Database.parse("shop", shop).as(name))) {
       assertThatThrownBy(() -> backup.restore(target, Trust.SIGNED, _ -> {}))
           .hasMessageContaining("is not empty");
       assertThat(running.connection().isValid(0)).isTrue();
-      Fixture.sql(stock, "DROP TABLE unmarked");
+      Fixture.sql(stock, "DROP TABLE stock");
       backup.restore(target, Trust.SIGNED, _ -> {});
       assertThat(running.connection().isValid(0)).isFalse();
     }
@@ -228,9 +230,10 @@ class DumpRestoreIT {
 
     servers.inTarget(
         SUPERUSER, "ALTER TABLE refund ADD FOREIGN KEY (sale) REFERENCES sale NOT VALID");
-    assertThat(String.join("\n", servers.restore(backup, SUPERUSER)))
-        .contains("loaded by hand", "lacks table constraint receipt_sale_fkey")
-        .doesNotContain("refund");
+    assertThat(servers.restore(backup, SUPERUSER))
+        .singleElement()
+        .asString()
+        .contains("loaded by hand", "hasn't checked its schema");
     assertThat(servers.inTarget(BACKUP, "TABLE refund")).containsExactly("7");
   }
 
@@ -253,14 +256,22 @@ class DumpRestoreIT {
 
     servers.createTarget("OWNER app");
     servers.loadByHand(backup, OWNER, "Without a constraint");
+    servers.inTarget(OWNER, "ALTER TABLE sale RENAME TO gone");
+    assertThat(servers.refusals(backup, OWNER).getFirst()).contains("lacks table public.sale");
+    servers.inTarget(OWNER, "ALTER TABLE gone RENAME TO sale; CREATE TABLE scratch ()");
     assertThat(servers.restore(backup, OWNER))
         .singleElement()
         .asString()
         .contains("loaded by hand");
     assertThat(servers.inTarget(OWNER, "TABLE sale")).containsExactly("4711");
 
-    servers.inTarget(OWNER, "DROP TABLE sale");
-    assertThat(servers.refusals(backup, OWNER).getFirst()).contains("lacks table public.sale");
+    servers.inTarget(OWNER, "DROP TABLE scratch");
+    servers.set("\"exclude\": {\"tables\": [\"public.customer\"]}");
+    assertThat(servers.refusals(backup, OWNER).getFirst()).contains("was completed");
+
+    servers.createTarget("OWNER app");
+    servers.inTarget(SUPERUSER, "CREATE TABLE sale AS SELECT 4711 AS id");
+    assertThat(servers.restore(backup, OWNER)).anyMatch(note -> note.contains("can't be marked"));
   }
 
   @Test
@@ -314,6 +325,8 @@ class DumpRestoreIT {
         .contains("ANALYZE public.zero")
         .doesNotContain("sale");
     servers.assertSame();
+    servers.createTarget("");
+    servers.restoreAlmost(backup);
     servers.inTarget(SUPERUSER, "DROP STATISTICS inverse");
     assertThat(servers.restore(backup, SUPERUSER))
         .containsExactly(

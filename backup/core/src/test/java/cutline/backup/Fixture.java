@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -229,11 +230,32 @@ final class Fixture {
     return backup;
   }
 
+  Configuration target() throws Exception {
+    return Configuration.parse(json(copy, PostgresCluster.SUPERUSER, "restorer"));
+  }
+
   void restore(Backup backup) throws Exception {
-    backup.restore(
-        Configuration.parse(json(copy, PostgresCluster.SUPERUSER, "restorer")),
-        Trust.SIGNED,
-        said::add);
+    backup.restore(target(), Trust.SIGNED, said::add);
+  }
+
+  /** Restores the database and the topics, but leaves the restore unfinished. */
+  void restoreAlmost(Backup backup) throws Exception {
+    said.addAll(restoreUntil("Restored and verified", backup, target()));
+  }
+
+  /** Interrupts a restore when it says these words, and returns all that it has said. */
+  static List<String> restoreUntil(String words, Backup backup, Configuration target) {
+    List<String> said = new CopyOnWriteArrayList<>();
+    Consumer<String> interrupt =
+        sentence -> {
+          said.add(sentence);
+          if (sentence.contains(words)) {
+            throw new IllegalStateException(words);
+          }
+        };
+    assertThatThrownBy(() -> backup.restore(target, Trust.SIGNED, interrupt))
+        .hasMessageEndingWith(words);
+    return said;
   }
 
   /**

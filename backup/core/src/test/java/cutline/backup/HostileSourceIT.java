@@ -42,7 +42,7 @@ class HostileSourceIT {
   }
 
   private static void assertHarmless(TwoServers servers, Backup backup) throws Exception {
-    assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
+    servers.restoreAlmost(backup);
     assertThat(servers.restore(backup, SUPERUSER)).containsExactly(TwoServers.UNCHECKED);
     servers.assertSame();
     servers.assertSameRoles();

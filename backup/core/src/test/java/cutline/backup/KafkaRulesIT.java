@@ -262,8 +262,7 @@ class KafkaRulesIT {
     Backup backup = takeAndDestroy();
     Path manifest = backup.directory().resolve(Manifest.FILE);
     Files.writeString(manifest, Files.readString(manifest).replace("segment.ms", "vendor.ms"));
-    Configuration target =
-        Configuration.parse(app.json(app.copy, PostgresCluster.SUPERUSER, "restorer"));
+    Configuration target = app.target();
     assertThatThrownBy(() -> backup.restore(target, Trust.UNSIGNED, _ -> {}))
         .hasMessageContainingAll(
             "create topic " + name, "vendor.ms=7777777", "create it yourself, with 2 partitions");
@@ -384,11 +383,24 @@ class KafkaRulesIT {
     Backup backup = app.take();
     app.assertRestoreRefused(backup, "is not empty", "save it");
     deleteTopics(name);
-    app.restore(backup);
+    app.restoreAlmost(backup);
     send(name, "later");
     assertThatThrownBy(() -> app.restore(backup))
         .hasMessageContaining("topic %s is not empty", name);
     assertThat(unread(name, name)).containsExactly("a", "b", "c", "later");
+  }
+
+  @Test
+  void aCompletedRestoreNeverRollsBackOnlyKafka() throws Exception {
+    Backup backup = takeAndDestroy();
+    app.restore(backup);
+    deleteTopics(name);
+    assertThatThrownBy(() -> app.restore(backup))
+        .hasMessageContainingAll("was completed", "To start over");
+    assertThat(admin().listTopics().names().get()).doesNotContain(name);
+    Fixture.postgres().execute("DROP DATABASE " + app.copy);
+    app.restore(backup);
+    assertThat(unread(name, name)).containsExactly("b", "c");
   }
 
   @Test
@@ -424,7 +436,7 @@ class KafkaRulesIT {
       assertThat(frozen.readUntil("Restored and analyzed")).startsWith("Restored");
       Fixture.until(() -> !kafka.highWatermarks(Kafka.partitions(name, 1)).containsValue(0L));
       frozen.signal("STOP");
-      app.restore(backup);
+      app.restoreAlmost(backup);
       frozen.signal("CONT");
       assertThat(frozen.process().waitFor()).isIn(0, 2);
     }
@@ -496,7 +508,7 @@ class KafkaRulesIT {
       producer.send(new ProducerRecord<>(schemas, 0, first.timestamp(), "1", "first")).get();
     }
     for (int run = 0; run < 2; run++) {
-      app.restore(backup);
+      app.restoreAlmost(backup);
       assertThat(unread("registry", schemas))
           .filteredOn(value -> !"dropped".equals(value))
           .endsWith("first", null, "late");

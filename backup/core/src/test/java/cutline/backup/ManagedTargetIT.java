@@ -115,12 +115,7 @@ class ManagedTargetIT {
         .contains("pg_stat_statements", "PUBLICATION \"everything\"");
     servers.set("\"accept\": [\"locale\", \"loadedByHand\"]");
     assertThat(String.join("\n", servers.restore(backup, MASTER)))
-        .contains(
-            "SQL_ASCII",
-            "role auditor",
-            "log_statement",
-            "extension pg_stat_statements",
-            "publication everything");
+        .contains("SQL_ASCII", "role auditor", "log_statement", "loaded by hand");
     assertThat(servers.inTarget(OWNER, "SELECT id, one() FROM sale")).containsExactly("1", "1");
   }
 

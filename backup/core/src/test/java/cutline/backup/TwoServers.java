@@ -138,6 +138,12 @@ final class TwoServers implements AutoCloseable {
     return backup.restore(Configuration.parse(json(target.url(name, role))), Trust.SIGNED, _ -> {});
   }
 
+  /** Loads the dump, but leaves the restore unfinished. */
+  void restoreAlmost(Backup backup) throws Exception {
+    Fixture.restoreUntil(
+        "Restored and analyzed", backup, Configuration.parse(json(target.url(name, SUPERUSER))));
+  }
+
   /** Returns why a restore is refused, and asserts that it has changed nothing on the server. */
   List<String> refusals(Backup backup, String role) throws Exception {
     List<String> before = lines(tool(target, "postgres", SUPERUSER).run("pg_dumpall"));

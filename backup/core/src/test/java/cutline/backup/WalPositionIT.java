@@ -87,9 +87,12 @@ class WalPositionIT {
       assertThatThrownBy(restore::call).hasMessageContaining("lacks a synchronous standby");
       server.recover(target);
       assertThat(restore.call()).isEqualTo(List.of("1"));
+      assertThatThrownBy(restore::call)
+          .hasMessageContainingAll("was completed", "recover all servers");
 
       Backup idle = Backup.take(both(server, BACKUP), directory, BackupMethod.LSN, _ -> {});
       assertThat(position(idle, "a").timeline()).isGreaterThan(1);
+      server.recover(target);
       sql(server.url("a", OWNER), "DELETE FROM sale");
       await()
           .atMost(Fixture.TIMEOUT)

@@ -18,18 +18,21 @@ record Comparison(Inventory saved, Inventory restored, Findings findings) {
   private static final int MAX_LENGTH = 20_000;
 
   /** {@code wanted} are the objects that the load should have created. */
-  void run(List<DatabaseObject> wanted, Exclusions ofBackup, Exclusions ofRestore) {
+  void noteDifferences(List<DatabaseObject> wanted, Exclusions ofRestore) {
     Map<String, DatabaseObject> twins = restored.byName();
     twins.put(saved.database().name(), restored.database());
-    Set<DatabaseObject> excluded = saved.excluded(ofRestore);
     note(
         "lacks ",
         wanted.stream()
             .map(DatabaseObject::name)
             .filter(name -> !twins.containsKey(name))
             .toList());
-    noteTraits(twins, excluded);
-    noteLostRules(twins.keySet(), excluded);
+    noteTraits(twins, saved.excluded(ofRestore));
+  }
+
+  void noteExclusions(Exclusions ofBackup, Exclusions ofRestore) {
+    Set<DatabaseObject> excluded = saved.excluded(ofRestore);
+    noteLostRules(restored.byName().keySet(), excluded);
     excluded.removeAll(saved.excluded(ofBackup));
     note(
         "was restored without the backup's ",

@@ -8,6 +8,7 @@ import cutline.backup.debezium.DebeziumRestore;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
+import cutline.backup.model.DumpOptions.Risk;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.Connections;
@@ -66,6 +67,7 @@ final class DatabaseRestore implements AutoCloseable {
   private final Database database;
   private final Manifest.Database saved;
   private final Findings findings;
+  private final RestoreMark mark;
 
   /** Shows other runs that this one is alive. A later run ends this session to fence this one. */
   private final Session server;
@@ -80,6 +82,7 @@ final class DatabaseRestore implements AutoCloseable {
             .withOptions(WRITER);
     saved = requireNonNull(job.manifest().databases().get(target.name()));
     findings = new Findings(target, job.target().dumpOptions(target.name()).accept());
+    mark = new RestoreMark(target.name(), job.manifest().id());
     server = Session.open(database.sibling(entrance(target, saved)));
   }
 
@@ -109,6 +112,7 @@ final class DatabaseRestore implements AutoCloseable {
   void check(Map<List<String>, Database> taken, DebeziumRestore connectors)
       throws BackupException, IOException, InterruptedException {
     checkServer(taken);
+    requireUnfinished();
     if (saved.dump() != null) {
       dump = new DumpRestore(job, server, database, saved.dump(), findings);
     }
@@ -119,6 +123,21 @@ final class DatabaseRestore implements AutoCloseable {
     RestoreRun.collect(obstacles, this::checkDatabase);
     RestoreRun.collect(obstacles, () -> connectors.check(server, isLoaded()));
     BackupException.throwAll(obstacles);
+  }
+
+  private void requireUnfinished() throws BackupException {
+    if (isConnectedToTarget() && mark.isFinished(server)) {
+      throw database.refused(
+          "belongs to a restore of this backup that was completed, and may have changed since. To start over, stop the application, %s, and remove the restored topics and connectors (see \"If servers have survived\" in docs/backup/runbook.md). If you only missed the end of that restore, and have removed nothing, continue with step 5 there"
+              .formatted(
+                  saved.dump() == null
+                      ? "recover all servers again"
+                      : "rename or drop all restored databases"));
+    }
+  }
+
+  private boolean isConnectedToTarget() {
+    return server.database().dbname().equals(database.dbname());
   }
 
   private boolean isLoaded() {
@@ -215,6 +234,28 @@ final class DatabaseRestore implements AutoCloseable {
 
   void replayEvents(DebeziumRestore connectors) throws BackupException, IOException {
     connectors.replay(server, database);
+  }
+
+  /** Call this once the whole restore has succeeded. */
+  void finish() throws BackupException {
+    if (isConnectedToTarget()) { // The restored connection limit may allow no other session.
+      finish(server);
+    } else {
+      try (Session session = Session.open(database)) {
+        server.execute("SELECT"); // Throws if this run was fenced before the new session existed.
+        finish(session);
+      }
+    }
+  }
+
+  private void finish(Session session) throws BackupException {
+    mark.writeFinished(
+        session,
+        dump == null ? job.target().dumpOptions(database.name()).exclude() : dump.excluded());
+    if (findings.accepts(Risk.LOADED_BY_HAND) && !mark.isFinished(session)) {
+      findings.note(
+          "can't be marked as finished, because the restoring role owns no table in it: rename or drop it before you restore again");
+    }
   }
 
   /** Returns the ways in which the database differs from the saved one. */

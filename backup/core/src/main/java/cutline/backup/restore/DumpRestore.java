@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Restores a dump with {@code pg_restore}. Only a load without errors gets the {@link RestoreMark}.
- * Any other load stays as it is, for the user to finish or to drop.
+ * Restores a dump with {@code pg_restore}. Only a load without errors is marked as loaded. Any
+ * other load stays as it is, for the user to finish or to drop.
  */
 final class DumpRestore {
 
@@ -68,15 +68,19 @@ final class DumpRestore {
     definition =
         DatabaseDefinition.parse(pgRestore.databaseScript(contents), saved.comment(), target);
     selection = new Selection(dump, inventory, contents, excluded);
-    mark = new RestoreMark(target.name(), job.manifest().id(), excluded);
+    mark = new RestoreMark(target.name(), job.manifest().id());
     if (server.database().dbname().equals(target.dbname())) {
-      state = mark.isIn(server) ? State.MARKED : State.EMPTY;
+      state = mark.isLoaded(server, excluded) ? State.MARKED : State.EMPTY;
     }
   }
 
   /** Returns whether an earlier run has loaded the dump or, after {@link #check}, the user has. */
   boolean isLoaded() {
     return state == State.MARKED || state == State.LOADED_BY_HAND;
+  }
+
+  Exclusions excluded() {
+    return excluded;
   }
 
   /** Adds the reasons against a restore to the findings. This only reads. */
@@ -141,21 +145,23 @@ final class DumpRestore {
       load(jobs);
     }
     try (Session session = Session.open(target)) {
-      Scope scope = Scope.read(session, excluded);
       if (state != State.MARKED) {
         definition.finish(session).forEach(findings::note);
       }
       switch (state) {
-        case MISSING, EMPTY -> mark.write(session, scope);
+        case MISSING, EMPTY -> mark.writeLoaded(session, excluded);
         case MARKED ->
             findings.note("was restored by an earlier run, so Cutline hasn't checked its rows");
         case LOADED_BY_HAND ->
             findings.note(
-                "was loaded by hand, so Cutline hasn't checked its rows, sequences or large objects");
+                "was loaded by hand, so Cutline hasn't checked its schema, privileges, rows, sequences or large objects (see \"Compare the schema\" in docs/backup/databases.md)");
       }
-      new Comparison(inventory, Inventory.read(session), findings)
-          .run(selection.objects(), saved.excluded(), excluded);
-      Analysis.run(session, scope, findings);
+      Comparison comparison = new Comparison(inventory, Inventory.read(session), findings);
+      if (state != State.LOADED_BY_HAND) { // An inventory can't show all that such a load may lack.
+        comparison.noteDifferences(selection.objects(), excluded);
+      }
+      comparison.noteExclusions(saved.excluded(), excluded);
+      Analysis.run(session, Scope.read(session, excluded), findings);
     }
     say(
         (isLoaded() ? "Analyzed %s, which was already loaded." : "Restored and analyzed %s.")

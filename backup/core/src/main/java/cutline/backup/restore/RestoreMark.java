@@ -7,8 +7,9 @@ import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 
 /**
- * Says that a dump was once loaded without errors, so that a repeated restore can skip it. It says
- * nothing about what has happened to the database since.
+ * Says how far a restore has come. A database is first marked as loaded, so that a run that
+ * continues the restore can skip it. Once the whole restore has succeeded, it is marked as
+ * finished: the application may have run since, so no later run may keep it.
  *
  * <p>The mark is a comment on the array type that PostgreSQL creates with each table. An ordinary
  * role can write it, and neither applications nor later dumps see it.
@@ -16,13 +17,15 @@ import cutline.backup.postgres.Sql;
  * @param database its name in the backup
  * @param backup the backup's id
  */
-record RestoreMark(String database, String backup, Exclusions excluded) {
+record RestoreMark(String database, String backup) {
 
+  /** Chooses the oldest table, so that the second mark replaces the first. */
   private static final String WRITE =
       """
       DECLARE
-        marked regtype := (SELECT max(typarray) FROM %s JOIN pg_type t ON t.oid = reltype
-          WHERE typarray <> 0 AND pg_has_role(typowner, 'USAGE'));
+        marked regtype := (SELECT typarray FROM %s JOIN pg_type t ON t.oid = reltype
+          WHERE typarray <> 0 AND pg_has_role(typowner, 'USAGE')
+          ORDER BY relkind NOT IN ('r', 'p'), relispartition, typarray LIMIT 1);
       BEGIN
         IF current_setting('is_superuser')::boolean THEN
           SET LOCAL session_replication_role = replica; -- Don't fire the restored event triggers.
@@ -36,12 +39,26 @@ record RestoreMark(String database, String backup, Exclusions excluded) {
   private static final String READ =
       "true FROM pg_type t JOIN pg_description ON (classoid, objoid) = (t.tableoid, typarray) WHERE ";
 
-  void write(Session session, Scope scope) throws BackupException {
-    session.execute("DO " + Sql.literal(WRITE.formatted(scope.relations(), text())));
+  void writeLoaded(Session session, Exclusions excluded) throws BackupException {
+    write(session, excluded, loaded(excluded));
   }
 
-  boolean isIn(Session session) throws BackupException {
-    return session.is(READ + "description = " + text());
+  void writeFinished(Session session, Exclusions excluded) throws BackupException {
+    write(session, excluded, finished());
+  }
+
+  private static void write(Session session, Exclusions excluded, String text)
+      throws BackupException {
+    session.execute(
+        "DO " + Sql.literal(WRITE.formatted(Scope.read(session, excluded).relations(), text)));
+  }
+
+  boolean isLoaded(Session session, Exclusions excluded) throws BackupException {
+    return session.is(READ + "description = " + loaded(excluded));
+  }
+
+  boolean isFinished(Session session) throws BackupException {
+    return session.is(READ + "description = " + finished());
   }
 
   /** Returns whether a database was restored from another dump. */
@@ -52,7 +69,12 @@ record RestoreMark(String database, String backup, Exclusions excluded) {
         READ + other.formatted(Sql.literal("from %s in backup %s,".formatted(database, backup))));
   }
 
-  private String text() {
+  private String finished() {
+    return Sql.literal(
+        "Restored by Cutline from %s in backup %s, and finished.".formatted(database, backup));
+  }
+
+  private String loaded(Exclusions excluded) {
     return Sql.literal(
         "Restored by Cutline from %s in backup %s, without the schemas %s and the tables %s."
             .formatted(database, backup, excluded.schemas(), excluded.tables()));

@@ -47,7 +47,10 @@ public final class RestoreRun {
       if (topics != null) {
         restoreChannels(topics, connectors);
       }
-      databases.forEach(database -> notes.addAll(database.notes()));
+      for (DatabaseRestore database : databases) {
+        database.finish();
+        notes.addAll(database.notes());
+      }
       return notes;
     } finally {
       databases.forEach(DatabaseRestore::close);
