@@ -13,8 +13,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,6 +65,10 @@ class NightlyScriptsIT {
                 new StringSerializer(),
                 new StringSerializer())) {
       producer.send(new ProducerRecord<>("orders", "in flight")).get();
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
+        var invalid = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(7));
+        admin.alterConsumerGroupOffsets("stray", invalid).all().get();
+      }
       take(
           ", 'kafka': {'bootstrap.servers': '%s'}, 'topics': ['orders']"
               .formatted(kafka.address()));
@@ -76,7 +83,7 @@ class NightlyScriptsIT {
         """
             .formatted(PostgresCluster.PASSWORD, source, directory));
 
-    assertThat(shell(REHEARSE)).contains("1 record", "has passed your check");
+    assertThat(shell(REHEARSE)).contains("1 record", "no offset  stray", "has passed your check");
     assertThat(shell("cat metrics"))
         .containsPattern("run_success\\{.*} 1\n" + LAST_SUCCESS + "\\{.*} \\d{10}");
     assertThat(NIGHTLY.resolve("alerts.yml")).content().contains(LAST_SUCCESS);

@@ -299,15 +299,38 @@ class KafkaRulesIT {
   }
 
   @Test
-  void aGroupWithoutOffsetsNeedsAPolicy() throws Exception {
-    app.extra = ", 'groups': {'unknown': {'auto.offset.reset': 'earliest'}}";
-    app.assertRefused("group unknown reads");
-    app.extra = "";
+  void aRestoreAsksWhereGroupsWithoutOffsetsStart() throws Exception {
+    try (var producer = producer(Map.of())) {
+      producer.send(new ProducerRecord<>(name, 1, null, "skipped")).get();
+    }
+    Backup backup;
     try (var member = Fixture.consumer(name + "-new")) {
       member.subscribe(List.of(name));
       Fixture.until(() -> !member.poll(Duration.ofMillis(50)).isEmpty());
-      app.assertRefused(name + "-new has no valid offset", "auto.offset.reset");
+      assertThat(Check.of(app.source(), BackupMethod.DUMP).findings())
+          .anyMatch(line -> line.contains("no valid offset for " + name));
+      backup = app.take();
     }
+    assertThat(backup.manifest().coverage())
+        .anyMatch(line -> line.startsWith("no offset  %1$s, %1$s-new".formatted(name)));
+    deleteTopics(name);
+    app.assertRestoreRefused(backup, name + "-new", "auto.offset.reset");
+    assertThat(admin().listTopics().names().get()).doesNotContain(name);
+
+    app.extra =
+        ", 'groups': {'%1$s-new': {'auto.offset.reset': 'earliest'}, '%1$s': {'auto.offset.reset': 'latest'}}"
+            .formatted(name);
+    app.restore(backup);
+    assertThat(unread(name + "-new", name)).containsExactly("a", "b", "c");
+    assertThat(unread(name, name)).containsExactly("b", "c");
+    assertThat(Fixture.records(name, name, 1)).isEmpty();
+  }
+
+  @Test
+  void aGroupThatKafkaDoesNotKnowCanBeDeclared() throws Exception {
+    app.extra = ", 'groups': {'unknown': {'auto.offset.reset': 'earliest'}}";
+    app.assertRefused("group unknown reads");
+
     app.extra =
         ", 'groups': {'%1$s-new': {'auto.offset.reset': 'earliest', 'topics': ['%1$s']}, '%1$s-late': {'auto.offset.reset': 'latest', 'topics': ['%1$s']}}"
             .formatted(name);
@@ -318,12 +341,18 @@ class KafkaRulesIT {
   }
 
   @Test
-  void failsIfNeededRecordsExpire() {
-    var expired = Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(2));
-    assertThatThrownBy(() -> app.takeWith(() -> admin().deleteRecords(expired).all().get()))
-        .hasMessageContaining("no valid offset");
+  void discardsACutWhoseUnfinishedRecordsExpire() throws Exception {
+    app.extra = ", 'wholeTopics': ['%s']".formatted(name);
+    assertThat(app.takeWith(() -> expireBefore(name, 2)).manifest().unsettledGroups())
+        .containsExactly(name);
     assertThat(app.said).anyMatch(sentence -> sentence.contains("expired before they were read"));
-    assertThat(app.directory).isEmptyDirectory();
+  }
+
+  private static Object expireBefore(String topic, long offset) throws Exception {
+    return admin()
+        .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset)))
+        .all()
+        .get();
   }
 
   @ParameterizedTest
@@ -541,11 +570,8 @@ class KafkaRulesIT {
   @Test
   void anAbandonedGroupCanBeLeftOut() throws Exception {
     commit(name + "-old", name, 0, 0);
-    admin()
-        .deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(1)))
-        .all()
-        .get();
-    app.assertRefused(name + "-old", "if it is abandoned");
+    expireBefore(name, 1);
+    assertThat(app.take().manifest().unsettledGroups()).containsExactly(name + "-old");
     app.extra = ", 'exclude': {'groups': ['.*-old']}";
     assertThat(app.take().manifest().groups()).containsExactly(name);
   }

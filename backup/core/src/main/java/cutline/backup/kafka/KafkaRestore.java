@@ -128,6 +128,7 @@ public final class KafkaRestore implements AutoCloseable {
 
   /** Throws unless the restore can work. Changes nothing, apart from fencing earlier runs. */
   public void check() throws BackupException, IOException, InterruptedException {
+    groups.requireSettled();
     for (var each : saved.entrySet()) {
       TopicSettings.Backlog backlog = requireNonNull(backlogs.get(each.getKey()));
       backlog.timestamps().combine(later.timestamps());

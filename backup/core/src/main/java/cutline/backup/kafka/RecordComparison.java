@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
+import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
 import java.io.Closeable;
 import java.io.IOException;
@@ -34,6 +35,7 @@ final class RecordComparison implements Closeable {
   record Result(Content content, long restoredEnd, Map<String, Long> positions) {}
 
   private final Map<String, Manifest.Topic> topics;
+  private final Map<String, Configuration.Group> declared;
   private final LaterRecords later;
   private final RecordFile file;
   private final PartitionReader reader;
@@ -41,6 +43,7 @@ final class RecordComparison implements Closeable {
   RecordComparison(RestoreJob job, Kafka kafka, LaterRecords later) throws IOException {
     this.later = later;
     topics = job.manifest().topics();
+    declared = job.target().groups();
     file = new RecordFile(job.backup().file(Manifest.RECORDS_FILE));
     reader = new PartitionReader(kafka);
   }
@@ -89,9 +92,16 @@ final class RecordComparison implements Closeable {
   }
 
   /** A partition that the backup doesn't have gets no records, so any offsets will do. */
-  private static Map<String, Long> savedOffsets(Manifest.Topic topic, TopicPartition partition) {
+  private Map<String, Long> savedOffsets(Manifest.Topic topic, TopicPartition partition) {
     int last = topic.partitions().size() - 1;
-    return topic.partitions().get(Math.min(partition.partition(), last)).groups();
+    Manifest.Partition saved = topic.partitions().get(Math.min(partition.partition(), last));
+    Map<String, Long> offsets = new HashMap<>(saved.groups());
+    for (String group : saved.unsettled()) {
+      if (requireNonNull(declared.get(group)).startsAtEnd()) {
+        offsets.put(group, saved.end());
+      }
+    }
+    return offsets;
   }
 
   @Override

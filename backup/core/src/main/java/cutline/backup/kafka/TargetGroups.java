@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -15,6 +16,19 @@ import org.apache.kafka.common.serialization.VoidDeserializer;
 
 /** Checks the consumer groups before a restore, and sets their positions. */
 record TargetGroups(RestoreJob job, Kafka kafka) {
+
+  void requireSettled() throws BackupException {
+    String missing =
+        job.manifest().unsettledGroups().stream()
+            .filter(group -> !job.target().groups().containsKey(group))
+            .map("\"%s\": {\"auto.offset.reset\": \"earliest\"}"::formatted)
+            .collect(Collectors.joining(", "));
+    if (!missing.isEmpty()) {
+      throw BackupException.refused(
+          "the backup has groups without a valid offset: say where they start, by adding \"groups\": {%s} beside \"kafka\". Write \"latest\" only for a group that should skip the restored records"
+              .formatted(missing));
+    }
+  }
 
   void requireUnused() throws BackupException, InterruptedException {
     Set<String> own = job.manifest().groups();

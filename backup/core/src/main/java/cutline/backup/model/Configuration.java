@@ -87,6 +87,11 @@ public record Configuration(
           reset.matches("earliest|latest"),
           "needs \"auto.offset.reset\": \"earliest\" or \"latest\"");
     }
+
+    /** {@return whether the group skips a partition's records if it has no offset there} */
+    public boolean startsAtEnd() {
+      return reset.equals("latest");
+    }
   }
 
   /**

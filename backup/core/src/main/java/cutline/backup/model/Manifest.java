@@ -191,6 +191,11 @@ public record Manifest(
       return partitions.getFirst().groups().keySet();
     }
 
+    /** {@return the groups that are {@link Partition#unsettled} in any partition} */
+    public List<String> unsettledGroups() {
+      return partitions.stream().flatMap(each -> each.unsettled().stream()).distinct().toList();
+    }
+
     /**
      * {@return this topic with another number of records}
      *
@@ -223,11 +228,16 @@ public record Manifest(
    * @param from the first saved offset
    * @param end the offset of the first record after the cut
    * @param groups for each group, the offset of the next record that it has to read
+   * @param unsettled the groups that had neither a valid offset nor a declared {@code
+   *     auto.offset.reset}. They are saved at {@code start}, and a restore asks where they continue
    */
-  public record Partition(long start, long from, long end, Map<String, Long> groups) {
-    /** Copies the map. */
+  public record Partition(
+      long start, long from, long end, Map<String, Long> groups, List<String> unsettled) {
+
+    /** Copies the collections. */
     public Partition {
       groups = sorted(groups);
+      unsettled = List.copyOf(Objects.requireNonNullElse(unsettled, List.of()));
     }
   }
 
@@ -282,6 +292,15 @@ public record Manifest(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /** {@return the groups for which a restore needs an {@code auto.offset.reset}} */
+  public List<String> unsettledGroups() {
+    return topics.values().stream()
+        .flatMap(topic -> topic.unsettledGroups().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /** {@return a few lines that tell people what the backup covers} */
   public List<String> coverage() {
     List<String> lines = new ArrayList<>();
@@ -298,6 +317,11 @@ public record Manifest(
       topics.forEach(
           (name, topic) -> lines.add("topic      %s: %s".formatted(name, topic.extent())));
       lines.add("groups     " + names(groups()));
+    }
+    if (!unsettledGroups().isEmpty()) {
+      lines.add(
+          "no offset  %s (a restore must be told where to start)"
+              .formatted(names(unsettledGroups())));
     }
     connectors.forEach(
         each -> lines.add("connector  %s: %s".formatted(each.name(), each.extent())));
