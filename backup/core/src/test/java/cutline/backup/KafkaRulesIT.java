@@ -10,8 +10,13 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import cutline.backup.cut.Cut;
+import cutline.backup.cut.Preflight;
+import cutline.backup.files.BackupFiles;
+import cutline.backup.files.Spool;
 import cutline.backup.kafka.EndOffsets;
 import cutline.backup.kafka.Kafka;
+import cutline.backup.kafka.PartitionReader;
 import cutline.backup.kafka.RecordFile;
 import cutline.backup.kafka.SavedRecord;
 import cutline.backup.model.BackupMethod;
@@ -45,6 +50,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -346,6 +352,53 @@ class KafkaRulesIT {
     assertThat(app.takeWith(() -> expireBefore(name, 2)).manifest().unsettledGroups())
         .containsExactly(name);
     assertThat(app.said).anyMatch(sentence -> sentence.contains("expired before they were read"));
+  }
+
+  @Test
+  void finishedRecordsMayExpireDuringTheCopy() throws Exception {
+    app.extra = ", 'wholeTopics': ['%s']".formatted(name);
+    Backup backup = app.takeWith(() -> expireBefore(name, 1));
+    assertThat(backup.manifest().coverage())
+        .anyMatch(
+            line -> line.endsWith("2 records (about 1 finished one expired during the copy)"));
+    deleteTopics(name);
+    app.restore(backup);
+    assertThat(unread(name, name)).containsExactly("b", "c");
+  }
+
+  @Test
+  void recordsThatExpireHalfwayLeaveNoHole(@TempDir Path directory) throws Exception {
+    String large = "x".repeat(900_000); // One fetch has room for only one of these.
+    send(name, large, large, large, large, "kept");
+    try (Kafka kafka = new Kafka(app.source());
+        PartitionReader reader = new PartitionReader(kafka)) {
+      reader.open(new TopicPartition(name, 0), 0, 8);
+      assertThat(reader.next()).isNotNull();
+      expireBefore(name, 7);
+      assertThat(RecordFile.append(reader, 7, Spool.in(new BackupFiles(directory)), "copy"))
+          .isOne();
+    }
+    try (RecordFile copy = new RecordFile(directory.resolve("copy"))) {
+      assertThat(requireNonNull(copy.next()).offset()).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void aCompactedTopicMayExpireBeforeTheCut() throws Exception {
+    String topic = name + "_state";
+    app.createTopic(topic, 1, Map.of("cleanup.policy", "compact,delete"));
+    put(topic, "1", "expired");
+    put(topic, "2", "kept");
+    commit(name, topic, 0, 0);
+    try (Kafka kafka = new Kafka(app.source())) {
+      Preflight preflight = Preflight.of(app.source(), kafka, BackupMethod.DUMP).orThrow();
+      expireBefore(topic, 1);
+      try (Cut cut = new Cut(preflight, kafka, Spool.NOWHERE)) {
+        cut.find(Fixture.TIMEOUT);
+        assertThat(requireNonNull(cut.topics().get(topic)).partitions())
+            .containsExactly(new Manifest.Partition(1, 1, 2, Map.of(name, 1L), List.of(name)));
+      }
+    }
   }
 
   private static Object expireBefore(String topic, long offset) throws Exception {

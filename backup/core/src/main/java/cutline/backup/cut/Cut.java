@@ -152,7 +152,8 @@ public final class Cut implements AutoCloseable {
 
   /** Returns what {@link #saveRecords} would save. The numbers of records are upper bounds. */
   public SortedMap<String, Manifest.Topic> topics() {
-    return records.counted(SavedRanges.of(preflight.kafka(), ends, groups));
+    return records.counted(
+        new SavedRanges(preflight.kafka(), records.starts(), ends, groups).topics());
   }
 
   public SortedMap<String, Manifest.Topic> saveRecords() throws BackupException, IOException {

@@ -3,6 +3,7 @@ package cutline.backup.files;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -42,6 +43,18 @@ public final class Spool {
         Files.copy(files.file(from), out);
       }
       delete(from);
+    }
+  }
+
+  public long size(String name) {
+    return files == null ? 0 : BackupFiles.size(files.file(name));
+  }
+
+  public void truncate(String name, long size) throws IOException {
+    if (files != null) {
+      try (FileChannel file = FileChannel.open(files.file(name), StandardOpenOption.WRITE)) {
+        file.truncate(size);
+      }
     }
   }
 

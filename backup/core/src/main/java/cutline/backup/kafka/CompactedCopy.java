@@ -25,11 +25,11 @@ import org.apache.kafka.common.TopicPartition;
 final class CompactedCopy {
 
   private final TopicPartition partition;
-  private final long start;
   private final Duration maxLag;
   private final Spool spool;
   private final String file = UUID.randomUUID() + ".compacted";
   private boolean isStarted;
+  private long start;
   private long position;
   private long records;
   private long gaps;
@@ -54,7 +54,8 @@ final class CompactedCopy {
     spool.delete(file);
     behindSinceNanos = System.nanoTime();
     reader.open(partition, start, end);
-    records = RecordFile.append(reader, spool, file);
+    records = RecordFile.append(reader, end, spool, file); // What expires now isn't in the cut.
+    start = reader.from();
     gaps = 0;
     advance(reader, end, reader.hasChangedLeader());
     behindSinceNanos = nanos;
@@ -96,6 +97,10 @@ final class CompactedCopy {
       count++;
     }
     return count;
+  }
+
+  long startOffset() {
+    return start;
   }
 
   long records() {

@@ -1,5 +1,7 @@
 package cutline.backup.kafka;
 
+import static java.util.Objects.requireNonNull;
+
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import java.time.Duration;
@@ -27,6 +29,7 @@ public final class PartitionReader implements AutoCloseable {
   private Iterator<ConsumerRecord<byte[], byte[]>> batch = Collections.emptyIterator();
   private TopicPartition partition = new TopicPartition("", 0);
   private final Set<Integer> leaders = new HashSet<>();
+  private long from;
   private long position;
   private long end;
 
@@ -50,6 +53,7 @@ public final class PartitionReader implements AutoCloseable {
   /** Starts to read the offsets from {@code from} up to, but not including, {@code end}. */
   public void open(TopicPartition partition, long from, long end) {
     this.partition = partition;
+    this.from = from;
     this.end = end;
     position = from;
     leaders.clear();
@@ -80,6 +84,27 @@ public final class PartitionReader implements AutoCloseable {
     } catch (OffsetOutOfRangeException e) {
       throw expired(e);
     }
+  }
+
+  /**
+   * Reopens the partition at its new start if only records before {@code needed} have expired.
+   * Otherwise, throws the failure again.
+   */
+  void skipExpired(BackupException failure, long needed) throws BackupException {
+    if (!(failure.getCause() instanceof OffsetOutOfRangeException)) {
+      throw failure;
+    }
+    long start =
+        Math.min(end, requireNonNull(consumer.beginningOffsets(List.of(partition)).get(partition)));
+    if (start <= position || start > needed) {
+      throw failure;
+    }
+    open(partition, start, end);
+  }
+
+  /** Returns the offset at which the partition was last opened. */
+  long from() {
+    return from;
   }
 
   static BackupException silent(TopicPartition partition) {

@@ -6,6 +6,8 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.Manifest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,6 +59,13 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
     return tailer == null ? Set.of() : tailer.catchUp(ends);
   }
 
+  /** Returns where the copies of the compacted partitions start. */
+  public Map<TopicPartition, Long> starts() {
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    compacted.forEach((partition, copy) -> starts.put(partition, copy.startOffset()));
+    return starts;
+  }
+
   /** Returns the topics with the exact numbers of records for those that are already copied. */
   public SortedMap<String, Manifest.Topic> counted(SortedMap<String, Manifest.Topic> topics) {
     Map<String, Long> counts = new HashMap<>();
@@ -75,28 +84,34 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
     spool.append(Manifest.RECORDS_FILE).close(); // The file must exist even without records.
     SortedMap<String, Manifest.Topic> saved = new TreeMap<>();
     for (var topic : topics.entrySet()) {
-      List<Manifest.Partition> ranges = topic.getValue().partitions();
-      long records = 0;
-      for (TopicPartition partition : Kafka.partitions(topic.getKey(), ranges.size())) {
-        records += save(partition, ranges.get(partition.partition()));
-      }
-      saved.put(topic.getKey(), topic.getValue().withRecords(records));
+      saved.put(topic.getKey(), save(topic.getKey(), topic.getValue()));
     }
     return saved;
   }
 
-  private long save(TopicPartition partition, Manifest.Partition range)
+  private Manifest.Topic save(String name, Manifest.Topic topic)
       throws BackupException, IOException {
-    CompactedCopy copy = compacted.get(partition);
-    if (copy != null) {
-      copy.moveTo(Manifest.RECORDS_FILE);
-      return copy.records();
+    List<Manifest.Partition> ranges = new ArrayList<>(topic.partitions());
+    long records = 0;
+    for (TopicPartition partition : Kafka.partitions(name, ranges.size())) {
+      Manifest.Partition range = ranges.get(partition.partition());
+      CompactedCopy copy = compacted.get(partition);
+      if (copy != null) {
+        copy.moveTo(Manifest.RECORDS_FILE);
+        records += copy.records();
+      } else if (range.from() < range.end()) {
+        boolean savesFinished = topic.whole() && !range.groups().isEmpty();
+        long needed = savesFinished ? Collections.min(range.groups().values()) : range.from();
+        reader().open(partition, range.from(), range.end());
+        records += RecordFile.append(reader(), needed, spool, Manifest.RECORDS_FILE);
+        ranges.set(
+            partition.partition(),
+            new Manifest.Partition(
+                range.start(), reader().from(), range.end(), range.groups(), range.unsettled()));
+      }
     }
-    if (range.from() == range.end()) {
-      return 0;
-    }
-    reader().open(partition, range.from(), range.end());
-    return RecordFile.append(reader(), spool, Manifest.RECORDS_FILE);
+    return new Manifest.Topic(
+        topic.id(), topic.replicas(), topic.whole(), records, topic.settings(), ranges);
   }
 
   private PartitionReader reader() {

@@ -33,17 +33,26 @@ public final class RecordFile implements Closeable {
   private @Nullable SavedRecord next;
   private long skipped;
 
-  /** Appends the reader's remaining records to a file, and returns their number. */
-  static long append(PartitionReader reader, Spool spool, String name)
+  /**
+   * Appends the reader's records to a file, and returns their number. Those before {@code needed}
+   * may expire meanwhile. The older ones are then dropped, too, so that the copy has no hole.
+   */
+  public static long append(PartitionReader reader, long needed, Spool spool, String name)
       throws BackupException, IOException {
-    long count = 0;
-    try (OutputStream out = spool.append(name)) {
-      for (var record = reader.next(); record != null; record = reader.next()) {
-        write(record, out);
-        count++;
+    long size = spool.size(name);
+    while (true) {
+      try (OutputStream out = spool.append(name)) {
+        long count = 0;
+        for (var record = reader.next(); record != null; record = reader.next()) {
+          write(record, out);
+          count++;
+        }
+        return count;
+      } catch (BackupException e) {
+        reader.skipExpired(e, needed);
+        spool.truncate(name, size);
       }
     }
-    return count;
   }
 
   static void write(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {

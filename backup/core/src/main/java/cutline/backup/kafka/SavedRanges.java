@@ -9,25 +9,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
-/** Works out which records a cut has to save, and where each group continues. */
-public final class SavedRanges {
-
-  private final KafkaPreflight preflight;
-  private final EndOffsets ends;
-  private final GroupOffsets groups;
-
-  private SavedRanges(KafkaPreflight preflight, EndOffsets ends, GroupOffsets groups) {
-    this.preflight = preflight;
-    this.ends = ends;
-    this.groups = groups;
-  }
+/**
+ * Works out which records a cut has to save, and where each group continues.
+ *
+ * @param starts the partitions' oldest offsets, where they were read again after the preflight
+ */
+public record SavedRanges(
+    KafkaPreflight preflight,
+    Map<TopicPartition, Long> starts,
+    EndOffsets ends,
+    GroupOffsets groups) {
 
   /** The topics' numbers of records are upper bounds, because offsets have gaps. */
-  public static SortedMap<String, Manifest.Topic> of(
-      KafkaPreflight preflight, EndOffsets ends, GroupOffsets groups) {
-    SavedRanges ranges = new SavedRanges(preflight, ends, groups);
+  public SortedMap<String, Manifest.Topic> topics() {
     SortedMap<String, Manifest.Topic> saved = new TreeMap<>();
-    preflight.topics().forEach(topic -> saved.put(topic.name(), ranges.topic(topic)));
+    preflight.topics().forEach(topic -> saved.put(topic.name(), topic(topic)));
     return saved;
   }
 
@@ -45,7 +41,7 @@ public final class SavedRanges {
   }
 
   private Manifest.Partition partition(TopicPartition partition, boolean isWhole) {
-    long start = preflight.start(partition);
+    long start = starts.getOrDefault(partition, preflight.start(partition));
     long end = ends.of(partition);
     long from = end;
     Map<String, Long> positions = new TreeMap<>();

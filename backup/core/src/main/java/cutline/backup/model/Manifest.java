@@ -211,13 +211,17 @@ public record Manifest(
      */
     public String extent() {
       long finished = partitions.stream().mapToLong(each -> each.from() - each.start()).sum();
-      if (whole || groups().isEmpty()) {
-        return "the whole topic, " + Words.count(records, "record");
-      }
-      String saved = Words.count(records, "unfinished record");
+      String saved =
+          whole || groups().isEmpty()
+              ? "the whole topic, " + Words.count(records, "record")
+              : Words.count(records, "unfinished record");
       return finished == 0
           ? saved
-          : "%s (about %s left out)".formatted(saved, Words.count(finished, "finished one"));
+          : "%s (about %s %s)"
+              .formatted(
+                  saved,
+                  Words.count(finished, "finished one"),
+                  whole ? "expired during the copy" : "left out");
     }
   }
 
