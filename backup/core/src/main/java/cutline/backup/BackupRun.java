@@ -84,7 +84,10 @@ final class BackupRun {
       if (method == BackupMethod.DUMP) {
         // Even a snapshot that waits for its dump holds up CREATE INDEX CONCURRENTLY.
         for (DatabasePreflight each : preflight.databases()) {
-          watches.put(each.database().name(), new LockWatch(each.database()));
+          String name = each.database().name();
+          watches.put(
+              name,
+              new LockWatch(each.database(), configuration.dumpOptions(name).giveWaySeconds()));
         }
       }
       progress.accept(found);

@@ -106,7 +106,7 @@ class DumpIT {
             _ -> {});
     // The dump names what it leaves out while it holds its locks.
     assertThatThrownBy(() ->
-            new DatabaseDump(locks, new LockWatch(locks.pin().database()), 1)
+            new DatabaseDump(locks, new LockWatch(locks.pin().database(), 5), 1)
                 .save(directory.resolve("dump"), _ -> reload.run()))
         .hasMessageContaining("gave way to a statement on public.price");
     assertThat(reload).succeedsWithin(Fixture.TIMEOUT);
@@ -164,7 +164,7 @@ class DumpIT {
   private void dumpAfter(Database place, String migration) throws Exception {
     try (Session pin = Fixture.pin(place)) {
       tool(place).run("psql", "--command=" + migration);
-      new DatabaseDump(Fixture.locks(pin), new LockWatch(pin.database()), 1)
+      new DatabaseDump(Fixture.locks(pin), new LockWatch(pin.database(), 5), 1)
           .save(Files.createTempDirectory(directory, "dump"), _ -> {});
     }
   }

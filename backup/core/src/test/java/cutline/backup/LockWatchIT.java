@@ -1,9 +1,11 @@
 package cutline.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.backup.dump.LockWatch;
+import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
@@ -15,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,7 +39,7 @@ class LockWatchIT {
       String url = server.jdbcUrl("postgres", PostgresCluster.SUPERUSER);
       Database database = Database.parse("prices", server.url("postgres", PostgresCluster.BACKUP));
       try (Session pin = Fixture.pin(database);
-          LockWatch watch = new LockWatch(pin.database());
+          LockWatch watch = new LockWatch(pin.database(), 5);
           Statement dump = pin.connection().createStatement();
           Connection connection = DriverManager.getConnection(url);
           Statement administrator = connection.createStatement()) {
@@ -54,6 +57,25 @@ class LockWatchIT {
             .contains("price by postgres");
         assertThat(pin.connection().isValid(0)).isFalse();
       }
+    }
+  }
+
+  @Test
+  void aStatementMayWaitLongerUnlessTheDumpWaitsForIt() throws Exception {
+    Fixture app = new Fixture();
+    Database database =
+        Database.parse("shop", Fixture.postgres().url(app.name, PostgresCluster.BACKUP));
+    try (Session pin = Fixture.pin(database);
+        LockWatch watch = new LockWatch(database, 3600);
+        Session worker = Session.open(database)) {
+      pin.execute("TABLE public.sale");
+      FutureTask<?> job = new FutureTask<>(() -> app.sql("TRUNCATE sale"));
+      Thread.ofPlatform().daemon().start(job);
+      Fixture.until(() -> worker.is("true FROM pg_locks WHERE waitstart < now() - interval '7s'"));
+      assertThatThrownBy(() -> worker.execute("TABLE public.sale"))
+          .isInstanceOf(BackupException.class);
+      assertThat(job).succeedsWithin(TIMEOUT);
+      await().atMost(TIMEOUT).until(watch::reason, Objects::nonNull);
     }
   }
 

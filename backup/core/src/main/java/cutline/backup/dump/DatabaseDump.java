@@ -73,7 +73,7 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
       return dump(pin, new DumpDirectory(path), leftOut);
     } catch (BackupException e) {
       String reason = watch.reason(); // It may have ended our connections.
-      throw reason == null ? e : disturbed(locks.pin().database() + ": " + reason);
+      throw reason == null ? e : gaveWay(locks.pin().database() + ": " + reason);
     } finally {
       watch.close();
     }
@@ -96,7 +96,9 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
     pin.texts(HIDDEN_CREDENTIALS).forEach(name -> leftOut.accept(name + " in " + database.name()));
 
     PgDump program = new PgDump(new PostgresTool(database, pin.version()), text.encoding());
-    int jobs = Long.parseLong(properties.text("bytes")) < MIN_PARALLEL_BYTES ? 1 : maxJobs;
+    boolean isSmall = Long.parseLong(properties.text("bytes")) < MIN_PARALLEL_BYTES;
+    // A parallel dump fails as soon as it reaches a table that a statement is waiting for.
+    int jobs = isSmall || watch.isPatient() ? 1 : maxJobs;
     CountDownLatch ended = new CountDownLatch(1);
     Future<Catalog> afterSchema = catalogAfterSchema(directory, ended);
     try {
@@ -171,6 +173,12 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
         Thread.sleep(RETRY_DELAY);
       }
     }
+  }
+
+  static BackupException gaveWay(String what) {
+    return disturbed(
+        what
+            + ". To let such a statement wait for the dump, raise \"giveWaySeconds\" (see docs/backup/databases.md)");
   }
 
   /** Explains that {@code what} has made a dump fail, and that another attempt may succeed. */

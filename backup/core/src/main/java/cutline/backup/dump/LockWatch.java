@@ -2,6 +2,7 @@ package cutline.backup.dump;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
+import cutline.backup.model.DumpOptions;
 import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.Session;
 import java.lang.System.Logger.Level;
@@ -19,7 +20,7 @@ import org.postgresql.util.ServerErrorMessage;
 /**
  * Makes a dump give way to other statements. A dump locks all tables against changes such as {@code
  * ALTER TABLE}. While such a statement waits, all later statements on the table have to wait for
- * it. So if a statement waits for five seconds, the watch ends the dump's connections.
+ * it. So if a statement waits for too long, the watch ends the dump's connections.
  *
  * <p>The watch runs in the database server, so that it works even if this process is frozen or
  * offline.
@@ -58,9 +59,11 @@ public final class LockWatch implements AutoCloseable {
             WHERE NOT granted AND locktype = 'relation' AND a.datname = current_database()
               AND pg_blocking_pids(pg_locks.pid) && blockers;
           waits := CASE WHEN FOUND THEN waits + 1 ELSE 0 END;
-          IF waits > 20 THEN
+          -- If the dump is waiting, too, each may be waiting for the other, so more time won't help.
+          IF waits * 0.25 > %d OR (waits * 0.25 > %d
+              AND EXISTS (SELECT FROM pg_locks WHERE NOT granted AND pid = ANY (own))) THEN
             PERFORM pg_terminate_backend(pid) FROM unnest(own) pid;
-            RAISE 'the dump gave way to %', waiting USING ERRCODE = 'CL001';
+            RAISE 'the dump gave way to %%', waiting USING ERRCODE = 'CL001';
           END IF;
           PERFORM pg_sleep(0.25), pg_stat_clear_snapshot();
         END LOOP;
@@ -68,10 +71,12 @@ public final class LockWatch implements AutoCloseable {
       """;
 
   private final CompletableFuture<@Nullable String> reason = new CompletableFuture<>();
+  private final int giveWaySeconds;
   private volatile @Nullable Statement running;
 
   /** Call this after the dump's transaction has begun. The watch ends with that transaction. */
-  public LockWatch(Database database) throws BackupException {
+  public LockWatch(Database database, int giveWaySeconds) throws BackupException {
+    this.giveWaySeconds = giveWaySeconds;
     Connection connection = Session.open(database).connection();
     Thread.ofPlatform().daemon().start(() -> run(database, connection));
   }
@@ -102,7 +107,7 @@ public final class LockWatch implements AutoCloseable {
       connection.setAutoCommit(false);
       statement.setQueryTimeout(0);
       running = statement;
-      statement.execute(WATCH);
+      statement.execute(WATCH.formatted(giveWaySeconds, DumpOptions.GIVE_WAY_SECONDS));
     } catch (PSQLException e) {
       ServerErrorMessage error = e.getServerErrorMessage();
       if (error == null || !GAVE_WAY.equals(e.getSQLState())) {
@@ -115,6 +120,11 @@ public final class LockWatch implements AutoCloseable {
   /** Returns whether the connection was lost or refused, or an administrator has intervened. */
   private static boolean isInterrupted(SQLException e) {
     return ("" + e.getSQLState()).matches("(08|57)...|53300");
+  }
+
+  /** Returns whether the user lets statements wait longer than usual. */
+  boolean isPatient() {
+    return giveWaySeconds > DumpOptions.GIVE_WAY_SECONDS;
   }
 
   /** Returns why the dump was ended; {@code null} if it wasn't. Release the locks first. */

@@ -70,7 +70,7 @@ record PgDump(PostgresTool tool, String encoding) {
       // A parallel worker gives up if a statement is already waiting for its table.
       String reason = String.valueOf(e.getMessage());
       throw reason.matches(".*(could not obtain lock|LOCK TABLE).*")
-          ? DatabaseDump.disturbed(reason)
+          ? DatabaseDump.gaveWay(reason)
           : e;
     }
   }

@@ -1,6 +1,7 @@
 package cutline.backup.model;
 
 import static cutline.backup.model.ConfigurationParser.require;
+import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -12,13 +13,24 @@ import java.util.Set;
  * @param url how to connect
  * @param exclude what to leave out of a backup or a restore
  * @param accept the refusals that the user overrules
+ * @param giveWaySeconds how long a statement may wait for the dump; {@code null} chooses 5
  */
 public record DumpOptions(
-    @JsonSetter(nulls = Nulls.SET) Database url, Exclusions exclude, Set<Risk> accept) {
+    @JsonSetter(nulls = Nulls.SET) Database url,
+    Exclusions exclude,
+    Set<Risk> accept,
+    @JsonSetter(nulls = Nulls.SET) Integer giveWaySeconds) {
+
+  /** The default of {@link #giveWaySeconds}. */
+  public static final int GIVE_WAY_SECONDS = 5;
 
   /** Requires a URL. */
   public DumpOptions {
     require(url != null, "needs a \"url\" like " + Database.EXAMPLE);
+    giveWaySeconds = requireNonNullElse(giveWaySeconds, GIVE_WAY_SECONDS);
+    require(
+        giveWaySeconds >= GIVE_WAY_SECONDS,
+        "needs at least %d in \"giveWaySeconds\"".formatted(GIVE_WAY_SECONDS));
   }
 
   /** Something that Cutline refuses unless the user accepts it. */
