@@ -93,7 +93,7 @@ final class BackupCommand implements Runnable {
               names = "--keep",
               paramLabel = "N",
               description =
-                  "Afterwards, delete all but the newest N backups in DIR that cover the same.")
+                  "Afterwards, delete the backups in DIR that the new one replaces, until N are left.")
           @Nullable Integer keep,
       @Option(
               names = "--metrics",
@@ -122,7 +122,7 @@ final class BackupCommand implements Runnable {
       int left = Backup.list(to).size();
       if (left > keep) {
         out.progress(
-            "%s still has %d backups: --keep deletes only signed ones that cover the same as the new one."
+            "%s still has %d backups: --keep deletes only signed ones that the new one replaces (see docs/backup/guide.md)."
                 .formatted(to, left));
       }
     }

@@ -113,9 +113,10 @@ public record Backup(Path directory) {
   }
 
   /**
-   * Deletes old backups beside this one that cover the same: the same databases with the same
-   * {@link BackupMethod} and exclusions, and the same topics, groups and connectors. Ignores
-   * backups that were renamed, lack files, or aren't signed with the user's key.
+   * Deletes old backups beside this one that it replaces. They have the same databases, {@link
+   * BackupMethod}, excluded tables and connectors. This one has all their topics, and has those
+   * whole that they have whole. Ignores backups that were renamed, lack files, or aren't signed
+   * with the user's key.
    *
    * @param count how many to keep, counting back from this one; at least 1
    * @return the deleted backups
@@ -149,22 +150,32 @@ public record Backup(Path directory) {
           && directory.endsWith(own.id())
           && own.time().isBefore(newer.time())
           && scope(own).equals(scope(newer))
+          && hasTopicsOf(newer, own)
           && own.files().keySet().stream().map(files()::file).allMatch(Files::exists);
     } catch (BackupException e) {
       return false;
     }
   }
 
-  /** Returns what a backup covers. The files' names tell the method and the connectors. */
+  private static boolean hasTopicsOf(Manifest newer, Manifest older) {
+    return older.topics().entrySet().stream()
+        .allMatch(old -> {
+          Manifest.Topic topic = newer.topics().get(old.getKey());
+          return topic != null && (topic.whole() || !old.getValue().whole());
+        });
+  }
+
+  /**
+   * Returns what a backup covers besides topics. The files' names tell the method and the
+   * connectors.
+   */
   private static List<Object> scope(Manifest manifest) {
     List<Object> scope = new ArrayList<>(manifest.files().keySet());
+    scope.remove(Manifest.RECORDS_FILE);
     for (Manifest.Database database : manifest.databases().values()) {
       scope.add(database.origin());
       Optional.ofNullable(database.dump()).ifPresent(dump -> scope.add(dump.excluded()));
     }
-    manifest
-        .topics()
-        .forEach((name, topic) -> scope.add(List.of(name, topic.whole(), topic.groups())));
     scope.add(manifest.excluded().stream().filter(DatabaseDump::isHidden).toList());
     return scope;
   }

@@ -147,14 +147,17 @@ class BackupDirectoryTest {
   }
 
   @Test
-  void keepsBackupsThatCoverSomethingElse() throws Exception {
+  void keepsOnlyBackupsThatCoverSomethingElse() throws Exception {
     List<String> history = List.of("'public.history'");
     write(1, List.of(), topic("orders", false, "billing"));
     write(2, history, topic("audit", false, "billing"));
     write(3, history, topic("orders", true, "billing"));
-    write(4, history, topic("orders", false, "mail"));
-    Backup same = write(5, history, topic("orders", false, "billing"));
-    assertThat(write(6, history, topic("orders", false, "billing")).keep(1)).containsExactly(same);
+    Backup withoutKafka = write(4, history, Map.of());
+    Backup otherGroup = write(5, history, topic("orders", false, "mail"));
+    Backup queue = write(6, history, topic("news", false, "mail"));
+    Map<String, Manifest.Topic> grown = new HashMap<>(topic("orders", false, "billing"));
+    grown.putAll(topic("news", true, "mail"));
+    assertThat(write(7, history, grown).keep(1)).containsExactly(queue, otherGroup, withoutKafka);
   }
 
   @ParameterizedTest
