@@ -122,14 +122,17 @@ class DumpIT {
             CREATE TABLE sale AS SELECT 'paid'::state AS state, ROW('Cork')::address AS address;
             CREATE VIEW sales AS TABLE sale; CREATE FUNCTION one() RETURNS integer RETURN 1;
             CREATE INDEX by_state ON sale (state); CREATE SEQUENCE id;
+            CREATE ROLE clerk; CREATE ROLE lease IN ROLE clerk; CREATE ROLE guest; GRANT SELECT ON sale TO clerk, guest;
             CREATE MATERIALIZED VIEW note AS SELECT 'text' AS text
             """);
     dumpAfter(
         place,
-        "ALTER TYPE state ADD VALUE 'sent'; REFRESH MATERIALIZED VIEW note; CREATE TABLE later (at integer)");
+        "ALTER TYPE state ADD VALUE 'sent'; REFRESH MATERIALIZED VIEW note; CREATE TABLE later (at integer); DROP ROLE lease; REVOKE ALL ON sale FROM guest");
     for (String migration :
         List.of(
             "TRUNCATE sale",
+            "ALTER ROLE clerk RENAME TO cashier",
+            "DROP OWNED BY cashier; DROP ROLE cashier",
             "ALTER TYPE state RENAME VALUE 'paid' TO 'settled'",
             "ALTER TYPE state RENAME TO status",
             "ALTER TYPE address ADD ATTRIBUTE street text",

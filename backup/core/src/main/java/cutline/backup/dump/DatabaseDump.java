@@ -85,7 +85,10 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
     Database database = pin.database();
     Inventory inventory = Inventory.read(pin);
     Scope scope = new Scope(inventory, locks.excluded());
-    Catalog atCut = Catalog.read(pin).without(scope.excludedKeys());
+    Catalog atCut =
+        Catalog.read(pin)
+            .without(scope.excludedKeys())
+            .withOnlyRoles(DumpedRoles.mentioned(pin, scope));
     atCut.requireUnchanged(currentCatalog()); // Don't start a dump that is bound to be rejected.
     TextRules text = TextRules.read(pin);
     Row properties = pin.row(PROPERTIES);

@@ -42,7 +42,7 @@ public final class DumpedRoles {
         UNION SELECT roleid FROM needed JOIN pg_auth_members ON role = member JOIN pg_roles r ON r.oid = role
         WHERE NOT rolsuper AND NOT rolcreaterole
       )
-      SELECT rolname FROM needed JOIN pg_roles ON oid = role
+      SELECT rolname FROM %s JOIN pg_roles ON oid = role
       """;
 
   private static final String LOGINS =
@@ -56,7 +56,7 @@ public final class DumpedRoles {
 
   static Map<String, List<String>> needed(Session session, Scope scope)
       throws BackupException, InterruptedException {
-    List<String> needed = session.texts(NEEDED.formatted(String.join(",", scope.excludedKeys())));
+    List<String> needed = names("needed", session, scope);
     Map<String, List<String>> roles = all(session);
     Set<String> unrelated = new HashSet<>(roles.keySet());
     needed.forEach(unrelated::remove);
@@ -65,6 +65,16 @@ public final class DumpedRoles {
         .values()
         .forEach(own -> own.removeIf(sql -> SqlStatement.parse(sql).grantsOneOf(unrelated)));
     return roles;
+  }
+
+  /** Returns the roles that the dump itself names. */
+  static List<String> mentioned(Session session, Scope scope) throws BackupException {
+    return names("mentioned", session, scope);
+  }
+
+  private static List<String> names(String subquery, Session session, Scope scope)
+      throws BackupException {
+    return session.texts(NEEDED.formatted(String.join(",", scope.excludedKeys()), subquery));
   }
 
   /** Returns the other roles that can log in to the database, apart from the session's own. */

@@ -21,6 +21,7 @@ SELECT catalog || ' ' || id AS key, name, affects_data, o::text AS details FROM 
   UNION ALL SELECT tableoid, oid, collnamespace, collname, false, '' FROM pg_collation
   UNION ALL SELECT tableoid, oid, cfgnamespace, cfgname, false, '' FROM pg_ts_config
   UNION ALL SELECT tableoid, oid, oid, nspname, true, '' FROM pg_namespace
+  UNION ALL SELECT 'pg_authid'::regclass::oid, oid, NULL, rolname, false, '' FROM pg_roles
 ) o (catalog, id, schema, name, affects_data, details)
-WHERE schema IN (SELECT oid FROM pg_namespace WHERE nspname !~ '^pg_')
+WHERE schema IS NULL OR schema IN (SELECT oid FROM pg_namespace WHERE nspname !~ '^pg_')
 ORDER BY id
