@@ -193,11 +193,11 @@ class BackupDirectoryTest {
   @Test
   void deletesWhatAKilledBackupLeftBehind() throws Exception {
     Path left = Files.createDirectories(directory.resolve("killed.unfinished"));
-    Files.createFile(left.resolve("lock"));
+    Files.write(left.resolve("lock"), new byte[1]);
     try (UnfinishedBackup running = new UnfinishedBackup(directory);
         var _ = new UnfinishedBackup(directory)) {
       assertThat(left).doesNotExist();
-      Object lock = Files.getAttribute(running.backup().file("lock"), "unix:ino");
+      Object lock = Files.getAttribute(running.backup().file("../lock"), "unix:ino");
       if (Files.exists(
           Path.of("/proc/locks"))) { // Without its lock, the next backup would delete it.
         assertThat(Path.of("/proc/locks")).content().contains(":" + lock + " ");

@@ -4,6 +4,7 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.Manifest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
  * The directory of a backup that is still being taken. This process holds a lock on a file in the
  * directory. If the process is killed, its lock is released, and the next backup deletes the
  * directory.
+ *
+ * <p>The backup's files are in a subdirectory, because SMB can't rename a directory that has an
+ * open file.
  */
 public final class UnfinishedBackup implements AutoCloseable {
 
@@ -30,18 +34,27 @@ public final class UnfinishedBackup implements AutoCloseable {
    */
   private static final String OWN = UUID.randomUUID() + "-";
 
+  private final Path outer;
   private final Path path;
   private final FileChannel lock;
   private final Thread hook = Thread.ofPlatform().unstarted(this::delete);
 
   public UnfinishedBackup(Path parent) throws IOException {
     deleteAbandoned(Files.createDirectories(parent)); // They may have filled the disk.
-    // Other backups ignore the directory until it has the suffix. Only this user has access to it.
-    Path draft = Files.createTempDirectory(parent, OWN);
+    Path draft = Files.createTempDirectory(parent, OWN); // Only this user has access to it.
+    outer = Files.move(draft, Path.of(draft + SUFFIX));
     lock =
-        FileChannel.open(draft.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    lock.lock();
-    path = Files.move(draft, Path.of(draft + SUFFIX));
+        FileChannel.open(
+            outer.resolve(LOCK), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    try {
+      lock.lock();
+      lock.write(ByteBuffer.allocate(1)); // Other backups ignore the directory until now.
+      lock.force(true);
+      path = Files.createTempDirectory(outer, "");
+    } catch (IOException e) {
+      delete();
+      throw e;
+    }
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
@@ -53,14 +66,14 @@ public final class UnfinishedBackup implements AutoCloseable {
               .filter(entry -> entry.toString().endsWith(SUFFIX) && !entry.toString().contains(OWN))
               .toList();
     }
-    for (Path each : unfinished) {
-      try (FileChannel other = FileChannel.open(each.resolve(LOCK), StandardOpenOption.WRITE)) {
-        if (other.tryLock() != null) {
-          delete(each);
-        }
-      } catch (IOException | OverlappingFileLockException e) {
-        // Keep the directory. Another thread is deleting it, or its lock file can't be opened.
-      }
+    unfinished.stream().filter(UnfinishedBackup::isAbandoned).forEach(UnfinishedBackup::delete);
+  }
+
+  private static boolean isAbandoned(Path directory) {
+    try (FileChannel other = FileChannel.open(directory.resolve(LOCK), StandardOpenOption.WRITE)) {
+      return other.size() > 0 && other.tryLock() != null;
+    } catch (IOException | OverlappingFileLockException e) {
+      return false; // Another thread is looking at it, or its lock file can't be opened.
     }
   }
 
@@ -68,7 +81,7 @@ public final class UnfinishedBackup implements AutoCloseable {
   public static void discard(Path directory) throws IOException {
     Path path = directory.resolveSibling(directory.getFileName() + SUFFIX);
     Files.deleteIfExists(directory.resolve(LOCK));
-    Files.createFile(directory.resolve(LOCK));
+    Files.write(directory.resolve(LOCK), new byte[1], StandardOpenOption.CREATE_NEW);
     delete(Files.move(directory, path, StandardCopyOption.ATOMIC_MOVE));
     if (Files.exists(path)) {
       throw new IOException(path + " still has files");
@@ -92,8 +105,7 @@ public final class UnfinishedBackup implements AutoCloseable {
     }
     sync(path);
     Path finished =
-        Files.move(path, path.resolveSibling(manifest.id()), StandardCopyOption.ATOMIC_MOVE);
-    Files.delete(finished.resolve(LOCK));
+        Files.move(path, outer.resolveSibling(manifest.id()), StandardCopyOption.ATOMIC_MOVE);
     sync(finished.toAbsolutePath().resolveSibling(""));
     return finished;
   }
@@ -106,7 +118,12 @@ public final class UnfinishedBackup implements AutoCloseable {
 
   /** Synchronized, because the shutdown hook runs while other threads continue. */
   private synchronized void delete() {
-    delete(path);
+    try {
+      lock.close(); // A network share can't delete an open file.
+    } catch (IOException e) {
+      // The file has nothing to lose.
+    }
+    delete(outer);
   }
 
   private static void delete(Path directory) {
@@ -122,11 +139,10 @@ public final class UnfinishedBackup implements AutoCloseable {
     }
   }
 
-  /** Deletes the directory unless {@link #finish} has been called. */
+  /** Deletes the backup unless {@link #finish} has been called. */
   @Override
-  public void close() throws IOException {
+  public void close() {
     delete();
-    lock.close();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
