@@ -285,7 +285,7 @@ class DumpRestoreIT {
     servers.inSource(OWNER, "GRANT CONNECT ON DATABASE shop TO reader");
     Backup backup = servers.take();
     assertThat(backup.manifest().coverage())
-        .contains("not saved  these logins of shop: other_team");
+        .contains("not saved  these logins on the server of shop: other_team");
     assertThat(servers.restore(backup, SUPERUSER).toString()).doesNotContain("other_team");
     assertThat(servers.inTarget(SUPERUSER, "SELECT rolname FROM pg_roles"))
         .contains("reader", "staff", "analyst")

@@ -99,6 +99,11 @@ public record Manifest(
     public Database {
       require(origin != null && (dump == null) != (recovery == null));
     }
+
+    /** Returns the hosts. Servers made from one image share their system identifier. */
+    private String server() {
+      return origin.split("/", 2)[0];
+    }
   }
 
   /**
@@ -332,14 +337,27 @@ public record Manifest(
     if (!excluded.isEmpty()) {
       lines.add("left out   " + names(excluded));
     }
-    databases.forEach((name, database) -> {
-      if (database.dump() != null && !database.dump().unsavedLogins().isEmpty()) {
+    Map<String, List<String>> servers = new TreeMap<>();
+    databases.forEach(
+        (name, each) -> servers.computeIfAbsent(each.server(), _ -> new ArrayList<>()).add(name));
+    for (List<String> onServer : servers.values()) {
+      List<String> logins = unsavedLogins(onServer);
+      if (!logins.isEmpty()) {
         lines.add(
-            "not saved  these logins of %s: %s"
-                .formatted(name, Words.some(database.dump().unsavedLogins())));
+            "not saved  these logins on the server of %s: %s"
+                .formatted(Words.some(onServer), Words.some(logins)));
       }
-    });
+    }
     return lines;
+  }
+
+  private List<String> unsavedLogins(List<String> onServer) {
+    List<Dump> dumps =
+        onServer.stream().map(databases::get).map(Database::dump).filter(Objects::nonNull).toList();
+    Set<String> logins = new TreeSet<>();
+    dumps.forEach(dump -> logins.addAll(dump.unsavedLogins()));
+    dumps.forEach(dump -> logins.removeAll(dump.roles().keySet()));
+    return List.copyOf(logins);
   }
 
   /** {@return the manifest as a single line of JSON} */
