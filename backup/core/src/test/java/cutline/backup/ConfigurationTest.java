@@ -31,6 +31,9 @@ class ConfigurationTest {
           {DB, 'kafka': {'password': ['secret']}}                  | "kafka.password" must be a string
           {DB, 'kafka': {'password': null}}                        | "kafka.password" must be a string
           {DB, 'topics': ['a']}                                    | bootstrap.servers
+          {DB, 'wholeTopics': ['a']}                               | bootstrap.servers
+          {DB, 'exclude': {'groups': ['a']}}                       | bootstrap.servers
+          {DB, 'groups': {'g': {'auto.offset.reset': 'latest'}}}   | bootstrap.servers
           {DB, 'topics': 'a'}                                      | "topics" must be a list
           {DB, 'topics': ['a', '*']}                               | "topics[1]" is not a regular expression
           {DB, 'groups': {'g': {}}}                                | "groups.g" needs "auto.offset.reset"

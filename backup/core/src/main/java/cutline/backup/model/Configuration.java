@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The databases and topics of one application, and how to reach them. {@code docs/backup/guide.md}
@@ -130,8 +131,23 @@ public record Configuration(
           entries.containsKey(name),
           "names the unlisted database %s in \"connect\"".formatted(name));
     }
-    if (!kafka.isEmpty() || !topics.patterns().isEmpty() || connect.isPresent()) {
-      require(kafka.containsKey("bootstrap.servers"), "needs \"bootstrap.servers\" in \"kafka\"");
+    boolean namesKafka =
+        Stream.of(
+                topics,
+                wholeTopics,
+                queueTopics,
+                exclude.topics,
+                exclude.groups,
+                exclude.connectors)
+            .anyMatch(each -> !each.patterns.isEmpty());
+    if (namesKafka
+        || !kafka.isEmpty()
+        || !groups.isEmpty()
+        || exclude.hiddenGroups
+        || connect.isPresent()) {
+      require(
+          kafka.containsKey("bootstrap.servers"),
+          "needs \"bootstrap.servers\" in \"kafka\". Without Kafka, remove all keys for topics, groups and connectors");
     }
   }
 
