@@ -117,6 +117,9 @@ class DumpRestoreIT {
                   servers.target.url("postgres", SUPERUSER),
                   "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
               .isEmpty());
+      if (exists) { // Once is enough, because it takes ten seconds.
+        assertThat(first.readUntil("Still")).startsWith("Still restoring");
+      }
       first.signal(signal);
       assertThat(
               Fixture.sql(

@@ -9,12 +9,16 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
 import cutline.backup.postgres.Budget;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Restores a verified backup. All targets are checked before any is changed. */
@@ -26,6 +30,8 @@ public final class RestoreRun {
 
   /** The databases that share a server, and so its connections. */
   private record Server(List<DatabaseRestore> databases, Budget budget) {}
+
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
   private final RestoreJob job;
   private final List<DatabaseRestore> databases = new ArrayList<>();
@@ -40,9 +46,10 @@ public final class RestoreRun {
   /** Returns the ways in which the result differs from the backup. */
   public List<String> run(Kafka kafka) throws BackupException, IOException, InterruptedException {
     DebeziumRestore connectors = new DebeziumRestore(job, kafka);
-    try {
+    try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
       check(kafka, connectors);
       prepare(connectors);
+      showProgress(timer);
       restoreDatabases();
       if (topics != null) {
         restoreChannels(topics, connectors);
@@ -58,6 +65,17 @@ public final class RestoreRun {
         topics.close();
       }
     }
+  }
+
+  private void showProgress(ScheduledExecutorService timer) {
+    long start = System.nanoTime();
+    Runnable report =
+        () -> {
+          long elapsed = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+          job.progress().accept("Still restoring after %d s ...".formatted(elapsed));
+        };
+    long seconds = PROGRESS_INTERVAL.toSeconds();
+    var _ = timer.scheduleWithFixedDelay(report, seconds, seconds, TimeUnit.SECONDS);
   }
 
   /** A database that fails doesn't stop the others. */
