@@ -198,13 +198,25 @@ final class Connect {
   /**
    * Tells the user how to delete a connector. Its offsets would outlive it, and make the next
    * connector with its name skip events. Stopping takes a moment, so the second request may have to
-   * be repeated.
+   * be repeated. Offsets can be deleted since version 3.6.
    */
-  String howToDelete(Connector connector) {
+  String howToDelete(Connector connector) throws BackupException, InterruptedException {
+    String version = get("/").path("version").asString("");
+    // Vendors have their own numbers, as in 7.4.0-ccs.
+    if (!version.matches("\\d+\\.\\d+\\.\\d+")) {
+      return "as \"If servers have survived\" in docs/backup/debezium.md describes";
+    }
+    String url = options.address() + path(connector);
+    if (version.matches("([0-2]|3\\.[0-5])\\..*")) {
+      return (options.operator()
+              ? "through your operator"
+              : "with \"curl -fsS -X DELETE %s\"".formatted(url))
+          + " (never use that name again: Kafka Connect %s keeps its offsets)".formatted(version);
+    }
     return options.operator()
         ? "through your operator, after stopping it and resetting its offsets"
         : "and its offsets with \"curl -fsS -X PUT %1$s/stop && curl -fsS --retry 5 --retry-all-errors -X DELETE %1$s/offsets && curl -fsS -X DELETE %1$s\""
-            .formatted(options.address() + path(connector));
+            .formatted(url);
   }
 
   private static String path(Connector connector) {

@@ -99,7 +99,8 @@ final class ConnectorRestore {
     requireNonNull(role).setPassword(server, job.progress());
   }
 
-  private void adopt(Connector other, boolean isOwnSlot) throws BackupException {
+  private void adopt(Connector other, boolean isOwnSlot)
+      throws BackupException, InterruptedException {
     if (!isOwnSlot || deployed != null) {
       throw BackupException.refused(
           "%s already exists, and would skip the replayed events: delete it %s"
@@ -232,7 +233,8 @@ final class ConnectorRestore {
         && new Slots(session).find(slot).filter(Slots.Slot::isActive).isPresent();
   }
 
-  private BackupException skips(Connector connector, String reason) {
+  private BackupException skips(Connector connector, String reason)
+      throws BackupException, InterruptedException {
     return BackupException.refused(
         "%s skips the replayed events, because %s: %s"
             .formatted(connector, reason, startOver(connector)));
@@ -245,7 +247,7 @@ final class ConnectorRestore {
             .formatted(connector, slot, database));
   }
 
-  private String remedy(Connector connector) {
+  private String remedy(Connector connector) throws BackupException, InterruptedException {
     String remedy =
         "restore again to keep waiting. If that number stays, see the worker's log, "
             + startOver(connector);
@@ -260,7 +262,7 @@ final class ConnectorRestore {
                 events.missing());
   }
 
-  private String startOver(Connector connector) {
+  private String startOver(Connector connector) throws BackupException, InterruptedException {
     return "delete the connector %s, and restore again to replay the events. If it has published anything, first delete the restored topics that it wrote to, and the other restored connectors, too"
         .formatted(connect.howToDelete(connector));
   }

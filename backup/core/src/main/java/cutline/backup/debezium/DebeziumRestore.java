@@ -181,7 +181,7 @@ public final class DebeziumRestore implements LaterRecords {
   }
 
   /** Call this if records are going to be appended, which no replayed event may overtake. */
-  public void requireNoConnectors() throws BackupException {
+  public void requireNoConnectors() throws BackupException, InterruptedException {
     List<BackupException> failures = new ArrayList<>();
     for (ConnectorRestore each : connectors) {
       Optional<Connector> deployed = each.deployed();
