@@ -267,6 +267,25 @@ class OutboxIT {
   }
 
   @Test
+  void aSlotHasOneReader() throws Exception {
+    createSlot("pgoutput");
+    String restored = "shop-restored-0123abcd";
+    connect.createStopped(restored, settings);
+    app.extra = ", 'exclude': {'connectors': ['shop.*']}";
+    assertRefused("the last restore didn't create shop,");
+
+    deploy(Map.of("database.hostname", "localhost"));
+    connect.createStopped(restored, settings);
+    app.extra = "";
+    assertRefused("Only if one really reads another server");
+    app.extra = ", 'exclude': {'connectors': ['shop']}";
+    assertThat(take().manifest().connectors().getFirst().name()).isEqualTo(restored);
+
+    connect.createStopped("other", settings);
+    assertThatThrownBy(this::take).hasMessageEndingWith("delete one of them");
+  }
+
+  @Test
   void namesTheConnectorsThatItDoesNotSave() throws Exception {
     createSlot("pgoutput");
     connect.createStopped("other", KafkaConnect.usualSettings(server, "postgres"));

@@ -63,6 +63,13 @@ record Connector(String name, Map<String, String> settings) {
     return get("slot.name", "debezium");
   }
 
+  /** Returns whether the settings of both name the same server, database and slot. */
+  boolean sharesSlotWith(Connector other) {
+    return address().equalsIgnoreCase(other.address())
+        && dbname().equals(other.dbname())
+        && slot().equals(other.slot());
+  }
+
   boolean hasFailoverSlot() {
     return Boolean.parseBoolean(get("slot.failover", "false"));
   }

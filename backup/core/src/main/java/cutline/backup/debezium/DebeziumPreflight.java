@@ -41,6 +41,7 @@ public final class DebeziumPreflight {
   private final Set<SlotName> explained = new HashSet<>();
   private final Map<SlotName, Connector> readers = new HashMap<>();
   private final Map<String, Integer> copiesPerServer = new HashMap<>();
+  private final List<Connector> deployed = new ArrayList<>();
   private final List<SavedConnector> connectors = new ArrayList<>();
   private final List<String> uncovered = new ArrayList<>();
   private final List<BackupException> failures = new ArrayList<>();
@@ -107,7 +108,8 @@ public final class DebeziumPreflight {
       throws BackupException, InterruptedException {
     Connect connect = new Connect(options);
     connect.requireCluster(kafka);
-    for (Connector connector : connect.connectors()) {
+    deployed.addAll(connect.connectors());
+    for (Connector connector : deployed) {
       List<Database> candidates =
           connector.isDebezium() ? candidates(connector, options) : List.of();
       if (!candidates.isEmpty()) {
@@ -116,7 +118,7 @@ public final class DebeziumPreflight {
         } catch (BackupException e) {
           failures.add(e);
         }
-      } else if (!connector.isNamed(configuration.exclude().connectors()::contains)) {
+      } else if (!isExcluded(connector)) {
         uncovered.add(connector.toString());
       }
     }
@@ -151,7 +153,16 @@ public final class DebeziumPreflight {
   private void checkConnector(Connector connector, List<Database> candidates, Connect connect)
       throws BackupException, InterruptedException {
     SlotName slot = new SlotName(candidates.getFirst(), connector.slot());
-    if (connector.isNamed(configuration.exclude().connectors()::contains)) {
+    List<Connector> twins =
+        deployed.stream().filter(other -> new Rivals(connector, other).areTwins()).toList();
+    if (twins.size() > 1) { // Skip the other checks, because they would advise "exclude".
+      candidates.forEach(database -> explained.add(new SlotName(database, connector.slot())));
+      if (connector.equals(twins.getFirst())) {
+        throw new Rivals(connector, twins.get(1)).refusal(connect);
+      }
+      return;
+    }
+    if (isExcluded(connector)) {
       if (candidates.size() == 1) {
         explained.add(slot);
       }
@@ -163,9 +174,7 @@ public final class DebeziumPreflight {
     }
     Connector rival = readers.put(slot, connector);
     if (rival != null) {
-      throw BackupException.refused(
-          "%s and %s both seem to read the slot %s of %s: list the one that doesn't in \"exclude\": {\"connectors\": [...]}"
-              .formatted(rival, connector, slot.name(), slot.database()));
+      throw new Rivals(rival, connector).refusal(connect);
     }
     try (Session session = Session.open(slot.database())) {
       SavedConnector saved =
@@ -185,6 +194,14 @@ public final class DebeziumPreflight {
       new Slots(session)
           .requireSpare(copiesPerServer.merge(session.text(Session.SERVER), 1, Integer::sum));
     }
+  }
+
+  /** An original name stands for the restored connector only while no other connector has it. */
+  private boolean isExcluded(Connector connector) {
+    Predicate<String> excluded = configuration.exclude().connectors()::contains;
+    return deployed.stream().anyMatch(other -> other.name().equals(connector.originalName()))
+        ? excluded.test(connector.name())
+        : connector.isNamed(excluded);
   }
 
   private static BackupException ambiguous(Connector connector, List<Database> candidates) {
