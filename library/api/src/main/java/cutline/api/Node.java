@@ -187,13 +187,20 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     OutcomeUnknownException}
    */
   public <T> CompletableFuture<T> call(BiFunction<A, Context<M>, T> action) {
-    return requests.change(
-        () -> onNode(access -> action.apply(application, Adapters.toApi(access, ticker))));
+    return requests.change(() ->
+        onNode(access -> {
+          T result = action.apply(application, Adapters.toApi(access, ticker));
+          access.requireNoChangesInRestore();
+          return result;
+        }));
   }
 
   /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
-    return apply(access -> action.accept(application, Adapters.toApi(access, ticker)));
+    return apply(access -> {
+      action.accept(application, Adapters.toApi(access, ticker));
+      access.requireNoChangesInRestore();
+    });
   }
 
   /**
@@ -303,9 +310,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /**
    * Restores all nodes to a snapshot, including the messages that were in flight. All nodes must be
-   * online. While the nodes are preparing for the restore, for at most 30 seconds, applications can
-   * send messages only from {@link Application#deliver}. If this node stops in the meantime, the
-   * other nodes wait until it is running again.
+   * online. While the nodes are preparing for the restore, for at most 30 seconds, they refuse
+   * calls that change or send anything, with {@link Reason#BUSY}. If this node stops in the
+   * meantime, the other nodes wait until it is running again.
    *
    * @param snapshot one of the ids that {@link #restorable} returns
    * @return a future that completes after the restore. If the snapshot can't be restored, nothing
@@ -352,7 +359,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     the delivery fails again
    */
   public CompletableFuture<@Nullable Void> retry(String id) {
-    return apply(access -> access.retry(id));
+    return apply(access -> {
+      access.requireNoRestore();
+      access.retry(id);
+    });
   }
 
   /**
@@ -363,7 +373,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @return a future that fails with a {@link RefusedException} if there is no such message
    */
   public CompletableFuture<@Nullable Void> drop(String id) {
-    return apply(access -> access.drop(id));
+    return apply(access -> {
+      access.requireNoRestore();
+      access.drop(id);
+    });
   }
 
   private CompletableFuture<@Nullable Void> apply(Consumer<NodeAccess<S, M>> action) {

@@ -34,6 +34,7 @@ class NewSystemTest {
   static final class Till implements Application<Long, Long> {
     long cash;
     boolean isClosed;
+    Runnable onRestore = () -> {};
 
     @Override
     public void deliver(String from, Long dollars, Context<Long> context) {
@@ -51,6 +52,7 @@ class NewSystemTest {
     @Override
     public void restore(Long earlier) {
       cash = earlier;
+      onRestore.run();
     }
   }
 
@@ -262,5 +264,30 @@ class NewSystemTest {
 
     b.restore(own).join();
     assertThat(b.restorable().join()).containsExactly(own);
+  }
+
+  @Test
+  void aNodeThatHasMissedTheOutcomeOfARestoreConfirmsNoChange() throws IOException {
+    stop();
+    b = start(fresh("B", "AB"));
+    a = start(fresh("A", "AB"));
+    String id = a.snapshot(TIMEOUT).join().id();
+    a.run((till, _) -> till.onRestore = b::close).join();
+    var _ = a.restore(id);
+    assertThat(b.ended()).succeedsWithin(TIMEOUT);
+    stop();
+
+    b = start(fresh("B", "AB"));
+    List.of(
+            b.run((till, _) -> till.cash++),
+            b.call((till, _) -> till.cash++),
+            b.retry("1.1"),
+            b.drop("1.1"))
+        .forEach(change -> CutlineTest.assertRefused(change, Reason.BUSY, "a restore"));
+    assertThat(b.call((till, _) -> till.cash).join()).isZero();
+
+    start(fresh("A", "AB"));
+    b.awaitPeers(TIMEOUT).join();
+    assertThat(b.call((till, _) -> ++till.cash).join()).isOne();
   }
 }

@@ -172,6 +172,13 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     mark();
   }
 
+  /** Returns whether the current call has changed the state or the keyed state. */
+  public boolean hasChanges() {
+    byte[] before = state == null ? encoded : context.codec().encodeState(state);
+    return maps.hasChanges()
+        || !Arrays.equals(before, context.codec().encodeState(application.capture()));
+  }
+
   private void mark() {
     if (context.codec().isProven()) {
       state = application.capture();
@@ -255,9 +262,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   private void requireCanSend(Peer peer) {
     peers.requireUpToDate();
-    if (peers.restoring() != null) {
-      throw new RefusedException(Kind.BUSY, PeerSet.inProgress(peers.restoring()));
-    }
+    peers.requireNoRestore();
     if (peer.isUnderPressure(now)) {
       throw new RefusedException(Kind.CHANNEL_FULL, whyFull(peer));
     }

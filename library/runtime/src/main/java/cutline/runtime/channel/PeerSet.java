@@ -125,6 +125,13 @@ public final class PeerSet implements Iterable<Peer> {
     return restoring;
   }
 
+  /** Throws a {@link RefusedException} while this process waits for the outcome of a restore. */
+  public void requireNoRestore() {
+    if (restoring != null) {
+      throw new RefusedException(RefusedException.Kind.BUSY, inProgress(restoring));
+    }
+  }
+
   /** Returns the reason to give for refusing work during a restore of this snapshot. */
   public static String inProgress(SnapshotId snapshot) {
     return "a restore of snapshot " + snapshot + " is in progress";

@@ -41,6 +41,9 @@ public final class KeyedMaps {
   /** The thread that is calling the application; {@code null} between calls. */
   private @Nullable Thread caller;
 
+  /** Whether the current call has put or removed an entry, even if that made no difference. */
+  private boolean hasWritten;
+
   /** Why the last unreadable entry that the current call has overwritten couldn't be read. */
   private @Nullable Exception unreadable;
 
@@ -73,8 +76,22 @@ public final class KeyedMaps {
     return new View<>(KeyedState.requireName(name), type);
   }
 
+  /**
+   * Returns whether the current call has written to a map, or modified a value that it has read.
+   */
+  public boolean hasChanges() {
+    return hasWritten
+        || touched.entrySet().stream()
+            .anyMatch(each -> {
+              Value<?> read = Objects.requireNonNull(each.getValue());
+              byte[] before = read.asRead() == null ? state.get(each.getKey()) : read.asRead();
+              return !Arrays.equals(before, read.encode(codec));
+            });
+  }
+
   /** Applies the current call's changes. If a value can't be encoded, applies none of them. */
   public void apply() {
+    hasWritten = false;
     if (touched.isEmpty()) {
       return;
     }
@@ -106,6 +123,7 @@ public final class KeyedMaps {
     growth.clear();
     emptied.clear();
     unreadable = null;
+    hasWritten = false;
   }
 
   /**
@@ -175,6 +193,7 @@ public final class KeyedMaps {
       Objects.requireNonNull(value, "keyed state can't hold null");
       requireCall();
       String whole = KeyedState.key(name, key);
+      hasWritten = true;
       V before = previous(whole);
       boolean isNew = before == null && !contains(whole);
       touched.put(whole, new Value<>(type.cast(value), type, null));
@@ -188,6 +207,8 @@ public final class KeyedMaps {
 
     @Override
     public @Nullable V remove(Object key) {
+      requireCall();
+      hasWritten = true;
       if (!containsKey(key)) {
         return null;
       }
@@ -210,6 +231,7 @@ public final class KeyedMaps {
     @Override
     public void clear() {
       keySet().clear();
+      hasWritten = true;
     }
 
     @Override

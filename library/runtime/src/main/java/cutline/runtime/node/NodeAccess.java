@@ -180,6 +180,22 @@ public final class NodeAccess<S, M> implements Sender<M> {
     state.get().requireUpToDate();
   }
 
+  /** Throws a {@link RefusedException} while this process is {@link #restoring}. */
+  public void requireNoRestore() {
+    state.get().requireNoRestore();
+  }
+
+  /**
+   * Like {@link #requireNoRestore}, but only if the current action has changed the application.
+   * Call this last in an action whose changes you confirm to a user: the restore may already have
+   * succeeded elsewhere, and would undo them.
+   */
+  public void requireNoChangesInRestore() {
+    if (restoring().isPresent() && state.get().hasChanges()) {
+      requireNoRestore();
+    }
+  }
+
   /** Returns the snapshots whose results this process doesn't know yet. */
   public List<OpenSnapshot> openSnapshots() {
     return state.get().openSnapshots();

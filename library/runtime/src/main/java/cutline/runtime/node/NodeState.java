@@ -430,6 +430,14 @@ final class NodeState<S, M> {
     peers.requireUpToDate();
   }
 
+  void requireNoRestore() {
+    peers.requireNoRestore();
+  }
+
+  boolean hasChanges() {
+    return invoker.hasChanges();
+  }
+
   List<OpenSnapshot> openSnapshots() {
     return machine().undecided().stream()
         .map(id -> new OpenSnapshot(id, machine().closedChannels(id), initiator.reported(id)))
