@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <ul>
  *   <li>{@code cutline.peers.connected}: the number of connected peers
- *   <li>{@code cutline.snapshot.age}: the seconds since the node last took a complete snapshot
+ *   <li>{@code cutline.snapshot.age}: the seconds since the node last took a complete snapshot or
+ *       checkpoint
  *   <li>{@code cutline.channel.backlog}: for each {@code peer}, the messages that it hasn't
  *       acknowledged
  *   <li>{@code cutline.channel.blocked}: for each {@code peer}, 1 if the channel from it is
@@ -54,7 +55,7 @@ public final class CutlineMetrics implements MeterBinder {
   }
 
   private static double age(Node<?, ?, ?> node) {
-    Long last = node.lastSnapshot;
+    Long last = node.snapshots.lastSnapshot;
     return last == null
         ? Double.NaN
         : (System.nanoTime() - last) / (double) TimeUnit.SECONDS.toNanos(1);

@@ -1,12 +1,7 @@
 package cutline.api;
 
-import com.google.protobuf.ByteString;
 import cutline.api.RefusedException.Reason;
-import cutline.core.Initiation;
 import cutline.core.SnapshotId;
-import cutline.core.SnapshotResult;
-import cutline.core.SnapshotStatus;
-import cutline.postgres.PostgresStore;
 import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
@@ -19,7 +14,6 @@ import cutline.runtime.TaggedId;
 import cutline.runtime.Ticker;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
-import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.NodeDriver;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -27,21 +21,14 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +60,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   static final System.Logger LOG = System.getLogger("cutline.api");
 
-  private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
-
   /** How long a node with a new store waits for its peers to say that it had another one. */
   private static final Duration OBJECTION_TIMEOUT = Duration.ofSeconds(2);
 
@@ -85,17 +70,14 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final cutline.runtime.node.Node<S, M> node;
   private final NodeDriver driver;
   private final Ticker ticker = sinceEpoch(System::currentTimeMillis);
-  private final Codec<S, M> codec;
+  private final NodeActions<S, M> actions;
+  final Snapshots<S, M> snapshots;
   final Set<String> others;
 
   private final Requests requests = new Requests(this::isNodeThread);
 
   private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
       ConcurrentHashMap.newKeySet();
-
-  private final Map<String, CompletableFuture<DecidedSnapshot<S, M>>> snapshots =
-      new ConcurrentHashMap<>();
-  private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
 
   /** The peers that this node has ever been connected to, or has failed to reach. */
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
@@ -105,12 +87,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();
   final Map<String, Boolean> blocked = new ConcurrentHashMap<>();
   final Set<String> connected = ConcurrentHashMap.newKeySet();
-
-  /**
-   * The {@link System#nanoTime} at which this node's last complete snapshot ended; {@code null} if
-   * none.
-   */
-  volatile @Nullable Long lastSnapshot;
 
   Node(
       NodeConfig config,
@@ -124,7 +100,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     this.name = config.name();
     this.application = application;
     this.store = store;
-    this.codec = codec;
     this.others = new TreeSet<>(config.topology().names());
     others.remove(name);
     this.network = network;
@@ -137,6 +112,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
             network.transport(peers),
             new Listener(),
             ticker.nanos());
+    actions = new NodeActions<>(node, store, requests);
+    snapshots = new Snapshots<>(actions, codec, others);
     network.listen(address, Endpoint.of(node));
     driver = new NodeDriver(name, node, ticker);
   }
@@ -188,7 +165,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    */
   public <T> CompletableFuture<T> call(BiFunction<A, Context<M>, T> action) {
     return requests.change(() ->
-        onNode(access -> {
+        actions.call(access -> {
           T result = action.apply(application, Adapters.toApi(access, ticker));
           access.requireNoChangesInRestore();
           return result;
@@ -197,7 +174,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
-    return apply(access -> {
+    return actions.apply(access -> {
       action.accept(application, Adapters.toApi(access, ticker));
       access.requireNoChangesInRestore();
     });
@@ -244,7 +221,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /**
    * Takes a snapshot of all nodes in the system, including their keyed state and the messages in
-   * flight.
+   * flight. This copies all keyed state to this node. If you only want to {@link #restore} the
+   * snapshot, use {@link #checkpoint}.
    *
    * @param timeout how long to wait for all nodes, from zero to one day. Once they have answered,
    *     their keyed state may take as long again to arrive
@@ -252,47 +230,19 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
-    return requests.query(() -> {
-      String request = UUID.randomUUID().toString();
-      CompletableFuture<DecidedSnapshot<S, M>> taken = new CompletableFuture<>();
-      snapshots.put(request, taken);
-      start(
-          taken,
-          access -> {
-            if (access.initiate(request, timeout) instanceof Initiation.Busy busy) {
-              throw new RefusedException(Reason.BUSY, busy.reason());
-            }
-          });
-      failIfStoreWaits(taken, timeout);
-      return taken
-          .whenComplete((result, failure) -> snapshots.remove(request))
-          .thenCompose(result -> withKeyedState(result, timeout));
-    });
+    return requests.query(() -> snapshots.snapshot(timeout));
   }
 
-  /** The node's thread can't notice a timeout while it waits for its store. */
-  private void failIfStoreWaits(CompletableFuture<?> future, Duration timeout) {
-    requests.whileOverdue(
-        future, timeout, () -> storeRefusal().ifPresent(future::completeExceptionally));
-  }
-
-  private Optional<RefusedException> storeRefusal() {
-    Reason reason = store instanceof PostgresStore ? Reason.STORE_UNAVAILABLE : Reason.STORE_FULL;
-    return Optional.ofNullable(store.waitReason()).map(why -> new RefusedException(reason, why));
-  }
-
-  private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
-      DecidedSnapshot<S, M> decided, Duration timeout) {
-    SnapshotResult<S, M> result = decided.snapshot();
-    SnapshotId id = Objects.requireNonNull(result.id());
-    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
-    start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
-    failIfStoreWaits(fetched, timeout);
-    return fetched.thenApply(keyed -> {
-      lastSnapshot = System.nanoTime();
-      return new GlobalSnapshot<>(
-          new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), keyed);
-    });
+  /**
+   * Takes a {@link #snapshot}, but leaves the keyed state in the nodes' stores. So a checkpoint is
+   * cheap even with many keys, but doesn't survive the loss of a store.
+   *
+   * @param timeout how long to wait for all nodes, from zero to one day
+   * @return a future with the id for {@link #restore}. If some nodes don't answer in time or the
+   *     snapshot fails, the future fails with a {@link RefusedException} that says why
+   */
+  public CompletableFuture<String> checkpoint(Duration timeout) {
+    return requests.query(() -> snapshots.checkpoint(timeout));
   }
 
   /**
@@ -304,8 +254,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * snapshot only once it has reconnected to that snapshot's initiator.
    */
   public CompletableFuture<List<String>> restorable() {
-    return requests.query(
-        () -> onNode(access -> access.restorable().stream().map(TaggedId::toString).toList()));
+    return requests.query(() ->
+        actions.call(access -> access.restorable().stream().map(TaggedId::toString).toList()));
   }
 
   /**
@@ -319,36 +269,13 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     changes, and the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<@Nullable Void> restore(String snapshot) {
-    return requests.change(() -> {
-      String request = UUID.randomUUID().toString();
-      CompletableFuture<@Nullable Void> restored = new CompletableFuture<>();
-      restores.put(request, restored);
-      start(
-          restored,
-          access -> {
-            for (String peer : others) {
-              if (!access.isConnected(peer)) {
-                throw new RefusedException(
-                    Reason.PEER_OFFLINE, peer + " is offline, but a restore needs all nodes");
-              }
-            }
-            if (!TaggedId.hasTag(snapshot)) {
-              throw new RefusedException(
-                  Reason.NOT_FOUND,
-                  "snapshot %s is not one of the ids that restorable() returns"
-                      .formatted(snapshot));
-            }
-            TaggedId wanted = TaggedId.parse(snapshot);
-            access.restore(request, wanted.id(), OptionalInt.of(wanted.tag()), RESTORE_TIMEOUT);
-          });
-      return restored.whenComplete((result, failure) -> restores.remove(request));
-    });
+    return requests.change(() -> snapshots.restore(snapshot));
   }
 
   /** Returns the channels to this node that are blocked, sorted by sender. */
   public CompletableFuture<List<BlockedChannel<M>>> blockedChannels() {
-    return requests.query(
-        () -> onNode(access -> access.blockedMessages().stream().map(Adapters::toApi).toList()));
+    return requests.query(() ->
+        actions.call(access -> access.blockedMessages().stream().map(Adapters::toApi).toList()));
   }
 
   /**
@@ -359,7 +286,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     the delivery fails again
    */
   public CompletableFuture<@Nullable Void> retry(String id) {
-    return apply(access -> {
+    return actions.apply(access -> {
       access.requireNoRestore();
       access.retry(id);
     });
@@ -373,47 +300,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @return a future that fails with a {@link RefusedException} if there is no such message
    */
   public CompletableFuture<@Nullable Void> drop(String id) {
-    return apply(access -> {
+    return actions.apply(access -> {
       access.requireNoRestore();
       access.drop(id);
-    });
-  }
-
-  private CompletableFuture<@Nullable Void> apply(Consumer<NodeAccess<S, M>> action) {
-    return requests.change(() -> {
-      CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-      start(
-          done,
-          access -> {
-            action.accept(access);
-            access.afterCommit(() -> done.complete(null));
-          });
-      return done;
-    });
-  }
-
-  /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
-  private void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
-    var unused =
-        onNode(
-                access -> {
-                  action.accept(access);
-                  return true;
-                })
-            .exceptionally(result::completeExceptionally);
-  }
-
-  /**
-   * Every request passes through here, so none is confirmed by a node that can't keep its effects.
-   */
-  private <T> CompletableFuture<T> onNode(Function<NodeAccess<S, M>, T> action) {
-    Optional<RefusedException> full = storeRefusal();
-    if (full.isPresent()) {
-      return CompletableFuture.failedFuture(full.get());
-    }
-    return node.call(access -> {
-      access.requireUpToDate();
-      return action.apply(access);
     });
   }
 
@@ -460,30 +349,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
     @Override
     public void decided(String request, DecidedSnapshot<S, M> decided) {
-      CompletableFuture<DecidedSnapshot<S, M>> future = snapshots.get(request);
-      SnapshotResult<S, M> snapshot = decided.snapshot();
-
-      if (future != null && snapshot.isComplete()) {
-        future.complete(decided);
-      } else if (future != null) {
-        Reason reason =
-            snapshot.status() == SnapshotStatus.INCOMPLETE ? Reason.TIMED_OUT : Reason.FAILED;
-        future.completeExceptionally(
-            new RefusedException(reason, "no snapshot: " + snapshot.reason()));
-      }
+      snapshots.decided(request, decided);
     }
 
     @Override
     public void restoreEnded(String request, @Nullable String failure) {
-      CompletableFuture<@Nullable Void> future = restores.get(request);
-      if (future == null) {
-        return;
-      }
-      if (failure == null) {
-        future.complete(null);
-      } else {
-        future.completeExceptionally(new RefusedException(Reason.FAILED, failure));
-      }
+      snapshots.restoreEnded(request, failure);
     }
 
     @Override

@@ -290,4 +290,16 @@ class NewSystemTest {
     b.awaitPeers(TIMEOUT).join();
     assertThat(b.call((till, _) -> ++till.cash).join()).isOne();
   }
+
+  @Test
+  void aCheckpointRestoresKeyedStateAndMessagesInFlight() {
+    String id = a.checkpoint(TIMEOUT).join();
+    b.run((_, context) -> context.keyedState("savings", Long.class).clear()).join();
+    b.drop(b.blockedChannels().join().getFirst().messageId()).join();
+    b.restore(id).join();
+
+    var now = b.snapshot(TIMEOUT).join();
+    assertThat(now.keyedState("B", "savings", Long.class)).containsOnlyKeys("Ann", "Bob");
+    assertThat(now.inFlight()).isEqualTo(saved.inFlight());
+  }
 }

@@ -1,0 +1,75 @@
+package cutline.api;
+
+import cutline.api.RefusedException.Reason;
+import cutline.postgres.PostgresStore;
+import cutline.runtime.Store;
+import cutline.runtime.node.NodeAccess;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the actions of requests on a node's thread. */
+final class NodeActions<S, M> {
+
+  private final cutline.runtime.node.Node<S, M> node;
+  private final Store store;
+  private final Requests requests;
+
+  NodeActions(cutline.runtime.node.Node<S, M> node, Store store, Requests requests) {
+    this.node = node;
+    this.store = store;
+    this.requests = requests;
+  }
+
+  /**
+   * Every request passes through here, so none is confirmed by a node that can't keep its effects.
+   */
+  <T> CompletableFuture<T> call(Function<NodeAccess<S, M>, T> action) {
+    Optional<RefusedException> full = storeRefusal();
+    if (full.isPresent()) {
+      return CompletableFuture.failedFuture(full.get());
+    }
+    return node.call(access -> {
+      access.requireUpToDate();
+      return action.apply(access);
+    });
+  }
+
+  /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
+  void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
+    var unused =
+        call(
+                access -> {
+                  action.accept(access);
+                  return true;
+                })
+            .exceptionally(result::completeExceptionally);
+  }
+
+  CompletableFuture<@Nullable Void> apply(Consumer<NodeAccess<S, M>> action) {
+    return requests.change(() -> {
+      CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+      start(
+          done,
+          access -> {
+            action.accept(access);
+            access.afterCommit(() -> done.complete(null));
+          });
+      return done;
+    });
+  }
+
+  /** The node's thread can't notice a timeout while it waits for its store. */
+  void failIfStoreWaits(CompletableFuture<?> future, Duration timeout) {
+    requests.whileOverdue(
+        future, timeout, () -> storeRefusal().ifPresent(future::completeExceptionally));
+  }
+
+  private Optional<RefusedException> storeRefusal() {
+    Reason reason = store instanceof PostgresStore ? Reason.STORE_UNAVAILABLE : Reason.STORE_FULL;
+    return Optional.ofNullable(store.waitReason()).map(why -> new RefusedException(reason, why));
+  }
+}

@@ -1,0 +1,138 @@
+package cutline.api;
+
+import com.google.protobuf.ByteString;
+import cutline.api.RefusedException.Reason;
+import cutline.core.Initiation;
+import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
+import cutline.core.SnapshotStatus;
+import cutline.runtime.DecidedSnapshot;
+import cutline.runtime.TaggedId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Carries out a node's requests to take or restore a snapshot. {@link Node} documents them. */
+final class Snapshots<S, M> {
+
+  private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
+
+  private final NodeActions<S, M> actions;
+  private final Codec<S, M> codec;
+  private final Set<String> others;
+  private final Map<String, CompletableFuture<DecidedSnapshot<S, M>>> snapshots =
+      new ConcurrentHashMap<>();
+
+  private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
+
+  /**
+   * The {@link System#nanoTime} at which this node's last complete snapshot ended; {@code null} if
+   * none.
+   */
+  volatile @Nullable Long lastSnapshot;
+
+  Snapshots(NodeActions<S, M> actions, Codec<S, M> codec, Set<String> others) {
+    this.actions = actions;
+    this.codec = codec;
+    this.others = others;
+  }
+
+  CompletableFuture<String> checkpoint(Duration timeout) {
+    return take(timeout)
+        .thenApply(decided -> {
+          lastSnapshot = System.nanoTime();
+          return new TaggedId(decided.tag(), Objects.requireNonNull(decided.snapshot().id()))
+              .toString();
+        });
+  }
+
+  CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
+    return take(timeout).thenCompose(decided -> withKeyedState(decided, timeout));
+  }
+
+  private CompletableFuture<DecidedSnapshot<S, M>> take(Duration timeout) {
+    String request = UUID.randomUUID().toString();
+    CompletableFuture<DecidedSnapshot<S, M>> taken = new CompletableFuture<>();
+    snapshots.put(request, taken);
+    actions.start(
+        taken,
+        access -> {
+          if (access.initiate(request, timeout) instanceof Initiation.Busy busy) {
+            throw new RefusedException(Reason.BUSY, busy.reason());
+          }
+        });
+    actions.failIfStoreWaits(taken, timeout);
+    return taken.whenComplete((result, failure) -> snapshots.remove(request));
+  }
+
+  private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
+      DecidedSnapshot<S, M> decided, Duration timeout) {
+    SnapshotResult<S, M> result = decided.snapshot();
+    SnapshotId id = Objects.requireNonNull(result.id());
+    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    actions.start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
+    actions.failIfStoreWaits(fetched, timeout);
+    return fetched.thenApply(keyed -> {
+      lastSnapshot = System.nanoTime();
+      return new GlobalSnapshot<>(
+          new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), keyed);
+    });
+  }
+
+  CompletableFuture<@Nullable Void> restore(String snapshot) {
+    String request = UUID.randomUUID().toString();
+    CompletableFuture<@Nullable Void> restored = new CompletableFuture<>();
+    restores.put(request, restored);
+    actions.start(
+        restored,
+        access -> {
+          for (String peer : others) {
+            if (!access.isConnected(peer)) {
+              throw new RefusedException(
+                  Reason.PEER_OFFLINE, peer + " is offline, but a restore needs all nodes");
+            }
+          }
+          if (!TaggedId.hasTag(snapshot)) {
+            throw new RefusedException(
+                Reason.NOT_FOUND,
+                "snapshot %s is not one of the ids that restorable() returns".formatted(snapshot));
+          }
+          TaggedId wanted = TaggedId.parse(snapshot);
+          access.restore(request, wanted.id(), OptionalInt.of(wanted.tag()), RESTORE_TIMEOUT);
+        });
+    return restored.whenComplete((result, failure) -> restores.remove(request));
+  }
+
+  void decided(String request, DecidedSnapshot<S, M> decided) {
+    CompletableFuture<DecidedSnapshot<S, M>> future = snapshots.get(request);
+    SnapshotResult<S, M> snapshot = decided.snapshot();
+
+    if (future != null && snapshot.isComplete()) {
+      future.complete(decided);
+    } else if (future != null) {
+      Reason reason =
+          snapshot.status() == SnapshotStatus.INCOMPLETE ? Reason.TIMED_OUT : Reason.FAILED;
+      future.completeExceptionally(
+          new RefusedException(reason, "no snapshot: " + snapshot.reason()));
+    }
+  }
+
+  void restoreEnded(String request, @Nullable String failure) {
+    CompletableFuture<@Nullable Void> future = restores.get(request);
+    if (future == null) {
+      return;
+    }
+    if (failure == null) {
+      future.complete(null);
+    } else {
+      future.completeExceptionally(new RefusedException(Reason.FAILED, failure));
+    }
+  }
+}
