@@ -52,7 +52,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
 
           @Override
           public void fail(SnapshotId id, String reason) {
-            if (process.isOverloaded()) {
+            if (process.lacksHeap(reason) || process.isOverloaded()) {
               world.declined.add(id);
             }
             actual.fail(id, reason);

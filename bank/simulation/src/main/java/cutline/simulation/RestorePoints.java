@@ -20,12 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks {@link Law#SNAPSHOT_RESTORABLE}. A <i>restore point</i> is a complete snapshot that has
- * fewer than 16 rivals. A rival is another complete snapshot that wasn't yet decided when this one
- * began, so some process may have seen it as the later one.
+ * fewer rivals than any process keeps snapshots. A rival is another complete snapshot that wasn't
+ * yet decided when this one began, so some process may have seen it as the later one.
  */
 final class RestorePoints {
 
-  private static final int KEPT = 16;
   private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(10);
 
   private final SimulatedWorld world;
@@ -57,7 +56,8 @@ final class RestorePoints {
       return false;
     }
     int rivals = complete.size() - 1 - Objects.requireNonNull(completeBefore.get(id));
-    return rivals + unanswered.size() < KEPT;
+    return world.plan.topology().names().stream()
+        .allMatch(name -> rivals + unanswered.size() < world.plan.snapshotLimits(name).kept());
   }
 
   /** If a snapshot is a restore point, checks that even the processes that are down have it. */
@@ -101,6 +101,10 @@ final class RestorePoints {
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
     world.processes.getFirst().post(access -> access.fetchKeyedState(id, FETCH_TIMEOUT, fetched));
     world.settle();
+    if (fetched.isCompletedExceptionally()
+        && world.processes.getFirst().lacksHeap(fetched.exceptionNow().getMessage())) {
+      return;
+    }
     if (fetched.state() != CompletableFuture.State.SUCCESS) {
       throw Law.SNAPSHOT_RESTORABLE.broken(
           "snapshot %s is complete, but its keyed state can't be fetched: %s",

@@ -8,6 +8,7 @@ import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.OpenSnapshot;
+import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
 import cutline.runtime.node.Node;
 import cutline.runtime.node.NodeAccess;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,10 @@ final class SimulatedProcess implements BugInjector.Site {
 
   private static final String SYSTEM = "bank";
   private static final long DEFAULT_REACTION = 30_000;
+
+  /** Matches the reasons that a process gives when it reaches one of its limits in bytes. */
+  private static final Pattern TOO_LARGE =
+      Pattern.compile("more than \\d+ MiB|was restarted while");
 
   private final SimulatedWorld world;
   private final int process;
@@ -135,7 +141,8 @@ final class SimulatedProcess implements BugInjector.Site {
             Limits.DEFAULT,
             () -> world.network.moneyDelay(process),
             () -> largestDelay,
-            world.plan.limits(name));
+            world.plan.limits(name),
+            world.plan.snapshotLimits(name));
     try {
       node =
           new Node<>(
@@ -301,6 +308,12 @@ final class SimulatedProcess implements BugInjector.Site {
             .anyMatch(peer -> peer.messagesBlocked() >= limits.undelivered())
         || IntStream.of(world.plan.topology().outgoing(process))
             .anyMatch(to -> access().unacknowledged(oracle.name(to)) > 2L * limits.backlog());
+  }
+
+  /** Returns whether the plan has given the process a tiny heap, which explains this failure. */
+  boolean lacksHeap(@Nullable String reason) {
+    return !world.plan.snapshotLimits(name).equals(SnapshotLimits.DEFAULT)
+        && TOO_LARGE.matcher(String.valueOf(reason)).find();
   }
 
   @Override

@@ -114,7 +114,8 @@ final class SimulatedUser {
         case Initiation.Busy busy -> {
           if (access.openSnapshots().isEmpty()
               && access.restoring().isEmpty()
-              && !process.isOverloaded()) {
+              && !process.isOverloaded()
+              && !process.lacksHeap(busy.reason())) {
             throw Law.SNAPSHOT_ENDS.broken(
                 "%s refuses to start a snapshot, although none is running: %s",
                 process.name(), busy.reason());
@@ -142,6 +143,9 @@ final class SimulatedUser {
     if (request == null) {
       throw Law.SNAPSHOT_ENDS.broken(
           "%s decided '%s', which nobody requested", process.name(), name);
+    }
+    if (request.isAnswered && process.lacksHeap(snapshot.reason())) {
+      return; // A restart has aborted the snapshot, and the repeated request says so again.
     }
     if (request.isAnswered) {
       throw Law.SNAPSHOT_ENDS.broken("%s decided snapshot %s twice", process.name(), snapshot.id());
@@ -178,7 +182,9 @@ final class SimulatedUser {
       }
       case ABORTED -> {
         String reason = String.valueOf(snapshot.reason());
-        if (!reason.startsWith(BY_RESTORE) && !world.declined.contains(snapshot.id())) {
+        if (!reason.startsWith(BY_RESTORE)
+            && !process.lacksHeap(reason)
+            && !world.declined.contains(snapshot.id())) {
           throw Law.NO_FALSE_ALARM.broken("snapshot %s was abandoned: %s", snapshot.id(), reason);
         }
       }

@@ -215,7 +215,7 @@ public final class SimulatedWorld {
       }
       case Operation.Absence absence -> leave(absence, process);
       case Operation.Copy made -> copy = new OldCopyFault(this, process, made.keepsOriginal());
-      case Operation.Window _ -> {}
+      case Operation.Window _, Operation.Heap _ -> {}
       case Operation.Join _ -> process.startUnlessUp();
     }
   }

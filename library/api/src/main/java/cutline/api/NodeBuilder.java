@@ -155,7 +155,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * GlobalSnapshot#without}.
    *
    * <p>The snapshot is applied only at the first start. Later starts resume from the store, with or
-   * without this setting.
+   * without this setting. If the first start is interrupted, repeat it with this setting. The whole
+   * file must fit into two thirds of the heap.
    */
   public NodeBuilder<S, M, A> startFrom(Path savedSnapshot) {
     snapshot = savedSnapshot;
@@ -222,7 +223,6 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     TreeSet<String> names = new TreeSet<>(peers.keySet());
     names.add(name);
     Topology topology = Topology.complete(names, ChannelOrder.FIFO);
-    Origin origin = snapshot == null ? null : Origin.read(snapshot, chosen, system, name, names);
     InetSocketAddress address = address();
     NettyNetwork network = network();
     try {
@@ -231,7 +231,11 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       }
       Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line));
       try {
-        String fullName = origin == null ? Origin.resume(store, system) : origin.applyOnce(store);
+        // No variable holds the snapshot, because the node needs that memory for its entries.
+        String fullName =
+            snapshot == null
+                ? Origin.resume(store, system)
+                : Origin.read(snapshot, chosen, system, name, names).applyOnce(store);
         NodeConfig config = NodeConfig.of(fullName, name, topology);
         var node = new Node<>(config, application, chosen, store, network, peers, address);
         if (store.waitsForDisk()) {

@@ -88,6 +88,11 @@ final class SnapshotFiles {
     if (!Files.isRegularFile(file)) {
       throw new IOException("there is no snapshot file " + file);
     }
+    if (Files.size(file) > Runtime.getRuntime().maxMemory() / 3 * 2) {
+      throw new IOException(
+          "%s has %d MiB, more than two thirds of the heap: use a larger heap (-Xmx)"
+              .formatted(file, Files.size(file) >> 20));
+    }
     byte[] bytes = Files.size(file) > MAX_BYTES ? new byte[0] : Files.readAllBytes(file);
     if (bytes.length < CONTENT_START || Arrays.mismatch(bytes, HEADER) != HEADER.length) {
       throw new IOException(file + " is not a snapshot written by GlobalSnapshot.save");

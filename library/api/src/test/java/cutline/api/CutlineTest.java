@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.api.RefusedException.Reason;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -427,5 +428,14 @@ class CutlineTest {
         .hasMessageContaining(message)
         .isInstanceOfSatisfying(
             RefusedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+  }
+
+  @Test
+  void aSavedSnapshotThatWouldFillTheHeapIsRefused() throws Exception {
+    Path file = data.resolve("sparse");
+    try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
+      sparse.setLength(Runtime.getRuntime().maxMemory());
+    }
+    assertThatThrownBy(counter().startFrom(file)::start).hasMessageContaining("-Xmx");
   }
 }

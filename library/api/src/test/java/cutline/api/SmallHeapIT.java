@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -59,7 +60,7 @@ class SmallHeapIT {
   private final Path directory;
   private final Keeper keeper = new Keeper();
   private final String portOfB;
-  private final Node<Long, Note, Keeper> a;
+  private Node<Long, Note, Keeper> a;
   private Process b;
 
   SmallHeapIT(@TempDir Path directory) throws Exception {
@@ -74,21 +75,29 @@ class SmallHeapIT {
   /** A connects to B, so B needn't know A's port. */
   private static Node<Long, Note, Keeper> start(
       String name, Keeper keeper, String directory, String portOfB) throws Exception {
-    return Cutline.node(name, keeper)
-        .peers(Map.of("A", "127.0.0.1:0", "B", "127.0.0.1:" + portOfB))
-        .codec(Codec.json(Long.class, Note.class))
-        .store(Path.of(directory, name))
-        .start();
+    var node =
+        Cutline.node(name, keeper)
+            .peers(Map.of("A", "127.0.0.1:0", "B", "127.0.0.1:" + portOfB))
+            .codec(Codec.json(Long.class, Note.class));
+    Path saved = Path.of(directory, "saved");
+    return Files.exists(saved)
+        ? node.store(Path.of(directory, "new " + name)).startFrom(saved).start()
+        : node.store(Path.of(directory, name)).start();
   }
 
-  /** Runs B. If it gets any input, it takes a snapshot with 45 MB in flight to A, and ends. */
+  /**
+   * Runs B. If it reads a number, it sends that many large messages, takes a snapshot and a
+   * checkpoint, and ends.
+   */
   static void main(String[] arguments) throws Exception {
     try (var b = start("B", new Keeper(), arguments[0], arguments[1])) {
-      if (System.in.read() >= 0) {
-        for (int key = 0; key < 900; key++) {
+      String messages = IO.readln();
+      if (messages != null) {
+        for (int key = 0; key < Integer.parseInt(messages); key++) {
           b.run((_, context) -> context.send("A", new Note(0, "x".repeat(VALUE_BYTES)))).join();
         }
         System.out.println(b.snapshot(TIMEOUT).handle((_, failure) -> failure).join());
+        System.out.println(b.checkpoint(TIMEOUT).exceptionally(_ -> "no checkpoint").join());
       }
     }
   }
@@ -154,7 +163,7 @@ class SmallHeapIT {
 
   @Test
   void anInitiatorAbortsASnapshotWhoseReportsWouldFillItsHeap() throws Exception {
-    b.outputWriter().append('\n').flush();
+    b.outputWriter().append("900\n").flush();
     assertThat(b.waitFor()).isZero();
     assertThat(directory.resolve("B.log")).content().contains("too much for the heap of B");
   }
@@ -182,6 +191,29 @@ class SmallHeapIT {
 
     assertThat(firstLetterOfLastValue()).isEqualTo("a");
     restartB();
+    assertThat(firstLetterOfLastValue()).isEqualTo("a");
+  }
+
+  @Test
+  void keyedStateThatIsTooLargeToFetchStillAllowsACheckpoint() throws Exception {
+    String value = "x".repeat(VALUE_BYTES);
+    a.run((_, context) ->
+            IntStream.range(0, KEYS)
+                .forEach(key -> context.keyedState("values", String.class).put("" + key, value)))
+        .join();
+    b.outputWriter().append("0\n").flush();
+    assertThat(b.waitFor()).isZero();
+    assertThat(directory.resolve("B.log")).content().contains("-Xmx", "use checkpoint", "-B.1.2");
+  }
+
+  @Test
+  void keyedStateThatFillsMoreThanHalfOfTheHeapStartsANewSystem() throws Exception {
+    send(KEYS, "a");
+    assertThat(firstLetterOfLastValue()).isEqualTo("a");
+    a.snapshot(TIMEOUT).join().save(directory.resolve("saved"));
+    a.close();
+    restartB();
+    a = start("A", keeper, directory.toString(), portOfB);
     assertThat(firstLetterOfLastValue()).isEqualTo("a");
   }
 }

@@ -25,12 +25,13 @@ public record NodeConfig(
     Limits limits,
     LongSupplier messageDelay,
     Supplier<Duration> largestDelay,
-    ChannelLimits channels) {
+    ChannelLimits channels,
+    SnapshotLimits snapshots) {
 
   /** This many snapshot ids fit into a frame beside the largest message. */
   private static final int MAX_CARRIED = 128;
 
-  /** Creates a configuration with the default limits for channels. */
+  /** Creates a configuration with the default limits for channels and snapshots. */
   public NodeConfig(
       String system,
       String name,
@@ -39,7 +40,16 @@ public record NodeConfig(
       Limits limits,
       LongSupplier messageDelay,
       Supplier<Duration> largestDelay) {
-    this(system, name, topology, random, limits, messageDelay, largestDelay, ChannelLimits.DEFAULT);
+    this(
+        system,
+        name,
+        topology,
+        random,
+        limits,
+        messageDelay,
+        largestDelay,
+        ChannelLimits.DEFAULT,
+        SnapshotLimits.DEFAULT);
   }
 
   /** Returns a configuration with the default limits, secure random numbers, and no delays. */

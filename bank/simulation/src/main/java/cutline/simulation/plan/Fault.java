@@ -27,7 +27,10 @@ public enum Fault {
   INITIATOR_CRASH,
   /** Many processes start snapshots at the same time, or in quick succession. */
   CONCURRENT,
-  /** Deadlines are so short that some reports may arrive too late. */
+  /**
+   * Deadlines are so short that some reports may arrive too late, or heaps too small for a
+   * snapshot.
+   */
   ABORT,
   /** A process is asked to restore an earlier snapshot, which may be incomplete. */
   RESTORE,

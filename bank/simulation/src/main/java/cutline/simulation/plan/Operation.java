@@ -143,6 +143,14 @@ public sealed interface Operation {
     }
   }
 
+  /** For the whole run, a process keeps this many snapshots, and has the limits of a tiny heap. */
+  record Heap(@Millis long at, String process, int kept, int bytes) implements Operation {
+    public Heap {
+      require(kept, 2, 16, "the number of snapshots");
+      require(bytes, 0, 1_000_000, "the heap");
+    }
+  }
+
   record Join(@Millis long at, String process) implements Operation {}
 
   private static void requireTimeout(long timeout) {

@@ -2,6 +2,7 @@ package cutline.simulation.plan;
 
 import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
+import cutline.runtime.SnapshotLimits;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.SortedMap;
@@ -85,6 +86,16 @@ public record Plan(
       }
     }
     return ChannelLimits.DEFAULT;
+  }
+
+  /** Returns the limits of a process's snapshots, which an {@link Operation.Heap} makes tiny. */
+  public SnapshotLimits snapshotLimits(String process) {
+    for (Operation operation : operations) {
+      if (operation instanceof Operation.Heap heap && heap.process().equals(process)) {
+        return SnapshotLimits.forHeap(heap.kept(), heap.bytes());
+      }
+    }
+    return SnapshotLimits.DEFAULT;
   }
 
   public SortedMap<String, Long> opening() {

@@ -3,6 +3,7 @@ package cutline.simulation.plan;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
+import cutline.runtime.SnapshotLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,7 +39,7 @@ public final class Planner {
           EnumSet.range(Operation.CrashPoint.BETWEEN_STEPS, Operation.CrashPoint.WHILE_SENDING));
 
   /** A process keeps this many complete snapshots, and merges cuts after this many failed ones. */
-  private static final int KEPT = 16;
+  private static final int KEPT = SnapshotLimits.DEFAULT.kept();
 
   /**
    * Other processes keep at most 1,000 markers and decisions for a process that is down. Each
@@ -90,6 +91,7 @@ public final class Planner {
     planSnapshotSeries();
     planSafetySnapshot(networkFaults.moneyDelay());
     planRollbackCrashes();
+    planHeaps();
     operations.removeIf(operation -> operation.at() >= end);
     operations.sort(Comparator.comparingLong(Operation::at));
     return new Plan(seed, topology, opening, networkFaults, operations, end);
@@ -424,6 +426,14 @@ public final class Planner {
     for (Operation operation : List.copyOf(operations)) {
       if (operation instanceof Operation.Restore && isChosen(Fault.COMMIT_CRASH)) {
         crash(operation.at(), anyName(), Operation.CrashPoint.WHILE_ROLLING_BACK);
+      }
+    }
+  }
+
+  private void planHeaps() {
+    if (isChosen(Fault.ABORT) && random.nextInt(4) == 0) {
+      for (String process : topology.names()) {
+        operations.add(new Operation.Heap(0, process, random.nextInt(2, 5), random.nextInt(600)));
       }
     }
   }

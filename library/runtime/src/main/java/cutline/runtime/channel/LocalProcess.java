@@ -20,6 +20,9 @@ public final class LocalProcess {
   public static final String PROCESS = "process";
   public static final String TOPOLOGY = "topology";
 
+  /** Marks a store that is being filled from a saved snapshot. */
+  public static final String UNFINISHED = "unfinished";
+
   private final NodeContext<?, ?> context;
   private final BufferedStore store;
 
@@ -39,6 +42,9 @@ public final class LocalProcess {
     store.read(PROCESS, SavedProcess.parser(), (key, saved) -> local.resume(saved));
     if (local.isResumed()) {
       local.requireSameProcess();
+    } else if (store.contains(UNFINISHED)) {
+      throw new Store.StoreException(
+          "its start from a saved snapshot didn't finish: start it with startFrom again");
     }
     List<SavedTopology> topology = new ArrayList<>();
     store.read(TOPOLOGY, SavedTopology.parser(), (key, saved) -> topology.add(saved));

@@ -56,9 +56,6 @@ public final class Cuts {
   private static final String NO_SNAPSHOT = "no snapshot ";
   private static final String RELEASED = "released ";
 
-  /** A cut is dropped once this many later ones are complete. */
-  private static final int KEPT = 16;
-
   /** Merging reads many old values, so it waits until more than this many cuts are released. */
   private static final int MAX_RELEASED = 16;
 
@@ -69,6 +66,9 @@ public final class Cuts {
   private static final int MAX_SURPLUS = 100_000;
 
   private final BufferedStore store;
+
+  /** A cut is dropped once this many later ones are complete. */
+  private final int maxComplete;
 
   /** The cuts by number. The newest is never dropped, so that no number is used twice. */
   private final NavigableMap<Long, Cut> cuts = new TreeMap<>();
@@ -82,8 +82,9 @@ public final class Cuts {
   private final NavigableMap<Long, KeyedEntries.Builder> unsaved = new TreeMap<>();
 
   /** Reads which cuts exist. Until {@link #update} is called, all snapshots count as undecided. */
-  public Cuts(BufferedStore store) throws Store.StoreException {
+  public Cuts(BufferedStore store, int maxComplete) throws Store.StoreException {
     this.store = store;
+    this.maxComplete = maxComplete;
     store.scan(
         CUT,
         (key, value) -> {
@@ -94,6 +95,11 @@ public final class Cuts {
                   ? new Cut(label.substring(RELEASED.length()), Use.RELEASED)
                   : new Cut(label, label.startsWith(NO_SNAPSHOT) ? Use.DIVIDER : Use.UNDECIDED));
         });
+  }
+
+  /** Returns whether a store {@link #has} a snapshot's cut. */
+  public static boolean isStored(BufferedStore store, SnapshotId id) throws Store.StoreException {
+    return new Cuts(store, Integer.MAX_VALUE).has(id);
   }
 
   /** Must be called before the first {@link #keep}. */
@@ -241,7 +247,8 @@ public final class Cuts {
         cuts.tailMap(number, false).values().stream()
             .filter(cut -> cut.use() == Use.COMPLETE || cut.use() == Use.DIVIDER)
             .count();
-    return oldest.use() == Use.RELEASED || (later >= KEPT && !oldest.id().equals("" + pinned));
+    return oldest.use() == Use.RELEASED
+        || (later >= maxComplete && !oldest.id().equals("" + pinned));
   }
 
   /**

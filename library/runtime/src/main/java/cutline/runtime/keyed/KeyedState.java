@@ -2,12 +2,15 @@ package cutline.runtime.keyed;
 
 import static cutline.runtime.Invariant.check;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.KeyedPiece;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,9 +73,9 @@ public final class KeyedState {
   private final Set<SnapshotId> idleReadings = new HashSet<>();
 
   /** Loads all entries. If a restore was interrupted, call {@link #finishRestore} next. */
-  public KeyedState(BufferedStore store) throws Store.StoreException {
+  public KeyedState(BufferedStore store, Cuts cuts) throws Store.StoreException {
     this.store = store;
-    this.cuts = new Cuts(store);
+    this.cuts = cuts;
     store.scan(ENTRY, (key, value) -> put(key.substring(ENTRY.length()), value.clone()));
     cuts.resume();
   }
@@ -140,17 +143,22 @@ public final class KeyedState {
   }
 
   /**
-   * Adds the entries of a saved snapshot.
+   * Replaces the entries in a store with an encoded {@link KeyedEntries}. It commits whenever the
+   * batch is large, so only a few entries are in memory at a time. The caller commits the rest.
    *
    * @throws IllegalArgumentException if an entry is invalid
    */
-  public void addAll(KeyedEntries added) {
-    for (KeyedEntry entry : added.getEntriesList()) {
+  public static void replaceAll(BufferedStore store, ByteString entries)
+      throws IOException, Store.StoreException {
+    store.deletePrefix(ENTRY);
+    CodedInputStream in = entries.newCodedInput();
+    while (in.readTag() != 0) { // KeyedEntries has only one field.
+      KeyedEntry entry = KeyedEntry.parseFrom(in.readByteArray());
       String[] parts = entry.getKey().split(" ", 2);
       String key = key(parts[0], parts.length == 2 ? parts[1] : "");
-      set(key, requireFit(key, entry.getValue().toByteArray()));
+      store.put(ENTRY + key, requireFit(key, entry.getValue().toByteArray()));
+      store.commitIfLarge();
     }
-    save();
   }
 
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
@@ -274,7 +282,7 @@ public final class KeyedState {
    */
   public static void beginRestore(BufferedStore store, SnapshotId id, boolean hadEntries)
       throws Store.StoreException {
-    if (hadEntries && !new Cuts(store).has(id)) {
+    if (hadEntries && !Cuts.isStored(store, id)) {
       throw new Store.StoreException("the keyed state of snapshot " + id + " is no longer kept");
     }
     store.put(ROLLBACK, (hadEntries ? id.toString() : "").getBytes(StandardCharsets.UTF_8));

@@ -2,7 +2,6 @@ package cutline.runtime.keyed;
 
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
-import cutline.runtime.Fragments;
 import cutline.runtime.MalformedException;
 import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
@@ -179,14 +178,20 @@ public final class KeyedStateFetcher {
   /** Returns whether more pieces are needed from this process. */
   private boolean add(SnapshotId id, Fetch fetch, String process, KeyedPiece piece) {
     // Two encoded lists of entries, one after the other, are the encoding of the joined list.
-    ByteString all = fetch.entries().merge(process, piece.getEntries(), ByteString::concat);
+    fetch.entries().merge(process, piece.getEntries(), ByteString::concat);
+    long limit = context.config().snapshots().fetchedBytes();
     if (!piece.getFailed().isEmpty()) {
       fail(
           id,
           Kind.FAILED,
           process + " can't send its keyed state: " + Untrusted.line(piece.getFailed()));
-    } else if (all.size() > Fragments.MAX_TOTAL) {
-      fail(id, Kind.FAILED, "the keyed state of %s is larger than 256 MiB".formatted(process));
+    } else if (fetchedBytes() > limit) {
+      fail(
+          id,
+          Kind.FAILED,
+          ("%s can't fetch more than %d MiB of keyed state at once: give it a larger heap (-Xmx),"
+                  + " or use checkpoint, which fetches none")
+              .formatted(context.name(), limit >> 20));
     } else if (!piece.getContinuesAfter().isEmpty()) {
       return true;
     } else {
@@ -197,6 +202,13 @@ public final class KeyedStateFetcher {
       }
     }
     return false;
+  }
+
+  private long fetchedBytes() {
+    return fetches.values().stream()
+        .flatMap(fetch -> fetch.entries().values().stream())
+        .mapToLong(ByteString::size)
+        .sum();
   }
 
   /** Requests the next pieces, unless they are in flight. This process answers itself at once. */

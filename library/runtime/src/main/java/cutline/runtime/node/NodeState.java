@@ -30,6 +30,7 @@ import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.keyed.KeyedStateFetcher;
 import cutline.runtime.snapshot.Initiator;
@@ -95,7 +96,7 @@ final class NodeState<S, M> {
     peers = new PeerSet(context);
     events = new CommittedEventReporter<>(context, local);
     // The entries may fill most of the heap, so a restore changes them in place.
-    keyed = earlier == null ? new KeyedState(context.store()) : earlier.keyed;
+    keyed = earlier == null ? loadKeyedState(context) : earlier.keyed;
     keyed.finishRestore();
     invoker = new ApplicationInvoker<>(context, peers, this::machine, events, keyed);
     undelivered = new UndeliveredMessages<>(context, invoker, events);
@@ -115,6 +116,11 @@ final class NodeState<S, M> {
     initiator.load(now);
     restores.load();
     local.save(local.lastSnapshot());
+  }
+
+  private static KeyedState loadKeyedState(NodeContext<?, ?> context) throws Store.StoreException {
+    Cuts cuts = new Cuts(context.store(), context.config().snapshots().kept());
+    return new KeyedState(context.store(), cuts);
   }
 
   private SnapshotMachine<?> machine() {

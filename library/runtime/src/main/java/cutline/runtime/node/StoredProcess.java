@@ -1,7 +1,6 @@
 package cutline.runtime.node;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
@@ -25,9 +24,9 @@ import cutline.runtime.snapshot.PartRecorder;
 import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.snapshot.SnapshotMachineStore;
 import cutline.runtime.wire.ChannelState;
-import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.ProcessPart;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +114,7 @@ public record StoredProcess(
     BufferedStore buffered = new BufferedStore(store);
     return buffered.contains(PartRecorder.key(snapshot, PartRecorder.RESULT))
         && (!buffered.contains(PartRecorder.key(snapshot, PartRecorder.KEYED))
-            || new Cuts(buffered).has(snapshot));
+            || Cuts.isStored(buffered, snapshot));
   }
 
   /** Returns the tag of a snapshot that this store {@link #canRestore}. */
@@ -149,14 +148,23 @@ public record StoredProcess(
   }
 
   /**
-   * Fills a new store with a process's part of a snapshot, in one commit. When the process starts,
-   * it delivers the messages that were in flight.
+   * Fills a new store with a process's part of a snapshot. When the process starts, it delivers the
+   * messages that were in flight. This takes several commits. After a crash between them, no
+   * process can use the store until you call this method again.
    *
    * @param part has no {@code local} field if the process wasn't in the snapshot
    */
   public static void create(Store store, String system, ChannelOrder order, ProcessPart part)
       throws Store.StoreException {
     BufferedStore buffered = new BufferedStore(store);
+    buffered.put(LocalProcess.UNFINISHED, new byte[0]);
+    buffered.commit();
+    try {
+      KeyedState.replaceAll(buffered, part.getEntries());
+    } catch (IOException | IllegalArgumentException e) {
+      throw new Store.StoreException("the snapshot's keyed state is invalid: " + e.getMessage(), e);
+    }
+    buffered.delete(LocalProcess.UNFINISHED);
     buffered.put(
         LocalProcess.PROCESS,
         SavedProcess.newBuilder()
@@ -177,11 +185,6 @@ public record StoredProcess(
     }
     if (inFlight.getMessagesCount() > 0) {
       buffered.put(UndeliveredMessages.REPLAY, inFlight.build());
-    }
-    try {
-      new KeyedState(buffered).addAll(KeyedEntries.parseFrom(part.getEntries()));
-    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new Store.StoreException("the snapshot's keyed state is invalid: " + e.getMessage(), e);
     }
     buffered.commit();
   }

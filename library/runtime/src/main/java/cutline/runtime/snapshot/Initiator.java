@@ -11,6 +11,7 @@ import cutline.core.SnapshotStatus;
 import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.Fragments;
 import cutline.runtime.MalformedException;
+import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
@@ -43,19 +44,14 @@ public final class Initiator<S, M> {
   private static final String INITIATION = "initiation ";
   private static final String REPORT = "report ";
 
-  /** How many decisions are remembered, so that a repeated request returns the same snapshot. */
-  private static final int KEPT = 16;
-
   /**
    * Minimum interval for saving how long undecided snapshots have been running. If this duration
    * were never saved, a process that keeps crashing would never reach a snapshot's deadline.
    */
   private static final long SAVE_INTERVAL = Duration.ofMillis(100).toNanos();
 
-  /** The limit for all undecided snapshots. Assembling one takes several copies of its reports. */
-  private static final long MAX_REPORT_BYTES = Runtime.getRuntime().maxMemory() / 8;
-
   private final NodeContext<S, M> context;
+  private final SnapshotLimits limits;
   private final BufferedStore store;
   private final LocalProcess local;
   private final PeerSet peers;
@@ -66,6 +62,8 @@ public final class Initiator<S, M> {
 
   private final Map<SnapshotId, Undecided<S, M>> undecided = new LinkedHashMap<>();
   private long saveAt;
+
+  /** The last decisions, so that a repeated request returns the same snapshot. */
   private final LinkedHashMap<String, Past<S, M>> past = new LinkedHashMap<>();
 
   /** A result can be large, so {@code decided} is {@code null} once it is in the store. */
@@ -97,6 +95,7 @@ public final class Initiator<S, M> {
       long nonce) {
     this.nonce = nonce;
     this.context = context;
+    this.limits = context.config().snapshots();
     this.store = context.store();
     this.local = local;
     this.peers = peers;
@@ -190,10 +189,10 @@ public final class Initiator<S, M> {
     if (snapshot == null) {
       return;
     }
-    if (fragment.getFragments() > 1 && reportBytes() > MAX_REPORT_BYTES) {
+    if (fragment.getFragments() > 1 && reportBytes() > limits.reportBytes()) {
       String reason =
           "the states and messages in flight need more than %d MiB, too much for the heap of %s"
-              .formatted(MAX_REPORT_BYTES >> 20, context.name());
+              .formatted(limits.reportBytes() >> 20, context.name());
       decide(id, snapshot.assembly().abort(reason), now);
       return;
     }
@@ -216,7 +215,7 @@ public final class Initiator<S, M> {
 
   /** See {@link SnapshotParticipant#abandonIfLarge}. */
   public void abortIfLarge(long now) {
-    if (reportBytes() > MAX_REPORT_BYTES / 8) {
+    if (reportBytes() > limits.reportBytes() / 8) {
       abortAll(context.name() + " was restarted while it assembled large reports", now);
     }
   }
@@ -338,7 +337,7 @@ public final class Initiator<S, M> {
     store.put(INITIATION + id, saved);
     past.put(request, new Past<>(id, saved, decision));
     context.afterCommit(() -> past.replace(request, new Past<>(id, saved, null)));
-    if (past.size() > KEPT) {
+    if (past.size() > limits.kept()) {
       delete(store, past.pollFirstEntry().getValue().id());
     }
     snapshots.decided(id, result.status(), wired);

@@ -10,6 +10,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.MalformedException;
+import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.BufferedStore;
@@ -50,18 +51,8 @@ public final class PartRecorder<S, M> {
   /** Marks a finished part whose snapshot may be COMPLETE, so that a restore keeps it. */
   public static final String UNDECIDED = "undecided";
 
-  /**
-   * For each initiator, the parts of this many COMPLETE snapshots are kept, and at most as many
-   * parts of other decided snapshots.
-   */
-  private static final int KEPT = 16;
-
-  /**
-   * The limit for all parts in memory. A part and its report keep up to eight copies of a message.
-   */
-  static final long MAX_MESSAGE_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 12);
-
   private final NodeContext<S, M> context;
+  private final SnapshotLimits limits;
   private final BufferedStore store;
 
   /**
@@ -93,9 +84,7 @@ public final class PartRecorder<S, M> {
     long messages;
     long messageBytes;
     int chunks;
-    boolean isComplete;
-    boolean isDecided;
-    boolean isResult;
+    PartState state = PartState.RECORDING;
     int tag;
     boolean hasEntries;
 
@@ -137,6 +126,7 @@ public final class PartRecorder<S, M> {
 
   PartRecorder(NodeContext<S, M> context) {
     this.context = context;
+    this.limits = context.config().snapshots();
     this.store = context.store();
   }
 
@@ -210,13 +200,13 @@ public final class PartRecorder<S, M> {
 
   private Part<S, M> recording(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    check(part != null && !part.isComplete, "only an unfinished part changes");
+    check(part != null && !part.state.isFinished(), "only an unfinished part changes");
     return Objects.requireNonNull(part);
   }
 
-  public Report complete(SnapshotId id) {
+  public Report finish(SnapshotId id) {
     Part<S, M> part = recording(id);
-    part.isComplete = true;
+    part.state = PartState.FINISHED;
     store.put(key(id, UNDECIDED), new byte[0]);
     finished.add(part);
 
@@ -239,21 +229,21 @@ public final class PartRecorder<S, M> {
     if (part == null) {
       return;
     }
-    if (!part.isResult) {
-      parts.putLast(id, part);
-    }
-    part.isDecided = true;
-    if (!part.isComplete) {
+    if (part.state == PartState.RECORDING) {
       drop(id);
       return;
+    }
+    part.state = part.state.decided();
+    if (part.state == PartState.FAILED) {
+      parts.putLast(id, part);
     }
     store.delete(key(id, UNDECIDED));
     dropOld(id.initiator());
   }
 
   /**
-   * Drops the oldest parts, but never those of the last {@link #KEPT} COMPLETE snapshots, even if
-   * many later snapshots have failed.
+   * Keeps the parts of an initiator's last {@link SnapshotLimits#kept} COMPLETE snapshots, and at
+   * most as many parts of failed ones.
    */
   private void dropOld(String initiator) {
     List<SnapshotId> old = new ArrayList<>();
@@ -261,10 +251,10 @@ public final class PartRecorder<S, M> {
     int others = 0;
     for (Map.Entry<SnapshotId, Part<S, M>> each : parts.reversed().entrySet()) {
       Part<S, M> part = each.getValue();
-      if (part.isDecided && each.getKey().initiator().equals(initiator)) {
-        if (results == KEPT || (!part.isResult && others == KEPT)) {
+      if (part.state.isDecided() && each.getKey().initiator().equals(initiator)) {
+        if (results == limits.kept() || (!part.state.isComplete() && others == limits.kept())) {
           old.add(each.getKey());
-        } else if (part.isResult) {
+        } else if (part.state.isComplete()) {
           results++;
         } else {
           others++;
@@ -281,10 +271,10 @@ public final class PartRecorder<S, M> {
     store.deletePrefix(key(id, ""));
   }
 
-  void markResult(SnapshotId id, int tag) {
+  void markComplete(SnapshotId id, int tag) {
     Part<S, M> part = parts.get(id);
-    if (part != null && part.isComplete && !part.isResult) {
-      part.isResult = true;
+    if (part != null && part.state.isFinished() && !part.state.isComplete()) {
+      part.state = part.state.completed();
       part.tag = tag;
       store.put(key(id, RESULT), SavedResult.newBuilder().setTag(tag).build());
     }
@@ -292,7 +282,7 @@ public final class PartRecorder<S, M> {
 
   boolean isFinished(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    return part != null && part.isComplete;
+    return part != null && part.state.isFinished();
   }
 
   /** Returns whether a part is stored, even from an earlier epoch. */
@@ -303,24 +293,24 @@ public final class PartRecorder<S, M> {
   /** Returns whether this process has finished its part, but doesn't know the decision yet. */
   boolean isUndecided(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    return part != null && part.isComplete && !part.isDecided;
+    return part != null && part.state.isFinished() && !part.state.isDecided();
   }
 
   /** Returns what a snapshot's cut of the keyed state is still needed for. */
   Cuts.Use useOfCut(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    if (part != null && part.isResult) {
+    if (part != null && part.state.isComplete()) {
       return Cuts.Use.COMPLETE;
     }
-    return part == null || part.isDecided ? Cuts.Use.RELEASED : Cuts.Use.UNDECIDED;
+    return part == null || part.state.isDecided() ? Cuts.Use.RELEASED : Cuts.Use.UNDECIDED;
   }
 
-  boolean isResult(SnapshotId id) {
+  boolean isComplete(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    return part != null && part.isResult;
+    return part != null && part.state.isComplete();
   }
 
-  /** Returns the tag of a snapshot that {@link #isResult}. */
+  /** Returns the tag of a snapshot that {@link #isComplete}. */
   int tag(SnapshotId id) {
     return Objects.requireNonNull(parts.get(id)).tag;
   }
@@ -332,14 +322,14 @@ public final class PartRecorder<S, M> {
   /** Returns whether this process's part of a snapshot is finished, still stored and decodable. */
   boolean isReadable(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    return part != null && part.isComplete && !part.hasUnreadable;
+    return part != null && part.state.isFinished() && !part.hasUnreadable;
   }
 
   /** Says why a part is not {@linkplain #isReadable readable}. */
   String unreadableReason(SnapshotId id) {
     if (!has(id)) {
       return "%s doesn't have snapshot %s; it keeps the last %d complete ones of each initiator"
-          .formatted(context.name(), id, KEPT);
+          .formatted(context.name(), id, limits.kept());
     }
     return "%s %s its part of snapshot %s"
         .formatted(context.name(), isFinished(id) ? "can't decode" : "has not finished", id);
@@ -377,10 +367,13 @@ public final class PartRecorder<S, M> {
     for (SnapshotId id : ids) {
       Part<S, M> part = read(id);
       boolean isRecording = machine.recording(id) != null;
-      part.isDecided &= !isRecording;
-      part.isComplete = !isRecording || machine.isComplete(id);
+      if (isRecording && !machine.isComplete(id)) {
+        part.state = PartState.RECORDING;
+      } else if (!isRecording && !store.contains(key(id, UNDECIDED))) {
+        part.state = part.state.decided();
+      }
       messageBytes += part.messageBytes;
-      if (part.isComplete) {
+      if (part.state.isFinished()) {
         part.reported();
         release(part);
       }
@@ -392,17 +385,16 @@ public final class PartRecorder<S, M> {
     List<byte[]> state = new ArrayList<>();
     store.scan(key(id, STATE), (key, value) -> state.add(value));
     Part<S, M> part = stored(id, state.getFirst());
-    part.isDecided = true;
+    part.state = PartState.FINISHED;
     String prefix = key(id, "");
     store.scan(
         prefix,
         (key, value) -> {
           switch (key.substring(prefix.length())) {
-            case STATE -> {}
-            case UNDECIDED -> part.isDecided = false;
+            case STATE, UNDECIDED -> {}
             case KEYED -> part.hasEntries = true;
             case RESULT -> {
-              part.isResult = true;
+              part.state = part.state.completed();
               part.tag = Untrusted.parse(SavedResult.parser(), value).getTag();
             }
             default -> addChunk(part, Untrusted.parse(SavedInFlight.parser(), value));
@@ -450,7 +442,7 @@ public final class PartRecorder<S, M> {
       check((part == null) == recording.failed(), "a recording has a part unless it has failed");
       if (part != null) {
         check(
-            part.isComplete == machine.isComplete(id),
+            part.state.isFinished() == machine.isComplete(id),
             "a part is finished when its last channel closes");
         // The part also contains the messages that were undelivered at the cut.
         check(part.messages >= recording.recorded(), "a part contains every message in flight");
@@ -458,18 +450,15 @@ public final class PartRecorder<S, M> {
     }
     parts.forEach((id, part) -> {
       boolean isRecording = machine.undecided().contains(id);
+      check(part.state.isFinished() || isRecording, "only finished parts outlast their recordings");
       // Only another initiator's snapshot can stay undecided through a restore.
       boolean isForeign = !id.initiator().equals(context.name());
       check(
-          isRecording ? !part.isDecided : part.isDecided || isForeign,
+          isRecording ? !part.state.isDecided() : part.state.isDecided() || isForeign,
           "a part has a recording until it is decided");
-      check(part.isComplete || isRecording, "only finished parts outlast their recordings");
       check(
-          !part.isComplete || part.local == null || finished.contains(part),
+          !part.state.isFinished() || part.local == null || finished.contains(part),
           "a committed part is only in the store");
-      check(
-          part.isComplete || !(part.isDecided || part.isResult),
-          "only finished parts outlast their decision");
     });
   }
 }

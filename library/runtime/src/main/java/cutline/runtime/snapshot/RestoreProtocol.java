@@ -245,7 +245,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
       become(new State.Wanted(request, snapshot, tag, timeout, deadline));
       return;
     }
-    String reason = refusalReason(snapshot, snapshots.isResult(snapshot));
+    String reason = refusalReason(snapshot, snapshots.isComplete(snapshot));
     if (reason != null) {
       throw new RefusedException(Kind.NOT_FOUND, reason);
     }
@@ -414,7 +414,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
     }
     String reason = refusalReason(peer, prepare, snapshot);
     if (reason == null) {
-      snapshots.markResult(snapshot, prepare.getTag()); // The decision may never arrive.
+      snapshots.markComplete(snapshot, prepare.getTag()); // The decision may never arrive.
       State before = state;
       become(
           new State.Prepared(
@@ -447,7 +447,8 @@ public final class RestoreProtocol implements Handshakes.Restores {
     }
     // The coordinator knows that the snapshot is COMPLETE, even if this process doesn't know it
     // yet.
-    return refusalReason(snapshot, snapshots.isResult(snapshot) || snapshots.isUndecided(snapshot));
+    return refusalReason(
+        snapshot, snapshots.isComplete(snapshot) || snapshots.isUndecided(snapshot));
   }
 
   private @Nullable String refusalReason(SnapshotId snapshot, boolean isComplete) {
@@ -464,7 +465,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
   }
 
   private boolean hasOtherTag(SnapshotId snapshot, int tag) {
-    return snapshots.isResult(snapshot) && snapshots.tag(snapshot) != tag;
+    return snapshots.isComplete(snapshot) && snapshots.tag(snapshot) != tag;
   }
 
   private String otherSnapshot(SnapshotId snapshot) {

@@ -14,6 +14,7 @@ import cutline.runtime.ArrivedMessage;
 import cutline.runtime.Fragments;
 import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
+import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Warning;
@@ -60,6 +61,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private static final long READING_CHECK_INTERVAL = Duration.ofSeconds(5).toNanos();
 
   private final NodeContext<S, M> context;
+  private final SnapshotLimits limits;
   private final SnapshotMachineStore saved;
   private final PeerSet peers;
   private final CommittedEventReporter<S, M> events;
@@ -86,6 +88,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       UndeliveredMessages<M> undelivered)
       throws Store.StoreException {
     this.context = context;
+    this.limits = context.config().snapshots();
     this.saved = new SnapshotMachineStore(context.store(), context.topology());
     this.peers = peers;
     this.events = events;
@@ -120,7 +123,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       events.received(arrival);
     }
     for (SnapshotId id : arrival.inFlight().reversed()) {
-      if (recorder.messageBytes() > PartRecorder.MAX_MESSAGE_BYTES) {
+      if (recorder.messageBytes() > limits.recordedBytes()) {
         machine.abandon(id, tooMuchInFlight());
       }
     }
@@ -185,14 +188,14 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             .formatted(new Channel(context.name(), peer.name()), peer.backlog());
       }
     }
-    return recorder.messageBytes() + undelivered.bytes() > PartRecorder.MAX_MESSAGE_BYTES
+    return recorder.messageBytes() + undelivered.bytes() > limits.recordedBytes()
         ? tooMuchInFlight()
         : null;
   }
 
   private String tooMuchInFlight() {
     return "more than %d MiB of messages are in flight to %s"
-        .formatted(PartRecorder.MAX_MESSAGE_BYTES >> 20, context.name());
+        .formatted(limits.recordedBytes() >> 20, context.name());
   }
 
   @Override
@@ -238,7 +241,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   @Override
   public void complete(SnapshotId id) {
     givesUpAt.remove(id);
-    report(id, recorder.complete(id));
+    report(id, recorder.finish(id));
     events.reportAfterReceipt(new ProcessEvent.PartComplete<>(recorder.recorded(id)));
   }
 
@@ -288,7 +291,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       events.report(new ProcessEvent.SnapshotFailed<>(id, status + ": " + decision.getReason()));
     }
     if (status == SnapshotStatus.COMPLETE) {
-      markResult(id, decision.getTag());
+      markComplete(id, decision.getTag());
     }
     Set<SnapshotId> over = new TreeSet<>(machine.decided(id));
     over.add(id);
@@ -298,7 +301,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   /** Returns the snapshots that this process has initiated and still knows to be COMPLETE. */
   List<CompleteSnapshot> ownResults() {
     return recorder.ids().stream()
-        .filter(id -> id.initiator().equals(context.name()) && isResult(id))
+        .filter(id -> id.initiator().equals(context.name()) && isComplete(id))
         .map(id ->
             CompleteSnapshot.newBuilder().setSnapshot(WireMessages.id(id)).setTag(tag(id)).build())
         .toList();
@@ -320,7 +323,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private void decideFromList(SnapshotId id, List<CompleteSnapshot> results) {
     results.stream()
         .filter(result -> result.getSnapshot().equals(WireMessages.id(id)))
-        .forEach(result -> markResult(id, result.getTag()));
+        .forEach(result -> markComplete(id, result.getTag()));
     forget(id);
   }
 
@@ -381,15 +384,15 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
    * Returns whether this process still has its part of a snapshot, and knows that the snapshot is
    * COMPLETE.
    */
-  boolean isResult(SnapshotId id) {
-    return recorder.isResult(id);
+  boolean isComplete(SnapshotId id) {
+    return recorder.isComplete(id);
   }
 
-  void markResult(SnapshotId id, int tag) {
-    recorder.markResult(id, tag);
+  void markComplete(SnapshotId id, int tag) {
+    recorder.markComplete(id, tag);
   }
 
-  /** Returns the tag of a snapshot that {@link #isResult}. */
+  /** Returns the tag of a snapshot that {@link #isComplete}. */
   int tag(SnapshotId id) {
     return recorder.tag(id);
   }
@@ -410,7 +413,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   public List<TaggedId> restorable() {
     return recorder.ids().stream()
-        .filter(id -> isResult(id) && isKept(id) && isReadable(id))
+        .filter(id -> isComplete(id) && isKept(id) && isReadable(id))
         .map(id -> new TaggedId(tag(id), id))
         .toList();
   }
@@ -454,7 +457,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
    * process could run out of memory at every start.
    */
   public void abandonIfLarge() {
-    if (recorder.messageBytes() > PartRecorder.MAX_MESSAGE_BYTES / 8) {
+    if (recorder.messageBytes() > limits.recordedBytes() / 8) {
       for (SnapshotId id : List.copyOf(machine.undecided())) {
         machine.abandon(id, context.name() + " was restarted while it recorded many messages");
       }

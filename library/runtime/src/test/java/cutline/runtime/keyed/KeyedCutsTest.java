@@ -34,10 +34,14 @@ class KeyedCutsTest {
   private final CrashingStore store = new CrashingStore();
   private final BufferedStore buffered = new BufferedStore(store);
   private final Map<SnapshotId, Cuts.Use> uses = new HashMap<>();
-  private KeyedState keyed = new KeyedState(buffered);
+  private KeyedState keyed = load(buffered);
   private int cuts;
 
   KeyedCutsTest() throws Exception {}
+
+  private static KeyedState load(BufferedStore store) throws Exception {
+    return new KeyedState(store, new Cuts(store, 16));
+  }
 
   private void set(int key, int value) {
     keyed.set("book " + key, new byte[] {(byte) value});
@@ -71,7 +75,7 @@ class KeyedCutsTest {
 
   private void restart() throws Exception {
     store.commitsLeft = Integer.MAX_VALUE;
-    keyed = new KeyedState(buffered);
+    keyed = load(buffered);
     keyed.finishRestore();
     keyed.cuts().update(each -> requireNonNull(uses.get(each)));
   }
@@ -316,10 +320,11 @@ class KeyedCutsTest {
     set(1, 7);
     cut(1);
     BufferedStore other = new BufferedStore(new MemoryStore());
-    new KeyedState(other).addAll(KeyedEntries.newBuilder().addAllEntries(read("")).build());
+    KeyedState.replaceAll(
+        other, KeyedEntries.newBuilder().addAllEntries(read("")).build().toByteString());
     other.commit();
 
-    KeyedState loaded = new KeyedState(other);
+    KeyedState loaded = load(other);
     assertThat(loaded.get("book 1")).containsExactly(7);
     assertThat(loaded.get(largest)).hasSize(KeyedState.MAX_BYTES);
   }
@@ -342,7 +347,7 @@ class KeyedCutsTest {
     cut(20, Cuts.Use.RELEASED);
     commit();
 
-    Cuts loaded = new Cuts(buffered);
+    Cuts loaded = load(buffered).cuts();
     assertThat(uses.keySet()).filteredOn(loaded::has).containsExactly(FIRST);
     assertThat(uses.keySet()).filteredOn(loaded::wasMade).hasSize(2);
   }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
+import cutline.runtime.ChannelLimits;
+import cutline.runtime.NodeConfig;
+import cutline.runtime.SnapshotLimits;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
@@ -151,5 +154,20 @@ class FetchKeyedStateTest extends RestoreScene {
 
     Entry answer = b.says(asks(id, "book 0", 0)).entries().getLast();
     assertThat(answer.getKeyedPiece().getFailed().isEmpty()).isEqualTo(pause == 1);
+  }
+
+  /** Each of the two pieces has 2 bytes. */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void theEntriesOfAllProcessesShareOneLimit(int limit) {
+    NodeConfig config =
+        NodeUnderTest.config("A", ChannelLimits.DEFAULT, new SnapshotLimits(16, 0, 0, limit));
+    NodeUnderTest small = new NodeUnderTest(config, new FragileStore()).step();
+    CompletableFuture<SortedMap<String, ByteString>> result = new CompletableFuture<>();
+    small.act(() -> small.access().fetchKeyedState(FIRST, TIMEOUT, result));
+    List.of("B", "C").forEach(peer -> PlayedPeer.connected(small, peer).says(piece("", "", 7)));
+
+    assertThat(result).isDone();
+    assertThat(result.isCompletedExceptionally()).isEqualTo(limit < 4);
   }
 }

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Damages a running node's fields, as a bug would, and expects an invariant to notice. */
 class InvariantsTest extends RestoreScene {
   /**
-   * Follows a path of fields and indexes from the epoch. At its end, adds to a number, negates a
-   * flag or empties a collection.
+   * Follows a path of fields and indexes from the epoch. At its end, adds to a number, shifts an
+   * enum or empties a collection.
    */
   private void damage(String path, int change) throws ReflectiveOperationException {
     Object value = a.node;
@@ -47,6 +47,7 @@ class InvariantsTest extends RestoreScene {
     }
   }
 
+  @SuppressWarnings("EnumOrdinal")
   private static Object damageField(Object owner, String name, int change)
       throws ReflectiveOperationException {
     Field field = owner.getClass().getDeclaredField(name);
@@ -55,7 +56,8 @@ class InvariantsTest extends RestoreScene {
     switch (value) {
       case Long number -> field.set(owner, number + change);
       case Integer number -> field.set(owner, number + change);
-      case Boolean flag -> field.set(owner, !flag);
+      case Enum<?> state ->
+          field.set(owner, state.getDeclaringClass().getEnumConstants()[state.ordinal() + change]);
       default -> {}
     }
     return value;
@@ -158,9 +160,9 @@ class InvariantsTest extends RestoreScene {
     "snapshots.machine.received.1, 9, counts only received messages",
     "snapshots.machine.lastNumber, 1, records each of its snapshots",
     "snapshots.recorder.parts, 0, a recording has a part",
-    "snapshots.recorder.parts.0.isDecided, 0, until it is decided",
-    "snapshots.recorder.parts.0.isComplete, 0, only finished parts",
-    "snapshots.recorder.parts.1.isComplete, 0, its last channel closes",
+    "snapshots.recorder.parts.0.state, -1, until it is decided",
+    "snapshots.recorder.parts.0.state, -3, only finished parts",
+    "snapshots.recorder.parts.1.state, 1, its last channel closes",
     "snapshots.recorder.parts.1.messages, -1, every message in flight",
     "snapshots.givesUpAt, 0, has a deadline",
     "initiator.undecided, 0, will decide",

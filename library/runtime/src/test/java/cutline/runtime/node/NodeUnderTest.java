@@ -10,6 +10,7 @@ import cutline.runtime.ChannelLimits;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessObserver;
 import cutline.runtime.RefusedException;
+import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.channel.Outbox;
@@ -113,9 +114,21 @@ final class NodeUnderTest {
   }
 
   static NodeConfig config(String name, ChannelLimits channels) {
+    return config(name, channels, SnapshotLimits.DEFAULT);
+  }
+
+  static NodeConfig config(String name, ChannelLimits channels, SnapshotLimits snapshots) {
     Topology topology = World.complete("A", "B", "C");
     return new NodeConfig(
-        "bank", name, topology, () -> 1, Limits.DEFAULT, () -> 0, () -> Duration.ZERO, channels);
+        "bank",
+        name,
+        topology,
+        () -> 1,
+        Limits.DEFAULT,
+        () -> 0,
+        () -> Duration.ZERO,
+        channels,
+        snapshots);
   }
 
   NodeUnderTest restarted(NodeConfig config) {

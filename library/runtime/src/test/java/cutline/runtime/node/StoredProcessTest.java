@@ -22,6 +22,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredProcessTest {
 
@@ -107,5 +108,30 @@ class StoredProcessTest {
     return new NodeUnderTest(
             NodeConfig.of("bank", "A", Topology.complete(List.of("A", "B"), order)), store)
         .step();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void anInterruptedCreationIsRefusedUntilItHasStartedOver(int commits) throws Exception {
+    FragileStore store = new FragileStore();
+    store.crashAfter(commits);
+    NodeConfig config = NodeUnderTest.config("A", 1);
+    assertThatThrownBy(() -> createWithEntries(store, 100)).isInstanceOf(FragileStore.Crash.class);
+    assertThat(store.count("keyed ")).isBetween(commits - 1, 99);
+    assertThat(StoredProcess.systemOf(store)).isEmpty();
+    assertThatThrownBy(() -> new NodeUnderTest(config, store)).hasMessageContaining("startFrom");
+
+    createWithEntries(store, 3);
+    assertThat(new NodeUnderTest(config, store).step().store.count("keyed ")).isEqualTo(3);
+  }
+
+  private static void createWithEntries(FragileStore store, int count) throws Exception {
+    KeyedEntries.Builder entries = KeyedEntries.newBuilder();
+    for (int key = 0; key < count; key++) {
+      entries.addEntries(StoredProcess.entry("book", "" + key, new byte[50_000]));
+    }
+    ProcessPart.Builder part =
+        ProcessPart.newBuilder().setProcess("A").setEntries(entries.build().toByteString());
+    StoredProcess.create(store, "bank", ChannelOrder.FIFO, part.build());
   }
 }

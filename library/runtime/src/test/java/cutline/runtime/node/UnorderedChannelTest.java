@@ -18,6 +18,7 @@ import cutline.runtime.ChannelLimits;
 import cutline.runtime.ChannelOrderException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
+import cutline.runtime.SnapshotLimits;
 import cutline.runtime.TaggedId;
 import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.WireMessages;
@@ -379,7 +380,8 @@ class UnorderedChannelTest {
             Limits.DEFAULT,
             () -> 0,
             () -> Duration.ZERO,
-            new ChannelLimits(9, 1, 1));
+            new ChannelLimits(9, 1, 1),
+            SnapshotLimits.DEFAULT);
     Purse.Habit answer = (purse, from, _, sender) -> purse.pay(from, 1, 0, sender);
     NodeUnderTest member = new NodeUnderTest(tiny, store(), null, answer).step();
     PlayedPeer.connected(member, "B")
