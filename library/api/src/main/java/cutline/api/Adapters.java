@@ -1,9 +1,9 @@
 package cutline.api;
 
 import cutline.api.RefusedException.Reason;
+import cutline.runtime.DueTime;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
-import cutline.runtime.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,22 +17,21 @@ final class Adapters {
 
   private Adapters() {}
 
-  static <S, M> cutline.runtime.Application<S, M> toRuntime(
-      Application<S, M> application, Ticker ticker) {
+  static <S, M> cutline.runtime.Application<S, M> toRuntime(Application<S, M> application) {
     return new cutline.runtime.Application<>() {
       @Override
       public void deliver(String from, M message, cutline.runtime.Sender<M> sender) {
-        application.deliver(from, message, toApi(sender, ticker));
+        application.deliver(from, message, toApi(sender));
       }
 
       @Override
-      public void tick(long now, cutline.runtime.Sender<M> sender) {
-        application.tick(toApi(sender, ticker));
+      public void onTimer(String key, cutline.runtime.Sender<M> sender) {
+        application.onTimer(key, toApi(sender));
       }
 
       @Override
-      public long nextTick() {
-        return application.nextTick().map(Adapters::nanos).orElse(Long.MAX_VALUE);
+      public long timerClock(long now) {
+        return nanos(Instant.now());
       }
 
       @Override
@@ -103,7 +102,7 @@ final class Adapters {
     }
   }
 
-  static <M> Context<M> toApi(cutline.runtime.Sender<M> sender, Ticker ticker) {
+  static <M> Context<M> toApi(cutline.runtime.Sender<M> sender) {
     return new Context<>() {
       @Override
       public void send(String to, M message) {
@@ -130,8 +129,18 @@ final class Adapters {
       }
 
       @Override
+      public void setTimer(String key, Instant time) {
+        sender.keyedState(DueTime.MAP, DueTime.class).put(key, new DueTime(nanos(time)));
+      }
+
+      @Override
+      public void cancelTimer(String key) {
+        sender.keyedState(DueTime.MAP, DueTime.class).remove(key);
+      }
+
+      @Override
       public Instant now() {
-        return Instant.EPOCH.plusNanos(ticker.nanos());
+        return Instant.now();
       }
 
       @Override

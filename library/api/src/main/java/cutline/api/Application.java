@@ -1,8 +1,5 @@
 package cutline.api;
 
-import java.time.Instant;
-import java.util.Optional;
-
 /**
  * Your part of a node: an object whose state changes when messages arrive. The node calls one
  * method at a time, and the application may change its state only during these calls.
@@ -22,18 +19,16 @@ public interface Application<S, M> {
   void deliver(String from, M message, Context<M> context);
 
   /**
-   * Called when the time returned by {@link #nextTick} has come, so that the application can act
-   * even if no message arrives. It must clear or advance that time, or it is called again at once.
-   * If it throws an exception, its changes are undone, and it is called again after a pause.
+   * Handles a {@linkplain Context#setTimer timer} that is due. All changes made in this call are
+   * committed together with the timer's removal, so each timer takes effect exactly once. If this
+   * method throws an exception, its changes are undone, and it is called again after a second.
+   * Other timers don't wait for that.
+   *
+   * <p>The default throws an {@link UnsupportedOperationException}, which is enough for an
+   * application without timers.
    */
-  default void tick(Context<M> context) {}
-
-  /**
-   * Returns when {@link #tick} must be called next; empty if no timer is set. Compute this time
-   * from {@link Context#now}, not from the system clock.
-   */
-  default Optional<Instant> nextTick() {
-    return Optional.empty();
+  default void onTimer(String key, Context<M> context) {
+    throw new UnsupportedOperationException("for timers, the application needs onTimer");
   }
 
   /**

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * Lets an application send messages, use its keyed state and read the node's clock. Use a context
- * only during the call that it was passed to, and only on the same thread.
+ * Lets an application send messages, use its keyed state and set timers. Use a context only during
+ * the call that it was passed to, and only on the same thread.
  */
 public interface Context<M> {
 
@@ -46,15 +46,27 @@ public interface Context<M> {
    * null}, and the node logs an error.
    *
    * @param name distinguishes this map from the node's other maps; 1 to 64 ASCII characters without
-   *     spaces
+   *     spaces, and not {@code cutline.timers}
    * @param type the class of the values, as passed to {@link Codec#decodeValue}
    */
   <V> Map<String, V> keyedState(String name, Class<V> type);
 
   /**
-   * Returns the time on the node's clock, which decides when {@link Application#tick} is due. This
-   * clock follows the system clock, but never goes back while the node is running.
+   * Sets a timer, so that the node calls {@link Application#onTimer} once {@link #now} has reached
+   * the given time. Each key has at most one timer: setting another replaces it. Like keyed state,
+   * timers are committed or undone with the rest of the call, and snapshots include them.
+   *
+   * @param key any text of up to 497 characters; it needn't be a key of a map
+   * @param time when the timer is due. Timers fire in the order of their times, which may be in the
+   *     past
+   * @throws IllegalArgumentException if the key is too long, or isn't valid Unicode
    */
+  void setTimer(String key, Instant time);
+
+  /** Cancels the timer with this key, if there is one. */
+  void cancelTimer(String key);
+
+  /** Returns the time on the system clock, which timers follow. Setting it back delays them. */
   Instant now();
 
   /**

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
+import cutline.runtime.DueTime;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Untrusted;
 import cutline.runtime.node.StoredProcess;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,9 +28,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
- * A consistent snapshot of a whole system: the state and keyed state of every process, and the
- * messages in flight. A snapshot is immutable. To start a new system from it, {@link #save} it and
- * pass the file to {@link NodeBuilder#startFrom}.
+ * A consistent snapshot of a whole system: the state, keyed state and timers of every process, and
+ * the messages in flight. A snapshot is immutable. To start a new system from it, {@link #save} it
+ * and pass the file to {@link NodeBuilder#startFrom}.
  *
  * @param <S> the type of the application's state
  * @param <M> the type of the application's messages
@@ -37,6 +39,10 @@ public final class GlobalSnapshot<S, M> {
 
   /** A message that had been sent, but not delivered yet, when the snapshot was taken. */
   public record InFlight<M>(String from, String to, M message) {}
+
+  private static final BinaryOperator<ByteString> EARLIER_TIMER =
+      BinaryOperator.minBy(
+          Comparator.comparingLong(due -> DueTime.decode(due.toByteArray()).nanos()));
 
   private final TaggedId id;
   private final Codec<S, M> codec;
@@ -135,6 +141,7 @@ public final class GlobalSnapshot<S, M> {
 
   private static SortedMap<String, ByteString> named(
       SortedMap<String, ByteString> entries, String name) {
+    DueTime.requireOtherMap(name);
     return entries.subMap(name + " ", name + "!"); // '!' is the character after the space.
   }
 
@@ -160,9 +167,9 @@ public final class GlobalSnapshot<S, M> {
 
   /**
    * Returns a snapshot in which a process has left, and another has taken over its state, its keyed
-   * state and its messages. The heir receives the messages that were in flight to the leaving
-   * process, and counts as the sender of those that were in flight from it. So the heir may receive
-   * messages from itself.
+   * state, its timers and its messages. If both have a timer with the same key, the earlier one
+   * wins. The heir receives the messages that were in flight to the leaving process, and counts as
+   * the sender of those that were in flight from it. So the heir may receive messages from itself.
    *
    * @param merge combines the heir's state (the first argument) with that of the leaving process
    * @throws IllegalArgumentException if these aren't two processes in this snapshot, or if both
@@ -178,7 +185,9 @@ public final class GlobalSnapshot<S, M> {
     }
     SortedMap<String, ByteString> inherited = entriesOf(heir);
     for (Map.Entry<String, ByteString> entry : entriesOf(leaving).entrySet()) {
-      if (inherited.put(entry.getKey(), entry.getValue()) != null) {
+      if (DueTime.isTimer(entry.getKey())) {
+        inherited.merge(entry.getKey(), entry.getValue(), EARLIER_TIMER);
+      } else if (inherited.put(entry.getKey(), entry.getValue()) != null) {
         throw new IllegalArgumentException(
             "%s and %s both have the entry '%s': combine their entries first, with withKeyedState"
                 .formatted(leaving, heir, entry.getKey()));

@@ -25,11 +25,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +66,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final Network network;
   private final cutline.runtime.node.Node<S, M> node;
   private final NodeDriver driver;
-  private final Ticker ticker = sinceEpoch(System::currentTimeMillis);
   private final NodeActions<S, M> actions;
   final Snapshots<S, M> snapshots;
   final Set<String> others;
@@ -103,10 +99,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     this.others = new TreeSet<>(config.topology().names());
     others.remove(name);
     this.network = network;
+    Ticker ticker = Ticker.system();
     node =
         new cutline.runtime.node.Node<>(
             config,
-            Adapters.toRuntime(application, ticker),
+            Adapters.toRuntime(application),
             Adapters.toRuntime(codec),
             store,
             network.transport(peers),
@@ -116,19 +113,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     snapshots = new Snapshots<>(actions, codec, others);
     network.listen(address, Endpoint.of(node));
     driver = new NodeDriver(name, node, ticker);
-  }
-
-  /**
-   * Returns a ticker that counts nanoseconds since 1970, so that times planned by the application
-   * remain valid after a restart. Unlike the system clock, the ticker never goes backwards.
-   */
-  static Ticker sinceEpoch(LongSupplier systemMillis) {
-    AtomicLong ahead = new AtomicLong(Long.MIN_VALUE);
-    return () -> {
-      long nanos = System.nanoTime();
-      long clock = TimeUnit.MILLISECONDS.toNanos(systemMillis.getAsLong());
-      return nanos + ahead.accumulateAndGet(clock - nanos, Math::max);
-    };
   }
 
   /**
@@ -166,7 +150,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   public <T> CompletableFuture<T> call(BiFunction<A, Context<M>, T> action) {
     return requests.change(() ->
         actions.call(access -> {
-          T result = action.apply(application, Adapters.toApi(access, ticker));
+          T result = action.apply(application, Adapters.toApi(access));
           access.requireNoChangesInRestore();
           return result;
         }));
@@ -175,7 +159,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
     return actions.apply(access -> {
-      action.accept(application, Adapters.toApi(access, ticker));
+      action.accept(application, Adapters.toApi(access));
       access.requireNoChangesInRestore();
     });
   }

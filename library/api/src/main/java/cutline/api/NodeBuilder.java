@@ -149,9 +149,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * system need the same file, the same {@link #peers} and a new store. They refuse connections
    * from all other nodes, including those in the old system.
    *
-   * <p>This node starts with its state and keyed state from the snapshot, and receives the messages
-   * that were in flight to it. If the node isn't in the snapshot, it starts with the application's
-   * initial state. Every process in the snapshot must be one of the peers; see {@link
+   * <p>This node starts with its state, keyed state and timers from the snapshot, and receives the
+   * messages that were in flight to it. If the node isn't in the snapshot, it starts with the
+   * application's initial state. Every process in the snapshot must be one of the peers; see {@link
    * GlobalSnapshot#without}.
    *
    * <p>The snapshot is applied only at the first start. Later starts resume from the store, with or

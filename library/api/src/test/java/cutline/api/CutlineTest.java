@@ -15,14 +15,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,28 +39,19 @@ class CutlineTest {
 
   static final class Counter implements Application<Counter.State, Integer> {
 
-    record State(int count, Instant due) {}
+    record State(int count) {}
 
-    private State state = new State(0, Instant.MAX);
+    private State state = new State(0);
+    final BlockingQueue<String> fired = new LinkedBlockingQueue<>();
 
     int add(int more) {
-      state = new State(state.count() + more, state.due());
+      state = new State(state.count() + more);
       return state.count();
     }
 
-    void plan(Instant due) {
-      state = new State(state.count(), due);
-    }
-
     @Override
-    public Optional<Instant> nextTick() {
-      return Optional.of(state.due());
-    }
-
-    @Override
-    public void tick(Context<Integer> context) {
-      assertThat(context.now()).isAfterOrEqualTo(state.due());
-      state = new State(state.count() + 1, Instant.MAX);
+    public void onTimer(String key, Context<Integer> context) {
+      fired.add(key);
     }
 
     @Override
@@ -149,28 +141,28 @@ class CutlineTest {
   }
 
   @Test
-  void scheduledWorkHappensAfterARestart() throws Exception {
-    try (var node = counter().store(data).start()) {
-      node.run((counter, context) -> counter.plan(context.now().plusMillis(500))).join();
+  void timersFollowTheSystemClock() throws Exception {
+    try (var node = counter().start()) {
+      Instant soon = Instant.now().plusMillis(200);
+      BlockingQueue<String> fired =
+          node.call(
+                  (counter, context) -> {
+                    context.setTimer("never", Instant.MAX);
+                    context.setTimer("soon", soon);
+                    context.setTimer("past", Instant.MIN);
+                    context.setTimer("canceled", Instant.MIN);
+                    context.cancelTimer("canceled");
+                    return counter.fired;
+                  })
+              .join();
+      assertThat(fired.poll(1, TimeUnit.MINUTES)).isEqualTo("past");
+      assertThat(fired.poll(1, TimeUnit.MINUTES)).isEqualTo("soon");
+      assertThat(Instant.now()).isAfterOrEqualTo(soon);
+      assertThatThrownBy(
+              node.run((_, context) -> context.keyedState("cutline.timers", Long.class))::join)
+          .hasMessageContaining("is reserved");
+      assertThat(fired).isEmpty();
     }
-    try (var node = counter().store(data).start()) {
-      while (node.call((counter, _) -> counter.add(0)).join() < 1) {
-        Thread.sleep(10);
-      }
-    }
-  }
-
-  @Test
-  void theNodesClockFollowsTheSystemClockOnlyForward() {
-    AtomicLong systemMillis = new AtomicLong(Duration.ofDays(2).toMillis());
-    var clock = Node.sinceEpoch(systemMillis::get);
-    assertThat(clock.nanos()).isEqualTo(Duration.ofDays(2).toNanos());
-
-    systemMillis.set(Duration.ofDays(1).toMillis());
-    assertThat(clock.nanos()).isGreaterThanOrEqualTo(Duration.ofDays(2).toNanos());
-
-    systemMillis.set(Duration.ofDays(3).toMillis());
-    assertThat(clock.nanos()).isEqualTo(Duration.ofDays(3).toNanos());
   }
 
   /** An application whose state is a number. Zero is encoded as an empty array. */
@@ -178,13 +170,12 @@ class CutlineTest {
       implements Application<Integer, Integer>, Codec<Integer, Integer> {
 
     @Override
-    public Optional<Instant> nextTick() {
-      return drains.get() && content.get() > 0 ? Optional.of(Instant.MIN) : Optional.empty();
-    }
-
-    @Override
-    public void tick(Context<Integer> context) {
-      content.set(0);
+    public void onTimer(String key, Context<Integer> context) {
+      if (drains.get()) {
+        content.set(0);
+      } else {
+        context.setTimer(key, context.now());
+      }
     }
 
     @Override
@@ -240,6 +231,7 @@ class CutlineTest {
   void changesRightAfterARestoreAreSavedEvenIfTheStateIsEmpty() throws Exception {
     try (var node = tank(false)) {
       add(node, 20);
+      node.run((_, context) -> context.setTimer("drain", Instant.MIN)).join();
       String full = node.snapshot(TIMEOUT).join().id();
       node.call((tank, _) -> tank.drains().getAndSet(true)).join();
       node.restore(full).join();

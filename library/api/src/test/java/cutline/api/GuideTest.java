@@ -2,20 +2,24 @@ package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the program that docs/use/library.md begins with. */
+/** Checks the Java code in docs/use/library.md. */
 class GuideTest {
+
+  private static final Path GUIDE = Path.of("../../docs/use/library.md");
 
   @Test
   void theFirstProgramPrintsWhatTheGuideSays(@TempDir Path directory) throws Exception {
-    String guide = Files.readString(Path.of("../../docs/use/library.md"));
+    String guide = Files.readString(GUIDE);
     Matcher blocks = Pattern.compile("(?s)```java\n(.*?)```.*?```\n(.*?)\n```").matcher(guide);
     assertThat(blocks.find()).isTrue();
     assertThat(blocks.group(1).lines()).hasSizeLessThanOrEqualTo(40);
@@ -38,5 +42,28 @@ class GuideTest {
       program.destroyForcibly();
     }
     assertThat(output).content().contains(blocks.group(2));
+  }
+
+  @Test
+  void allSnippetsCompile(@TempDir Path directory) throws Exception {
+    List<String> blocks =
+        Pattern.compile("(?s)```java\n(.*?)```")
+            .matcher(Files.readString(GUIDE))
+            .results()
+            .map(block -> block.group(1))
+            .toList();
+    assertThat(blocks).hasSizeGreaterThan(1);
+    String source =
+        blocks.getFirst()
+            + "class Snippets { void run(Node<?, ?, Wallet> ann, Codec<Long, Long> CODEC) throws Exception {"
+            + String.join("", blocks.subList(1, blocks.size()))
+            + "}}";
+    Path file = Files.writeString(directory.resolve("Wallet.java"), source);
+    var errors = new ByteArrayOutputStream();
+    String classes = System.getProperty("java.class.path");
+    int status =
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, null, errors, "--release", "21", "-cp", classes, file.toString());
+    assertThat(status).as("%s", errors).isZero();
   }
 }

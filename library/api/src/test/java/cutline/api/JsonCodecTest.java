@@ -278,7 +278,7 @@ class JsonCodecTest {
     Node<T, T> node =
         new Node<>(
             NodeConfig.of("system", "A", pair),
-            Adapters.toRuntime(keeper, () -> 0),
+            Adapters.toRuntime(keeper),
             Adapters.toRuntime(Codec.json(type, type)),
             store,
             (_, _) -> {},

@@ -11,12 +11,17 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +40,15 @@ class NewSystemTest {
     long cash;
     boolean isClosed;
     Runnable onRestore = () -> {};
+    Consumer<String> onTimer =
+        _ -> {
+          throw new IllegalStateException("this keeps the timer");
+        };
+
+    @Override
+    public void onTimer(String key, Context<Long> context) {
+      onTimer.accept(key);
+    }
 
     @Override
     public void deliver(String from, Long dollars, Context<Long> context) {
@@ -301,5 +315,27 @@ class NewSystemTest {
     var now = b.snapshot(TIMEOUT).join();
     assertThat(now.keyedState("B", "savings", Long.class)).containsOnlyKeys("Ann", "Bob");
     assertThat(now.inFlight()).isEqualTo(saved.inFlight());
+  }
+
+  @Test
+  void anHeirStartsWithTheEarlierOfTwoTimers() throws Exception {
+    Map.of(a, List.of("x", "y"), b, List.of("y", "x"))
+        .forEach((node, keys) ->
+            node.run(
+                    (_, context) -> {
+                      context.setTimer(keys.getFirst(), Instant.MIN);
+                      context.setTimer(keys.getLast(), Instant.MAX);
+                      context.keyedState("savings", Long.class).clear();
+                    })
+                .join());
+    a.snapshot(TIMEOUT).join().without("B", "A", Long::sum).save(file);
+    stop();
+    BlockingQueue<String> fired = new LinkedBlockingQueue<>();
+    Till heir = new Till();
+    heir.onTimer = fired::add;
+    start(builder("A", heir, "A").startFrom(file));
+
+    assertThat(fired.poll(1, TimeUnit.MINUTES)).isEqualTo("x");
+    assertThat(fired.poll(1, TimeUnit.MINUTES)).isEqualTo("y");
   }
 }

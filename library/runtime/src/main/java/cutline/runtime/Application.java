@@ -41,6 +41,21 @@ public interface Application<S, M> {
   }
 
   /**
+   * Called for a {@linkplain DueTime timer} that is due, which this call removes. If it throws an
+   * exception, it is undone, and repeated after a second.
+   */
+  default void onTimer(String key, Sender<M> sender) {}
+
+  /**
+   * Returns the time that timers follow, in nanoseconds. It may jump in either direction.
+   *
+   * @param now the time as in {@link #tick}, whose origin may change at a restart
+   */
+  default long timerClock(long now) {
+    return now;
+  }
+
+  /**
    * Returns the application's current state, except for its {@linkplain Sender#keyedState keyed
    * state}. This method must be fast, because it is called for every message.
    */

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each call to the application as a transaction: a delivery, a tick or a task. If the
+ * Runs each call to the application as a transaction: a delivery, a tick, a timer or a task. If the
  * application throws an exception, everything that it changed, sent or scheduled during the call is
  * undone.
  */

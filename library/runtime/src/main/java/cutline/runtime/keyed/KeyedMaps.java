@@ -1,5 +1,6 @@
 package cutline.runtime.keyed;
 
+import cutline.runtime.DueTime;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import java.util.AbstractMap;
@@ -72,6 +73,9 @@ public final class KeyedMaps {
     if (type.isPrimitive()) {
       throw new IllegalArgumentException(
           "keyed state can't hold %s: use a class such as Long".formatted(type));
+    }
+    if (type != DueTime.class) {
+      DueTime.requireOtherMap(name);
     }
     return new View<>(KeyedState.requireName(name), type);
   }

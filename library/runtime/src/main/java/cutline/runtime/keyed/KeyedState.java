@@ -57,6 +57,7 @@ public final class KeyedState {
   private final Map<String, Integer> sizes = new HashMap<>();
 
   private final Cuts cuts;
+  private final TimerQueue timers = new TimerQueue();
 
   /**
    * The keys whose current values aren't in the next commit yet. One step may change a key often.
@@ -76,12 +77,22 @@ public final class KeyedState {
   public KeyedState(BufferedStore store, Cuts cuts) throws Store.StoreException {
     this.store = store;
     this.cuts = cuts;
-    store.scan(ENTRY, (key, value) -> put(key.substring(ENTRY.length()), value.clone()));
+    store.scan(
+        ENTRY,
+        (key, value) -> {
+          String entry = key.substring(ENTRY.length());
+          put(entry, value.clone());
+          timers.changed(entry, null, value);
+        });
     cuts.resume();
   }
 
   public Cuts cuts() {
     return cuts;
+  }
+
+  public TimerQueue timers() {
+    return timers;
   }
 
   /**
@@ -168,6 +179,7 @@ public final class KeyedState {
       return;
     }
     keepForCuts(key, old);
+    timers.changed(key, old, value);
     if (value == null) {
       entries.remove(key);
       sorted.remove(key);

@@ -1,5 +1,6 @@
 package cutline.runtime.node;
 
+import cutline.runtime.DueTime;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.keyed.Values;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that an application's codec can decode what it has encoded. If the decoded value differs
  * from the original, encoding throws an {@link IllegalArgumentException}. Exceptions thrown while
- * decoding become {@link MalformedException}s.
+ * decoding become {@link MalformedException}s. Timers bypass the application's codec.
  */
 final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
@@ -60,6 +61,9 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public <V> byte[] encodeValue(V value, Class<V> type) {
+    if (value instanceof DueTime due) {
+      return due.encode();
+    }
     return encode(
         "a value",
         value,
@@ -69,6 +73,9 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
+    if (type == DueTime.class) {
+      return type.cast(DueTime.decode(bytes));
+    }
     return decode(each -> codec.decodeValue(each, type), bytes);
   }
 

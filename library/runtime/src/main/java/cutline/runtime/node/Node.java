@@ -181,6 +181,7 @@ public final class Node<S, M> {
     if (nextTick() <= now) {
       tick();
     }
+    state.fireTimers(now, clock);
     access.rethrowBrokenInvariant();
     state.end(now, clock);
     try {

@@ -74,6 +74,7 @@ final class NodeState<S, M> {
   private final RestoreProtocol restores;
   private final KeyedStateFetcher fetcher;
   private final Handshakes handshakes;
+  private final TimerRunner<M> timers;
 
   private final Inboxes inboxes;
   private boolean begun;
@@ -99,6 +100,7 @@ final class NodeState<S, M> {
     keyed = earlier == null ? loadKeyedState(context) : earlier.keyed;
     keyed.finishRestore();
     invoker = new ApplicationInvoker<>(context, peers, this::machine, events, keyed);
+    timers = new TimerRunner<>(context, invoker, keyed.timers());
     undelivered = new UndeliveredMessages<>(context, invoker, events);
     snapshots =
         new SnapshotParticipant<>(context, local, peers, events, keyed, invoker, undelivered);
@@ -179,9 +181,18 @@ final class NodeState<S, M> {
     inboxes.work();
   }
 
-  /** Returns the earliest time for a tick; {@code Long.MAX_VALUE} if none may run for now. */
+  /**
+   * Returns the earliest time for a tick or a timer; {@code Long.MAX_VALUE} if none may run for
+   * now.
+   */
   long earliestTick() {
     return peers.restoring() == null && handshakes.trustsState() ? restsUntil : Long.MAX_VALUE;
+  }
+
+  void fireTimers(long now, StepClock clock) {
+    if (earliestTick() <= now) {
+      timers.fireDue(now, clock);
+    }
   }
 
   void end(long now, StepClock clock) {
@@ -197,6 +208,7 @@ final class NodeState<S, M> {
 
   long nextStep(long now) {
     long work = inboxes.hasWork() ? Math.max(now, restsUntil) : Long.MAX_VALUE;
+    work = Math.min(work, Math.max(earliestTick(), timers.nextAction(now)));
     return work == now ? now : Math.min(work, nextDeadline(now));
   }
 

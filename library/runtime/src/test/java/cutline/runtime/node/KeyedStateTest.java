@@ -52,8 +52,7 @@ class KeyedStateTest {
   private int requests;
 
   /** An application that ignores messages, and a codec that counts its work. */
-  private static final class Texts
-      implements Application<String, String>, MessageCodec<String, String> {
+  static class Texts implements Application<String, String>, MessageCodec<String, String> {
     int encodings;
     int decodings;
     boolean isProven;

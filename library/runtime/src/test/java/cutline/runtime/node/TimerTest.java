@@ -1,0 +1,154 @@
+package cutline.runtime.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import cutline.core.SnapshotId;
+import cutline.runtime.DueTime;
+import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeListener;
+import cutline.runtime.Sender;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TimerTest {
+
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+  private final FragileStore store = new FragileStore();
+  private final List<Exception> failures = new ArrayList<>();
+  private final Diary diary = new Diary();
+  private Node<String, String> node = start();
+
+  /** Appends the key of each timer to its state. */
+  private static final class Diary extends KeyedStateTest.Texts {
+    long time;
+    BiConsumer<String, Sender<String>> afterwards = (_, _) -> {};
+
+    @Override
+    public long timerClock(long now) {
+      return time;
+    }
+
+    @Override
+    public void onTimer(String key, Sender<String> sender) {
+      state += key;
+      afterwards.accept(key, sender);
+    }
+  }
+
+  TimerTest() throws Exception {}
+
+  private Node<String, String> start() throws Exception {
+    diary.state = "";
+    NodeConfig config = NodeConfig.of("diary", "A", World.complete("A"), () -> 1);
+    NodeListener<String, String> listener =
+        new NodeListener<>() {
+          @Override
+          public void failed(String sentence, Exception failure) {
+            failures.add(failure);
+          }
+        };
+    Node<String, String> started =
+        new Node<>(config, diary, diary, store, (_, _) -> {}, listener, 0);
+    started.trustState(true);
+    return started;
+  }
+
+  private static Map<String, DueTime> timers(Sender<String> sender) {
+    return sender.keyedState(DueTime.MAP, DueTime.class);
+  }
+
+  private void set(String key, long due) {
+    node.post(access -> timers(access).put(key, new DueTime(due)));
+  }
+
+  /** Runs one step, and returns all timers that have taken effect so far. */
+  private String at(long time) {
+    diary.time = time;
+    node.step(0);
+    return diary.state;
+  }
+
+  @Test
+  void timersFireInOrderUnlessTheyAreReplacedOrCanceled() {
+    List.of("a", "b", "c", "d").forEach(key -> set(key, 10));
+    set("a", 11);
+    diary.afterwards = (_, sender) -> timers(sender).remove("c");
+    assertThat(at(9)).isEmpty();
+    assertThat(at(11)).isEqualTo("bda");
+    assertThat(node.nextStep()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void theNextStepFollowsTheTimersClockInBothDirections() {
+    set("a", 9 * SECOND);
+    at(9 * SECOND - 5);
+    assertThat(node.nextStep()).isEqualTo(5);
+    assertThat(at(0)).isEmpty();
+    assertThat(node.nextStep()).isEqualTo(SECOND);
+    assertThat(at(9 * SECOND)).isEqualTo("a");
+  }
+
+  @Test
+  void aTimerThatFailsIsUndoneAloneAndRetriedAfterASecond() {
+    List.of("a", "b", "c", "d").forEach(key -> set(key, 0));
+    diary.afterwards =
+        (key, sender) -> {
+          if ("bc".contains(key)) {
+            timers(sender).clear();
+            throw new IllegalStateException("planned");
+          }
+        };
+    assertThat(at(0)).isEqualTo("ad");
+    assertThat(store.commits()).isOne();
+    assertThat(failures.getFirst()).hasMessageContaining("'b'").hasRootCauseMessage("planned");
+
+    diary.afterwards = (_, _) -> {};
+    set("c", 2 * SECOND);
+    assertThat(at(SECOND - 1)).isEqualTo("ad");
+    assertThat(at(SECOND)).isEqualTo("adb");
+    assertThat(at(2 * SECOND)).isEqualTo("adbc");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void manyTimersTakeSeveralCommitsAndTakeEffectOnceDespiteACrash(boolean isCommitted)
+      throws Exception {
+    List<String> keys = IntStream.range(1_000, 3_100).mapToObj(String::valueOf).toList();
+    node.post(access -> keys.forEach(key -> timers(access).put(key, new DueTime(0))));
+    assertThat(at(0)).endsWith("1999");
+    assertThat(node.nextStep()).isZero();
+    if (isCommitted) {
+      store.crashAfter(2);
+    } else {
+      store.crashBefore(2);
+    }
+    assertThatThrownBy(() -> at(0)).isInstanceOf(FragileStore.Crash.class);
+
+    node = start();
+    at(0);
+    assertThat(at(0)).isEqualTo(String.join("", keys));
+  }
+
+  @Test
+  void aRestoreBringsBackExactlyTheTimersOfItsSnapshot() {
+    set("a", 1);
+    node.post(access -> access.initiate("snapshot", World.LONG));
+    set("b", 2);
+    assertThat(at(1)).isEqualTo("a");
+
+    List<String> calls = new ArrayList<>();
+    diary.afterwards = (key, _) -> calls.add(key);
+    node.post(access -> access.restore("restore", new SnapshotId("A", 1, 1), World.LONG));
+    assertThat(at(2)).isEqualTo("a");
+    assertThat(calls).containsExactly("a");
+  }
+}
