@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,13 +37,13 @@ final class SnapshotFiles {
    */
   private static final int SLICE_BYTES = 1 << 20;
 
+  /** A younger partial file may belong to another thread or process that is still writing it. */
+  private static final Duration LEFTOVER_AGE = Duration.ofHours(1);
+
   private SnapshotFiles() {}
 
-  /**
-   * Also deletes what a killed process has left of an earlier attempt to write this file. The
-   * method is synchronized, so that it never deletes the partial file of another thread.
-   */
-  static synchronized void write(Path file, SnapshotFile content) throws IOException {
+  /** Also deletes what a killed process has left of an earlier attempt to write this file. */
+  static void write(Path file, SnapshotFile content) throws IOException {
     Path directory = file.toAbsolutePath().resolveSibling("");
     if (content.getPartsList().stream().mapToLong(part -> part.getSerializedSize() + 8L).sum()
         > MAX_BYTES - 2L * CONTENT_START) {
@@ -53,7 +54,10 @@ final class SnapshotFiles {
     String prefix = ".%08x-".formatted(String.valueOf(file.getFileName()).hashCode());
     try (var leftovers = Files.newDirectoryStream(directory, prefix + "*.partial")) {
       for (Path leftover : leftovers) {
-        Files.deleteIfExists(leftover);
+        if (System.currentTimeMillis() - leftover.toFile().lastModified()
+            > LEFTOVER_AGE.toMillis()) {
+          Files.deleteIfExists(leftover);
+        }
       }
     }
     Path partial = Files.createTempFile(directory, prefix, ".partial");

@@ -10,6 +10,7 @@ import java.io.RandomAccessFile;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -349,13 +350,19 @@ class CutlineTest {
   }
 
   @Test
-  void savingDeletesOnlyTheLeftoversOfTheSameFile() throws Exception {
-    Files.createFile(data.resolve(".%08x-1.partial".formatted("latest".hashCode())));
-    Path other = Files.createFile(data.resolve(".%08x-1.partial".formatted("other".hashCode())));
+  void savingDeletesOnlyOldLeftoversOfTheSameFile() throws Exception {
+    partialFile("latest", Instant.EPOCH);
+    String inUse = partialFile("latest", Instant.now());
+    String other = partialFile("other", Instant.EPOCH);
     try (var node = counter().start()) {
       node.snapshot(TIMEOUT).join().save(data.resolve("latest"));
     }
-    assertThat(data.toFile().list()).containsOnly("latest", other.toFile().getName());
+    assertThat(data.toFile().list()).containsOnly("latest", inUse, other);
+  }
+
+  private String partialFile(String target, Instant written) throws IOException {
+    Path file = Files.createTempFile(data, ".%08x-".formatted(target.hashCode()), ".partial");
+    return Files.setLastModifiedTime(file, FileTime.from(written)).toFile().getName();
   }
 
   @Test

@@ -45,12 +45,7 @@ final class NativeLibrary {
     }
     URL resource = RocksDB.class.getResource("/" + PACKED);
     try {
-      Optional<Path> kept = privateDirectory();
-      if (kept.isPresent()
-          && resource != null
-          && resource.openConnection() instanceof JarURLConnection packed) {
-        RocksDB.loadLibrary(List.of(unpacked(packed, kept.get()).toString()));
-      } else {
+      if (resource == null || !loadShared(resource)) {
         loadOnce(Files.createTempDirectory("cutline-rocksdb").toAbsolutePath());
       }
       loaded = true;
@@ -65,6 +60,20 @@ final class NativeLibrary {
           "cannot load RocksDB's native library from %s: %s; if that directory is mounted noexec, set java.io.tmpdir to another (for Cutline's commands: `export CUTLINE_JAVA_OPTS=-Djava.io.tmpdir=$HOME` in each terminal)"
               .formatted(TEMPORARY, e.getMessage()),
           e);
+    }
+  }
+
+  /** Loads the shared copy, and returns whether that was possible. */
+  private static boolean loadShared(URL resource) throws IOException {
+    Optional<Path> kept = privateDirectory();
+    if (kept.isEmpty() || !(resource.openConnection() instanceof JarURLConnection packed)) {
+      return false;
+    }
+    try {
+      RocksDB.loadLibrary(List.of(unpacked(packed, kept.get()).toString()));
+      return true;
+    } catch (UnsatisfiedLinkError e) {
+      return false; // Only one class loader in a JVM can load a file, so the next needs its own.
     }
   }
 

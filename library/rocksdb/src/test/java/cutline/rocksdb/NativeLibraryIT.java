@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -128,5 +132,21 @@ class NativeLibraryIT {
     }
     load();
     assertThat(kept).isEmptyDirectory();
+  }
+
+  /** An application server creates a new class loader for each deployment. */
+  @Test
+  void aSecondClassLoaderCanOpenAStore() throws Exception {
+    Opening.quietly(temp.resolve("A")).close();
+    List<URL> classPath = new ArrayList<>();
+    for (String each : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      classPath.add(Path.of(each).toUri().toURL());
+    }
+    try (var loader =
+        new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      var open = loader.loadClass(Opening.class.getName()).getDeclaredMethod("quietly", Path.class);
+      open.setAccessible(true);
+      ((AutoCloseable) open.invoke(null, temp.resolve("A"))).close();
+    }
   }
 }

@@ -30,6 +30,8 @@ public record Warning(Kind kind, String sentence, @Nullable SnapshotId snapshot)
     PROTOCOL_ERROR,
     /** Messages couldn't be delivered, and were blocked. */
     BLOCKED,
+    /** A complete snapshot can no longer be restored, although it is one of the latest. */
+    SNAPSHOT_EXPIRED,
     /** This process has given up on its part of a snapshot. */
     SNAPSHOT_FAILED
   }

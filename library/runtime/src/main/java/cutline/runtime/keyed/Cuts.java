@@ -70,6 +70,9 @@ public final class Cuts {
   /** A cut is dropped once this many later ones are complete. */
   private final int maxComplete;
 
+  /** Receives the id of each complete snapshot whose cut is dropped early, because of dividers. */
+  private final Consumer<String> expired;
+
   /** The cuts by number. The newest is never dropped, so that no number is used twice. */
   private final NavigableMap<Long, Cut> cuts = new TreeMap<>();
 
@@ -82,8 +85,10 @@ public final class Cuts {
   private final NavigableMap<Long, KeyedEntries.Builder> unsaved = new TreeMap<>();
 
   /** Reads which cuts exist. Until {@link #update} is called, all snapshots count as undecided. */
-  public Cuts(BufferedStore store, int maxComplete) throws Store.StoreException {
+  public Cuts(BufferedStore store, int maxComplete, Consumer<String> expired)
+      throws Store.StoreException {
     this.store = store;
+    this.expired = expired;
     this.maxComplete = maxComplete;
     store.scan(
         CUT,
@@ -99,7 +104,7 @@ public final class Cuts {
 
   /** Returns whether a store {@link #has} a snapshot's cut. */
   public static boolean isStored(BufferedStore store, SnapshotId id) throws Store.StoreException {
-    return new Cuts(store, Integer.MAX_VALUE).has(id);
+    return new Cuts(store, Integer.MAX_VALUE, unused -> {}).has(id);
   }
 
   /** Must be called before the first {@link #keep}. */
@@ -235,11 +240,19 @@ public final class Cuts {
 
   private void dropOldest() {
     while (cuts.size() > 1 && canDrop(cuts.firstKey(), cuts.firstEntry().getValue())) {
-      long oldest = cuts.pollFirstEntry().getKey();
+      long oldest = cuts.firstKey();
+      Cut dropped = cuts.pollFirstEntry().getValue();
+      if (dropped.use() == Use.COMPLETE && count(Use.COMPLETE) < maxComplete) {
+        expired.accept(dropped.id());
+      }
       store.delete(key(CUT, oldest));
       store.deletePrefix(key(OLD, oldest));
       unsaved.remove(oldest);
     }
+  }
+
+  private long count(Use use) {
+    return cuts.values().stream().filter(cut -> cut.use() == use).count();
   }
 
   private boolean canDrop(long number, Cut oldest) {
@@ -259,7 +272,7 @@ public final class Cuts {
    * the values at the other cuts unchanged, so a crash does no harm.
    */
   void mergeReleased(int entries) throws Store.StoreException {
-    if (cuts.values().stream().filter(cut -> cut.use() == Use.RELEASED).count() <= MAX_RELEASED) {
+    if (count(Use.RELEASED) <= MAX_RELEASED) {
       return;
     }
     check(store.isEmpty() && unsaved.isEmpty(), "cuts are merged between two commits");

@@ -6,6 +6,7 @@ import cutline.runtime.MessageCodec;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,7 +249,7 @@ public final class KeyedMaps {
     /** Decodes no values, so that an application can list entries that can't be read. */
     @Override
     public Set<String> keySet() {
-      return each(key -> key, this::containsKey);
+      return each(key -> key, this::containsKey, key -> key);
     }
 
     @Override
@@ -264,14 +266,35 @@ public final class KeyedMaps {
           wanted ->
               wanted instanceof Entry<?, ?> entry
                   && Objects.equals(get(entry.getKey()), entry.getValue())
-                  && containsKey(entry.getKey()));
+                  && containsKey(entry.getKey()),
+          entry -> ((Entry<?, ?>) entry).getKey());
     }
 
-    private <E> Set<E> each(Function<String, E> forKey, Predicate<Object> contains) {
+    private <E> Set<E> each(
+        Function<String, E> forKey, Predicate<Object> contains, UnaryOperator<Object> keyOf) {
       return new AbstractSet<>() {
+
         @Override
         public boolean contains(Object element) {
           return contains.test(element);
+        }
+
+        // The inherited remove and removeAll would scan the map or the argument for each element.
+        @Override
+        public boolean remove(Object element) {
+          boolean isPresent = contains(element);
+          hasWritten = true;
+          if (isPresent) {
+            View.this.remove(keyOf.apply(element));
+          }
+          return isPresent;
+        }
+
+        @Override
+        public boolean removeAll(Collection<?> elements) {
+          int before = size();
+          elements.forEach(this::remove);
+          return size() < before;
         }
 
         @Override

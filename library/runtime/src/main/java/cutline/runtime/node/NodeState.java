@@ -121,7 +121,15 @@ final class NodeState<S, M> {
   }
 
   private static KeyedState loadKeyedState(NodeContext<?, ?> context) throws Store.StoreException {
-    Cuts cuts = new Cuts(context.store(), context.config().snapshots().kept());
+    Consumer<String> expired =
+        id ->
+            context.warn(
+                new Warning(
+                    Warning.Kind.SNAPSHOT_EXPIRED,
+                    ("%s can no longer restore snapshot %s, because too many keys have come and"
+                            + " gone since: take a new checkpoint, and save snapshots that must last")
+                        .formatted(context.name(), id)));
+    Cuts cuts = new Cuts(context.store(), context.config().snapshots().kept(), expired);
     return new KeyedState(context.store(), cuts);
   }
 

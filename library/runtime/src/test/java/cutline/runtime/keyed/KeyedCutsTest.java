@@ -40,7 +40,7 @@ class KeyedCutsTest {
   KeyedCutsTest() throws Exception {}
 
   private static KeyedState load(BufferedStore store) throws Exception {
-    return new KeyedState(store, new Cuts(store, 16));
+    return new KeyedState(store, new Cuts(store, 16, _ -> {}));
   }
 
   private void set(int key, int value) {

@@ -15,10 +15,12 @@ import cutline.runtime.NodeListener;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
+import cutline.runtime.Warning;
 import cutline.runtime.wire.KeyedEntries;
 import java.time.Duration;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,6 +141,11 @@ class KeyedStateTest {
           @Override
           public void failed(String sentence, Exception failure) {
             failures.add(sentence);
+          }
+
+          @Override
+          public void warning(Warning warning) {
+            failures.add(warning.sentence());
           }
         };
     try {
@@ -312,6 +319,7 @@ class KeyedStateTest {
     List<SnapshotId> restorable =
         call(access -> access.restorable().stream().map(TaggedId::id).toList());
     assertThat(restorable).isEqualTo(ids.subList(1, 17));
+    assertThat(failures).isEmpty();
     assertThatThrownBy(() -> fetch(ids.getFirst(), () -> node.step(0)))
         .hasRootCauseMessage(
             "A can't send its keyed state: too many later snapshots have been taken");
@@ -328,6 +336,7 @@ class KeyedStateTest {
     List<SnapshotId> restorable =
         call(access -> access.restorable().stream().map(TaggedId::id).toList());
     assertThat(restorable).isEqualTo(ids.subList(1, 16));
+    assertThat(failures).singleElement().asString().contains("no longer restore snapshot A.1.1,");
     change(map -> map.put("job 1", ""));
     restore(ids.getLast());
     assertThat(entries()).containsOnlyKeys("a");
@@ -459,5 +468,19 @@ class KeyedStateTest {
     assertThat(results.subList(0, 4))
         .allSatisfy(each -> assertThat(each.exceptionNow()).hasMessageEndingWith("is in progress"));
     assertThat(results.getLast()).isCompleted();
+  }
+
+  /** A scan would fail at the unreadable entry. */
+  @Test
+  void viewsRemoveEntriesWithoutAScan() {
+    change(map -> map.putAll(Map.of("a", "old", "b", "2", "c", "3", "d", "4")));
+    codec.onRead = text -> text.replace("old", "unreadable");
+    change(map -> {
+      assertThat(map.entrySet().remove(Map.entry("d", "other"))).isFalse();
+      assertThat(map.entrySet().removeAll(Collections.nCopies(9, Map.entry("c", "3")))).isTrue();
+      assertThat(map.keySet().removeAll(List.of("b", "c"))).isTrue();
+      assertThat(map.keySet().removeAll(List.of("b"))).isFalse();
+      assertThat(map.keySet()).containsExactly("a", "d");
+    });
   }
 }
