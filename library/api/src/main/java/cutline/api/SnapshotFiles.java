@@ -10,6 +10,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,14 +20,15 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
-/** Reads and writes saved snapshots: a header line, a SHA-256 digest, and the content. */
+/** Reads and writes saved snapshots: a header line, a CRC-32C, and the content. */
 final class SnapshotFiles {
 
   private static final byte[] HEADER =
-      "cutline.global-snapshot/1\n".getBytes(StandardCharsets.US_ASCII);
-  private static final int CONTENT_START = HEADER.length + 32;
+      "cutline.global-snapshot/2\n".getBytes(StandardCharsets.US_ASCII);
+  private static final int CONTENT_START = HEADER.length + Integer.BYTES;
 
   /** Maximum size of a file, which must fit into an array. */
   private static final long MAX_BYTES = Integer.MAX_VALUE - 1024;
@@ -70,20 +72,16 @@ final class SnapshotFiles {
     Directories.sync(directory);
   }
 
-  /** Another thread computes the digest while the content is being written. */
   private static void writeAndSync(Path file, SnapshotFile content) throws IOException {
-    CompletableFuture<byte[]> digest =
-        CompletableFuture.supplyAsync(
-            () -> digest(content, new byte[0]),
-            task -> Thread.ofPlatform().name("snapshot digest").daemon().start(task));
     try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rwd")) {
       out.seek(CONTENT_START);
-      var slices = new BufferedOutputStream(new FileOutputStream(out.getFD()), SLICE_BYTES);
+      var checked = new CheckedOutputStream(new FileOutputStream(out.getFD()), new CRC32C());
+      var slices = new BufferedOutputStream(checked, SLICE_BYTES);
       content.writeTo(slices);
       slices.flush();
       out.seek(0);
       out.write(HEADER);
-      out.write(digest.join());
+      out.writeInt((int) checked.getChecksum().getValue());
       out.getFD().sync();
     }
   }
@@ -99,11 +97,12 @@ final class SnapshotFiles {
     }
     byte[] bytes = Files.size(file) > MAX_BYTES ? new byte[0] : Files.readAllBytes(file);
     if (bytes.length < CONTENT_START || Arrays.mismatch(bytes, HEADER) != HEADER.length) {
-      throw new IOException(file + " is not a snapshot written by GlobalSnapshot.save");
+      throw new IOException(
+          file + " is not a snapshot written by this version of GlobalSnapshot.save");
     }
-    MessageDigest digest = sha256();
-    digest.update(bytes, CONTENT_START, bytes.length - CONTENT_START);
-    if (!Arrays.equals(digest.digest(), Arrays.copyOfRange(bytes, HEADER.length, CONTENT_START))) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, CONTENT_START, bytes.length - CONTENT_START);
+    if ((int) crc.getValue() != ByteBuffer.wrap(bytes).getInt(HEADER.length)) {
       throw new IOException(file + " is damaged: use another copy of the snapshot");
     }
     try {

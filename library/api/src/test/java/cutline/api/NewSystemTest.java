@@ -243,7 +243,7 @@ class NewSystemTest {
     bytes[bytes.length - 1]++;
     Files.write(file, bytes);
     assertThatThrownBy(() -> GlobalSnapshot.load(file, newer)).hasMessageContaining("is damaged");
-    Files.write(file, Arrays.copyOf(bytes, 40));
+    Files.write(file, Arrays.copyOf(bytes, 29));
     assertThatThrownBy(() -> GlobalSnapshot.load(file, newer))
         .hasMessageContaining("is not a snapshot");
   }

@@ -26,6 +26,9 @@ final class RocksDbSettings implements AutoCloseable {
           .setMaxBgErrorResumeCount(0)
           .setWriteBufferSize(4 * MEBIBYTE)
           .setMaxWriteBufferNumber(2)
+          // Random updates touch every file, so a compaction costs about the same after 12
+          // flushes as after the default of 4.
+          .setLevel0FileNumCompactionTrigger(12)
           .setMaxTotalWalSize(32 * MEBIBYTE)
           .setTargetFileSizeBase(8 * MEBIBYTE)
           .setMaxBytesForLevelBase(32 * MEBIBYTE)

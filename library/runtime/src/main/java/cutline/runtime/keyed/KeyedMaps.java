@@ -47,6 +47,11 @@ public final class KeyedMaps {
   /** Whether the current call has put or removed an entry, even if that made no difference. */
   private boolean hasWritten;
 
+  /**
+   * The last immutable value that was decoded, so that a put after a get needn't decode it again.
+   */
+  private @Nullable Value<?> lastDecoded;
+
   /** Why the last unreadable entry that the current call has overwritten couldn't be read. */
   private @Nullable Exception unreadable;
 
@@ -181,9 +186,16 @@ public final class KeyedMaps {
       if (bytes == null) {
         return null;
       }
+      if (lastDecoded != null
+          && lastDecoded.type() == type
+          && Arrays.equals(lastDecoded.asRead(), bytes)) {
+        return type.cast(lastDecoded.value());
+      }
       try {
-        V value = codec.decodeValue(bytes, type);
-        if (!Values.isImmutable(value)) {
+        V value = codec.decodeValue(bytes.clone(), type); // The codec may overwrite its input.
+        if (Values.isImmutable(value)) {
+          lastDecoded = new Value<>(value, type, bytes);
+        } else {
           byte[] asRead = codec.isProven() ? null : codec.encodeValue(value, type);
           touched.put(key, new Value<>(value, type, asRead));
         }

@@ -483,4 +483,15 @@ class KeyedStateTest {
       assertThat(map.keySet()).containsExactly("a", "d");
     });
   }
+
+  @Test
+  void aPutAfterAGetDoesNotDecodeTheValueAgain() {
+    change(map -> map.put("a", "1"));
+    change(map -> {
+      codec.decodings = 0;
+      assertThat(map.put("a", map.get("a") + "2")).isEqualTo("1");
+      assertThat(codec.decodings).isOne();
+    });
+    assertThat(entries()).containsEntry("a", "12");
+  }
 }
