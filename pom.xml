@@ -1016,6 +1016,7 @@
       <id>peers</id>
       <modules>
         <module>verification/benchmarks/flink</module>
+        <module>verification/benchmarks/streams</module>
       </modules>
     </profile>
     <profile>

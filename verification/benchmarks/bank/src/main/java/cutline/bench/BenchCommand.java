@@ -78,7 +78,7 @@ public final class BenchCommand implements Callable<Integer> {
               FlinkComparison::measure),
           new Benchmark(
               List.of("library"),
-              "the library's messages, and snapshots of a million keys, compared with Flink",
+              "the library with a million keys, compared with Flink and Kafka Streams",
               LibraryComparison::measure));
 
   @Spec private CommandSpec spec = CommandSpec.create();

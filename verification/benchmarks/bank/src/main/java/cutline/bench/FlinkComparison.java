@@ -2,7 +2,6 @@ package cutline.bench;
 
 import cutline.bank.client.Client;
 import cutline.bank.member.MemberStatus;
-import cutline.cli.command.ThisProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares snapshots with the checkpoints of the same bank as an Apache Flink job ({@code
@@ -33,23 +31,8 @@ final class FlinkComparison {
 
   private FlinkComparison() {}
 
-  /** Returns the jar with the Flink jobs. If it is missing, says so and returns {@code null}. */
-  static @Nullable Path jar() {
-    Path jar =
-        ThisProgram.repository()
-            .map(root -> root.resolve("verification/benchmarks/flink/target/flink.jar"))
-            .orElse(null);
-    if (jar == null || !Files.isRegularFile(jar)) {
-      System.err.println(
-          "Flink is skipped: to build it, run"
-              + " `./mvnw -Ppeers -pl verification/benchmarks/flink -am package`");
-      return null;
-    }
-    return jar;
-  }
-
   static void measure(Setting setting) throws Exception {
-    Path jar = jar();
+    Path jar = PeerJar.find("flink");
     if (jar == null) {
       return;
     }

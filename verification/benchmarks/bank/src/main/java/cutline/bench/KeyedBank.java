@@ -3,7 +3,7 @@ package cutline.bench;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A bank whose accounts are keyed state, built either with Cutline's library or with Flink. */
+/** A bank whose accounts are keyed state, built with Cutline's library, Flink or Kafka Streams. */
 public interface KeyedBank {
 
   int BRANCHES = 4;
@@ -30,12 +30,20 @@ public interface KeyedBank {
 
   int branchOf(String account);
 
-  /** Sends deposits from a branch. Their receivers must call {@link KeyedLoad#arrived}. */
+  /**
+   * Sends deposits from a branch. Their receivers must call {@link KeyedLoad#arrived}, and then
+   * {@link KeyedLoad#committed}.
+   */
   void send(int branch, List<Deposit> deposits) throws Exception;
 
   /** Takes a snapshot of all accounts, and waits until it is in files that are synced to disk. */
   void saveSnapshot() throws Exception;
 
-  /** Reads the last snapshot from its files. Afterwards, the bank can no longer be used. */
+  /** Creates a point that the bank can be restored to. */
+  default void checkpoint() throws Exception {
+    saveSnapshot();
+  }
+
+  /** Reads the last snapshot from its files. Afterwards, a Flink job can no longer be used. */
   Totals readSnapshot() throws Exception;
 }

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -17,9 +19,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Recorder;
 
 /**
- * Puts load on a {@link KeyedBank} in this JVM, and measures it. Both sides of {@link
+ * Puts load on a {@link KeyedBank} in this JVM, and measures it. All sides of {@link
  * LibraryComparison} run this class.
  */
 public final class KeyedLoad {
@@ -35,10 +38,13 @@ public final class KeyedLoad {
   private static final int MAX_IN_FLIGHT = 50_000;
   private static final Duration FULL_SPEED_ROUND = Duration.ofMillis(500);
   private static final Duration LOAD_BEFORE_SNAPSHOT = Duration.ofMillis(200);
+  private static final Duration COMMIT_ROUND = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   // These are static, because Flink serializes the objects that receive the deposits.
   private static final LongAdder ARRIVED = new LongAdder();
+  private static final LongAdder COMMITTED = new LongAdder();
+  private static final Recorder COMMIT_DELAYS = new Recorder(2);
   private static final LongAdder DOLLARS = new LongAdder();
   private static final LongAccumulator LONGEST_DELAY = new LongAccumulator(Math::max, 0);
 
@@ -59,16 +65,25 @@ public final class KeyedLoad {
     ARRIVED.increment();
   }
 
+  /** Called once a deposit is as durable as its bank makes it without a snapshot. */
+  public static void committed(Deposit deposit) {
+    COMMIT_DELAYS.recordValue(System.nanoTime() - deposit.due());
+    COMMITTED.increment();
+  }
+
   /** Answers each command on standard input with a number. Times are in nanoseconds. */
   public void serve() throws Exception {
     for (String command = IO.readln(); command != null; command = IO.readln()) {
       long answer =
           switch (command) {
             case "open" -> openAccounts();
-            case "snapshot" -> snapshotUnderLoad();
+            case "snapshot" -> snapshotUnderLoad(true);
+            case "checkpoint" -> snapshotUnderLoad(false);
             case "pause" -> LONGEST_DELAY.get();
             case "messages" -> rateAtFullSpeed(0);
             case "updates" -> rateAtFullSpeed(1);
+            case "sustained" -> sustainedRate();
+            case "commit" -> medianCommitDelay();
             case "single" -> rateOfSingleUpdates();
             case "steady" -> minuteOfSteadyLoad();
             case "check" -> checkSnapshot();
@@ -93,14 +108,18 @@ public final class KeyedLoad {
     return accounts;
   }
 
-  private long snapshotUnderLoad() throws Exception {
+  private long snapshotUnderLoad(boolean isSaved) throws Exception {
     long nanos;
     try (var _ = steadyLoad()) {
       Thread.sleep(LOAD_BEFORE_SNAPSHOT);
       LONGEST_DELAY.reset();
       dollarsBeforeSnapshot = DOLLARS.sum();
       long start = System.nanoTime();
-      bank.saveSnapshot();
+      if (isSaved) {
+        bank.saveSnapshot();
+      } else {
+        bank.checkpoint();
+      }
       nanos = System.nanoTime() - start;
       dollarsAfterSnapshot = DOLLARS.sum();
     }
@@ -139,10 +158,43 @@ public final class KeyedLoad {
     try (var _ = load.get()) {
       Thread.sleep(time);
     }
-    awaitInFlight(0);
+    await(ARRIVED, 0);
     long rate = Math.round((ARRIVED.sum() - before) * 1e9 / (System.nanoTime() - start));
     awaitIdle();
     return rate;
+  }
+
+  /** Times two updates for each account, up to the last commit, so that compactions count. */
+  private long sustainedRate() throws Exception {
+    int batches = Math.ceilDiv(2 * accounts, BRANCHES * BATCH);
+    List<Callable<Integer>> senders =
+        IntStream.range(0, BRANCHES)
+            .<Callable<Integer>>mapToObj(branch -> () -> sendBatches(branch, batches))
+            .toList();
+    long updates = 0;
+    long start = System.nanoTime();
+    try (var threads = Executors.newFixedThreadPool(BRANCHES)) {
+      for (var sender : threads.invokeAll(senders)) {
+        updates += sender.get();
+      }
+    }
+    await(COMMITTED, 0);
+    long rate = Math.round(updates * 1e9 / (System.nanoTime() - start));
+    awaitIdle();
+    return rate;
+  }
+
+  private int sendBatches(int branch, int batches) throws Exception {
+    for (int i = 0; i < batches; i++) {
+      send(branch, randomDeposits(branch, BATCH, 1, System.nanoTime()));
+    }
+    return batches * BATCH;
+  }
+
+  private long medianCommitDelay() throws Exception {
+    COMMIT_DELAYS.reset();
+    var _ = rate(this::steadyLoad, COMMIT_ROUND);
+    return COMMIT_DELAYS.getIntervalHistogram().getValueAtPercentile(50);
   }
 
   /** Each deposit waits until its sender has committed the previous one. */
@@ -170,16 +222,16 @@ public final class KeyedLoad {
   }
 
   private void send(int branch, List<Deposit> deposits) throws Exception {
-    awaitInFlight(MAX_IN_FLIGHT);
+    await(ARRIVED, MAX_IN_FLIGHT);
     sent.add(deposits.size());
     bank.send(branch, deposits);
   }
 
-  private void awaitInFlight(int max) throws InterruptedException, TimeoutException {
+  private void await(LongAdder done, int maxMissing) throws InterruptedException, TimeoutException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (sent.sum() - ARRIVED.sum() > max) {
+    while (sent.sum() - done.sum() > maxMissing) {
       if (System.nanoTime() > deadline) {
-        throw new TimeoutException("only %s of %s deposits have arrived".formatted(ARRIVED, sent));
+        throw new TimeoutException("only %s of %s deposits are done".formatted(done, sent));
       }
       Thread.sleep(1);
     }
@@ -187,7 +239,7 @@ public final class KeyedLoad {
 
   /** Also waits for background work, which would otherwise slow down the other side's round. */
   private void awaitIdle() throws InterruptedException, TimeoutException {
-    awaitInFlight(0);
+    await(COMMITTED, 0);
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     long before;
     do {

@@ -47,6 +47,7 @@ final class LibraryBank implements KeyedBank {
         accounts.put(deposit.account(), deposit.addTo(accounts.get(deposit.account())));
       }
       KeyedLoad.arrived(deposit);
+      context.afterCommit(() -> KeyedLoad.committed(deposit));
     }
 
     @Override
@@ -124,6 +125,11 @@ final class LibraryBank implements KeyedBank {
   @Override
   public void saveSnapshot() throws IOException {
     nodes.getFirst().snapshot(TIMEOUT).join().save(file);
+  }
+
+  @Override
+  public void checkpoint() {
+    nodes.getFirst().checkpoint(TIMEOUT).join();
   }
 
   @Override

@@ -2,25 +2,29 @@ package cutline.bench;
 
 import cutline.operations.TransportProtocol;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** Measures a {@link LibraryBank}, beside the same bank as a Flink job. Each side is one JVM. */
+/**
+ * Measures a {@link LibraryBank}, beside the same bank in Flink and in Kafka Streams. Each side is
+ * one JVM.
+ */
 final class LibraryComparison {
 
   private static final int ACCOUNTS = 1_000_000;
   private static final int WARM_UP_ROUNDS = 2;
-  private static final List<String> SIDES = List.of("cutline", "flink");
 
   private final Setting setting;
 
-  /** In the order of {@link #SIDES}. Flink is missing if it hasn't been built. */
-  private final List<Child> banks = new ArrayList<>();
+  /** The running sides by name, with Cutline first. A peer is missing if it hasn't been built. */
+  private final Map<String, Child> banks = new LinkedHashMap<>();
 
   private LibraryComparison(Setting setting) {
     this.setting = setting;
@@ -33,44 +37,49 @@ final class LibraryComparison {
     }
     LibraryComparison comparison = new LibraryComparison(setting);
     try {
-      comparison.start();
-      comparison.askAll("open");
-      comparison.compareSnapshots();
-      comparison.compareRates("messages");
-      comparison.compareRates("updates");
-      comparison.askAll("check");
+      comparison.compareAll();
     } finally {
-      comparison.banks.forEach(Child::close);
+      comparison.banks.values().forEach(Child::close);
     }
   }
 
-  private void start() throws IOException {
-    banks.add(
-        new Child(
-            LibraryBank.class,
-            ACCOUNTS,
-            Files.createTempDirectory(setting.directory(), "library")));
-    Path jar = FlinkComparison.jar();
+  private void compareAll() throws Exception {
+    long seconds = setting.each().toSeconds();
+    start("cutline", "", LibraryBank.class.getName());
+    startPeer("flink", "cutline.peers.flink.FlinkKeyedBank");
+    List<Child> withSnapshots = List.copyOf(banks.values());
+    compareSnapshots();
+    print("messages", rounds("messages", WARM_UP_ROUNDS, Math.ceilDiv(seconds, 2), 1), "1/s");
+
+    startPeer("streams", "cutline.peers.streams.StreamsBank");
+    print("updates", rounds("sustained", 1, Math.ceilDiv(seconds, 3), 1), "1/s");
+    for (Child bank : withSnapshots) {
+      var _ = bank.ask("check");
+    }
+    Optional.ofNullable(banks.remove("flink")).ifPresent(Child::close);
+    print("commit", rounds("commit", WARM_UP_ROUNDS, seconds, 1e3), "us");
+  }
+
+  private void startPeer(String name, String main) throws Exception {
+    Path jar = PeerJar.find(name);
     if (jar != null) {
-      banks.add(
-          new Child(
-              jar + File.pathSeparator + System.getProperty("java.class.path"),
-              "cutline.peers.flink.FlinkKeyedBank",
-              ACCOUNTS,
-              Files.createTempDirectory(setting.directory(), "flink")));
+      start(name, jar + File.pathSeparator, main);
     }
   }
 
-  private void askAll(String command) throws IOException, InterruptedException {
-    for (Child bank : banks) {
-      var _ = bank.ask(command);
-    }
+  private void start(String name, String classPathPrefix, String main) throws Exception {
+    Path directory = Files.createTempDirectory(setting.directory(), name);
+    Child bank =
+        new Child(
+            classPathPrefix + System.getProperty("java.class.path"), main, ACCOUNTS, directory);
+    banks.put(name, bank);
+    var _ = bank.ask("open");
   }
 
   private void compareSnapshots() throws Exception {
     List<Rounds> pauses = new ArrayList<>();
     List<Callable<Double>> sides = new ArrayList<>();
-    for (Child bank : banks) {
+    for (Child bank : banks.values()) {
       List<Double> own = new ArrayList<>();
       pauses.add(new Rounds(own));
       sides.add(() -> {
@@ -80,6 +89,8 @@ final class LibraryComparison {
       });
     }
     print("snapshot.first", Rounds.alternate(1, sides), "us");
+    print(
+        "checkpoint", rounds("checkpoint", WARM_UP_ROUNDS, setting.each().toSeconds(), 1e3), "us");
     var _ = Rounds.alternate(WARM_UP_ROUNDS, sides);
     pauses.forEach(each -> each.values().clear());
     print("snapshot", Rounds.alternate(setting.each().toSeconds(), sides), "us");
@@ -90,21 +101,29 @@ final class LibraryComparison {
         "us");
   }
 
-  private void compareRates(String what) throws Exception {
+  private List<Rounds> rounds(String command, int warmUp, long count, double divisor)
+      throws Exception {
     List<Callable<Double>> sides =
-        banks.stream().<Callable<Double>>map(bank -> () -> (double) bank.ask(what)).toList();
-    var _ = Rounds.alternate(WARM_UP_ROUNDS, sides);
-    print(what, Rounds.alternate(Math.ceilDiv(setting.each().toSeconds(), 2), sides), "1/s");
+        banks.values().stream()
+            .<Callable<Double>>map(bank -> () -> bank.ask(command) / divisor)
+            .toList();
+    var _ = Rounds.alternate(warmUp, sides);
+    return Rounds.alternate(count, sides);
   }
 
   private void print(String what, List<Rounds> sides, String unit) {
+    List<String> names = List.copyOf(banks.keySet());
     for (int i = 0; i < sides.size(); i++) {
-      setting.figures().print("library.%s.%s".formatted(what, SIDES.get(i)), sides.get(i), unit);
-    }
-    if (sides.size() > 1) {
-      setting
-          .figures()
-          .print("library.%s.ratio".formatted(what), sides.get(1).dividedBy(sides.get(0)), "ratio");
+      String figure = "library.%s.%s".formatted(what, names.get(i));
+      setting.figures().print(figure, sides.get(i), unit);
+      if (i > 0) {
+        setting
+            .figures()
+            .print(
+                figure.replace(".flink", "") + ".ratio",
+                sides.get(i).dividedBy(sides.getFirst()),
+                "ratio");
+      }
     }
   }
 }

@@ -13,7 +13,16 @@ class LibraryBankIT {
   @Test
   void measuresRatesAndASnapshotThatHasAllAccounts(@TempDir Path directory) throws Exception {
     try (Child bank = new Child(LibraryBank.class, 10_000, directory)) {
-      for (String command : List.of("open", "messages", "updates", "snapshot", "pause")) {
+      for (String command :
+          List.of(
+              "open",
+              "messages",
+              "updates",
+              "sustained",
+              "commit",
+              "checkpoint",
+              "snapshot",
+              "pause")) {
         assertThat(bank.ask(command)).as(command).isPositive();
       }
       assertThat(bank.ask("check")).isEqualTo(10_000);

@@ -172,6 +172,7 @@ public final class FlinkKeyedBank implements KeyedBank {
         account.update(deposit.addTo(account.value()));
       }
       KeyedLoad.arrived(deposit);
+      KeyedLoad.committed(deposit); // Flink syncs nothing between checkpoints.
     }
   }
 }
