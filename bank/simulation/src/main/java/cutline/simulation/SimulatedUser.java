@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,8 @@ final class SimulatedUser {
 
     int deaths;
     boolean isAnswered;
+    @Nullable SnapshotId answeredId;
+    @Nullable String answeredReason;
 
     Request(String name, Duration timeout) {
       this.name = name;
@@ -144,13 +147,18 @@ final class SimulatedUser {
       throw Law.SNAPSHOT_ENDS.broken(
           "%s decided '%s', which nobody requested", process.name(), name);
     }
-    if (request.isAnswered && process.lacksHeap(snapshot.reason())) {
+    if (request.isAnswered
+        && process.lacksHeap(snapshot.reason())
+        && Objects.equals(request.answeredId, snapshot.id())
+        && Objects.equals(request.answeredReason, snapshot.reason())) {
       return; // A restart has aborted the snapshot, and the repeated request says so again.
     }
     if (request.isAnswered) {
       throw Law.SNAPSHOT_ENDS.broken("%s decided snapshot %s twice", process.name(), snapshot.id());
     }
     request.isAnswered = true;
+    request.answeredId = snapshot.id();
+    request.answeredReason = snapshot.reason();
     world.decided(snapshot.id());
     world.restorePoints.answered(snapshot.id());
     long took = request.waited + process.localTime() - request.askedAt;

@@ -159,8 +159,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
     return actions.apply(access -> {
+      access.requireNoRestore();
       action.accept(application, Adapters.toApi(access));
-      access.requireNoChangesInRestore();
     });
   }
 

@@ -295,6 +295,7 @@ class NewSystemTest {
     List.of(
             b.run((till, _) -> till.cash++),
             b.call((till, _) -> till.cash++),
+            b.run((till, _) -> till.cash = 0),
             b.retry("1.1"),
             b.drop("1.1"))
         .forEach(change -> CutlineTest.assertRefused(change, Reason.BUSY, "a restore"));
