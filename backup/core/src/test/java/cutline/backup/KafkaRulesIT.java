@@ -347,10 +347,11 @@ class KafkaRulesIT {
   }
 
   @Test
-  void discardsACutWhoseUnfinishedRecordsExpire() throws Exception {
+  void failsIfNeededRecordsExpire() {
     app.extra = ", 'wholeTopics': ['%s']".formatted(name);
-    assertThat(app.takeWith(() -> expireBefore(name, 2)).manifest().unsettledGroups())
-        .containsExactly(name);
+    assertThatThrownBy(() -> app.takeWith(() -> expireBefore(name, 2)))
+        .hasMessageContaining("no valid offset");
+    assertThat(app.directory).isEmptyDirectory();
     assertThat(app.said).anyMatch(sentence -> sentence.contains("expired before they were read"));
   }
 
@@ -389,14 +390,14 @@ class KafkaRulesIT {
     app.createTopic(topic, 1, Map.of("cleanup.policy", "compact,delete"));
     put(topic, "1", "expired");
     put(topic, "2", "kept");
-    commit(name, topic, 0, 0);
+    commit(name, topic, 0, 1);
     try (Kafka kafka = new Kafka(app.source())) {
       Preflight preflight = Preflight.of(app.source(), kafka, BackupMethod.DUMP).orThrow();
       expireBefore(topic, 1);
       try (Cut cut = new Cut(preflight, kafka, Spool.NOWHERE)) {
         cut.find(Fixture.TIMEOUT);
         assertThat(requireNonNull(cut.topics().get(topic)).partitions())
-            .containsExactly(new Manifest.Partition(1, 1, 2, Map.of(name, 1L), List.of(name)));
+            .containsExactly(new Manifest.Partition(1, 1, 2, Map.of(name, 1L), List.of()));
       }
     }
   }
@@ -624,7 +625,7 @@ class KafkaRulesIT {
   void anAbandonedGroupCanBeLeftOut() throws Exception {
     commit(name + "-old", name, 0, 0);
     expireBefore(name, 1);
-    assertThat(app.take().manifest().unsettledGroups()).containsExactly(name + "-old");
+    app.assertRefused(name + "-old", "if it is abandoned");
     app.extra = ", 'exclude': {'groups': ['.*-old']}";
     assertThat(app.take().manifest().groups()).containsExactly(name);
   }

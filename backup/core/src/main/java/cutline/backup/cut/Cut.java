@@ -151,7 +151,7 @@ public final class Cut implements AutoCloseable {
   }
 
   /** Returns what {@link #saveRecords} would save. The numbers of records are upper bounds. */
-  public SortedMap<String, Manifest.Topic> topics() {
+  public SortedMap<String, Manifest.Topic> topics() throws BackupException {
     return records.counted(
         new SavedRanges(preflight.kafka(), records.starts(), ends, groups).topics());
   }

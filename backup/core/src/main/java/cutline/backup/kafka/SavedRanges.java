@@ -1,5 +1,6 @@
 package cutline.backup.kafka;
 
+import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
 import java.util.ArrayList;
@@ -21,16 +22,20 @@ public record SavedRanges(
     GroupOffsets groups) {
 
   /** The topics' numbers of records are upper bounds, because offsets have gaps. */
-  public SortedMap<String, Manifest.Topic> topics() {
+  public SortedMap<String, Manifest.Topic> topics() throws BackupException {
     SortedMap<String, Manifest.Topic> saved = new TreeMap<>();
-    preflight.topics().forEach(topic -> saved.put(topic.name(), topic(topic)));
+    for (ListedTopic topic : preflight.topics()) {
+      saved.put(topic.name(), topic(topic));
+    }
     return saved;
   }
 
-  private Manifest.Topic topic(ListedTopic topic) {
+  private Manifest.Topic topic(ListedTopic topic) throws BackupException {
     boolean isWhole = topic.isWhole();
-    List<Manifest.Partition> partitions =
-        topic.partitions().stream().map(each -> partition(each, isWhole)).toList();
+    List<Manifest.Partition> partitions = new ArrayList<>();
+    for (TopicPartition each : topic.partitions()) {
+      partitions.add(partition(each, isWhole));
+    }
     return new Manifest.Topic(
         topic.description().topicId().toString(),
         topic.description().partitions().getFirst().replicas().size(),
@@ -40,7 +45,8 @@ public record SavedRanges(
         partitions);
   }
 
-  private Manifest.Partition partition(TopicPartition partition, boolean isWhole) {
+  private Manifest.Partition partition(TopicPartition partition, boolean isWhole)
+      throws BackupException {
     long start = starts.getOrDefault(partition, preflight.start(partition));
     long end = ends.of(partition);
     long from = end;
@@ -54,6 +60,9 @@ public record SavedRanges(
         long reset = declared != null && declared.startsAtEnd() ? end : start;
         positions.put(group.getKey(), isValid ? offset : reset);
         if (!isValid && declared == null && start < end) {
+          if (0 <= offset && offset < start) {
+            throw expired(group.getKey(), partition);
+          }
           unsettled.add(group.getKey());
         }
         from = Math.min(from, isValid ? offset : start);
@@ -62,5 +71,16 @@ public record SavedRanges(
     // If no group reads a topic, none of its records is finished.
     return new Manifest.Partition(
         start, positions.isEmpty() || isWhole ? start : from, end, positions, unsettled);
+  }
+
+  /** The group has lost records, and a new backup could replace the last one that has them. */
+  private static BackupException expired(String group, TopicPartition partition) {
+    return BackupException.refused(
+        """
+        group %1$s has no valid offset for partition %2$s, because its records have expired: say where it starts, as in \
+        "groups": {"%1$s": {"auto.offset.reset": "earliest"}}, \
+        or list it in "exclude": {"groups": [...]} if it is abandoned\
+        """
+            .formatted(group, partition));
   }
 }

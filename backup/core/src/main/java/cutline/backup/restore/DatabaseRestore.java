@@ -128,7 +128,7 @@ final class DatabaseRestore implements AutoCloseable {
   private void requireUnfinished() throws BackupException {
     if (isConnectedToTarget() && mark.isFinished(server)) {
       throw database.refused(
-          "belongs to a restore of this backup that was completed, and may have changed since. To start over, stop the application, %s, and remove the restored topics and connectors (see \"If servers have survived\" in docs/backup/runbook.md). If you only missed the end of that restore, and have removed nothing, continue with step 5 there"
+          "belongs to a restore of this backup that was completed, and may have changed since. To start over, stop the application, %s, and remove the restored topics and connectors (see \"If servers have survived\" in docs/backup/runbook.md)"
               .formatted(
                   saved.dump() == null
                       ? "recover all servers again"
