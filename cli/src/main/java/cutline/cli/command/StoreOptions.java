@@ -26,8 +26,8 @@ public final class StoreOptions {
       paramLabel = "rocksdb|memory|URL",
       defaultValue = ROCKSDB,
       description =
-          "Where to keep the state: in files that survive a crash, in memory, or in a database, with a URL such as%n"
-              + "postgresql://HOST/DATABASE?user=NAME (default: ${DEFAULT-VALUE}).")
+          "Where to keep the state: in files that survive a crash, in memory, or in a database (default: ${DEFAULT-VALUE}).%n"
+              + "A URL: postgresql://HOST/DATABASE?user=NAME")
   private String kind = ROCKSDB;
 
   @Option(

@@ -54,7 +54,7 @@ class PostgresChaosIT {
         "postgresql://%s/bank?user=app&password=%s".formatted(hosts, PostgresCluster.PASSWORD);
 
     try (Chaos chaos =
-        new Chaos(4, TransportProtocol.TCP, 4_000, SocketBank.TRAFFIC, url, System.out::println)) {
+        new Chaos(4, TransportProtocol.TCP, 4_000, SocketBank.TRAFFIC, url, IO::println)) {
       ChaosReport report = chaos.run(1, KILLS, () -> harmThePrimary(chaos));
       System.out.println(report.json());
       assertThat(List.of(crashes, failovers)).containsExactly(CRASHES, FAILOVERS);

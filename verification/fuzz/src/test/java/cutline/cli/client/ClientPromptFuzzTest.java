@@ -14,6 +14,7 @@ import cutline.core.ChannelOrder;
 import cutline.fuzz.Texts;
 import cutline.operations.log.MemberEventWriter;
 import cutline.operations.member.ClientLog;
+import cutline.operations.member.StoreLocation;
 import cutline.runtime.Ticker;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.memory.MemoryStore;
@@ -47,7 +48,14 @@ class ClientPromptFuzzTest implements ClientIo {
             List.of(new Member("1", "memory", 9_101), new Member("2", "memory", 9_102)),
             List.of(1_000L, 1_000L),
             TRAFFIC);
-    ClientLog log = new ClientLog("1", _ -> {}, true, (_, _) -> {}, MemberEventWriter.NONE);
+    ClientLog log =
+        new ClientLog(
+            "1",
+            new StoreLocation("its memory", "start them again"),
+            _ -> {},
+            true,
+            (_, _) -> {},
+            MemberEventWriter.NONE);
     MemoryNetwork network = new MemoryNetwork();
     process =
         new Client(
