@@ -191,9 +191,12 @@ class UsingDocIT {
         Files.write(
             directory.resolve("branches.txt"),
             List.of("A 127.0.0.1 " + port, "B 127.0.0.1 " + other));
-        start("controller", "4000", "branches.txt", "--interval", "300ms");
+        start("controller", "4000", "branches.txt", "--interval", "300ms", "--every", "200ms");
       }
-      case "branches" -> startBranches();
+      case "branches" -> {
+        startBranches();
+        command += " --every 100ms";
+      }
       case "bank" -> {
         startBranches();
         start("controller", "4000", "branches.txt", "--every", "20ms", "--delay", "0ms..300ms")
