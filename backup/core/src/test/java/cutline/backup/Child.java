@@ -82,6 +82,9 @@ record Child(Process process) implements AutoCloseable {
         case "restore" ->
             new Backup(Path.of(arguments[2]))
                 .restore(Configuration.parse(arguments[1]), Trust.SIGNED, System.out::println);
+        case "restore-almost" ->
+            new Backup(Path.of(arguments[2]))
+                .restore(Configuration.parse(arguments[1]), Trust.SIGNED, Child::exitBeforeTheEnd);
         default -> {
           ServiceBank bank = JsonMapper.shared().readValue(arguments[1], ServiceBank.class);
           try (var _ = new BranchService(bank, arguments[2], BankServers.CALM)) {
@@ -123,5 +126,12 @@ record Child(Process process) implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();
+  }
+
+  private static void exitBeforeTheEnd(String progress) {
+    System.out.println(progress);
+    if (progress.contains("Restored and verified")) {
+      System.exit(0);
+    }
   }
 }

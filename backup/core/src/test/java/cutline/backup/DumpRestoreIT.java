@@ -262,6 +262,7 @@ class DumpRestoreIT {
     servers.inTarget(OWNER, "ALTER TABLE sale RENAME TO gone");
     assertThat(servers.refusals(backup, OWNER).getFirst()).contains("lacks table public.sale");
     servers.inTarget(OWNER, "ALTER TABLE gone RENAME TO sale; CREATE TABLE scratch ()");
+    assertThat(servers.refusals(backup, BACKUP)).anyMatch(why -> why.contains("can't be marked"));
     assertThat(servers.restore(backup, OWNER))
         .singleElement()
         .asString()

@@ -514,7 +514,7 @@ class KafkaRulesIT {
     }
     Backup backup = takeAndDestroy();
     String target = app.json(app.copy, PostgresCluster.SUPERUSER, "restorer");
-    try (Child frozen = Child.start("restore", target, backup.directory());
+    try (Child frozen = Child.start("restore-almost", target, backup.directory());
         Kafka kafka = new Kafka(app.source())) {
       assertThat(frozen.readUntil("Restored and analyzed")).startsWith("Restored");
       Fixture.until(() -> !kafka.highWatermarks(Kafka.partitions(name, 1)).containsValue(0L));

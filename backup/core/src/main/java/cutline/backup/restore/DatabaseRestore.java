@@ -8,7 +8,6 @@ import cutline.backup.debezium.DebeziumRestore;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
-import cutline.backup.model.DumpOptions.Risk;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.Connections;
@@ -252,10 +251,6 @@ final class DatabaseRestore implements AutoCloseable {
     mark.writeFinished(
         session,
         dump == null ? job.target().dumpOptions(database.name()).exclude() : dump.excluded());
-    if (findings.accepts(Risk.LOADED_BY_HAND) && !mark.isFinished(session)) {
-      findings.note(
-          "can't be marked as finished, because the restoring role owns no table in it: rename or drop it before you restore again");
-    }
   }
 
   /** Returns the ways in which the database differs from the saved one. */

@@ -53,6 +53,13 @@ record RestoreMark(String database, String backup) {
         "DO " + Sql.literal(WRITE.formatted(Scope.read(session, excluded).relations(), text)));
   }
 
+  /** Returns whether the session's role owns a table to put the mark on, if there is any table. */
+  static boolean canBeWritten(Session session, Exclusions excluded) throws BackupException {
+    return session.is(
+        "bool_or(pg_has_role(typowner, 'USAGE')) IS NOT FALSE FROM %s JOIN pg_type t ON t.oid = reltype"
+            .formatted(Scope.read(session, excluded).relations()));
+  }
+
   boolean isLoaded(Session session, Exclusions excluded) throws BackupException {
     return session.is(READ + "description = " + loaded(excluded));
   }
