@@ -16,8 +16,7 @@ class MainTest {
     assertThat(result.out()).isEmpty();
     assertThat(result.err().lines()).hasSize(2);
     assertThat(result.err())
-        .startsWith(
-            "cutline controller: Invalid value for positional parameter at index 0 (TOTAL): ' [2J ")
+        .startsWith("cutline controller: Invalid value for TOTAL: ' [2J ")
         .endsWith("xxx\nSee ./cutline controller --help\n")
         .hasSizeLessThan(1_100);
   }

@@ -1,11 +1,10 @@
 package cutline.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import cutline.backup.dump.LockWatch;
-import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
 import cutline.backup.postgres.Session;
 import cutline.servers.PostgresCluster;
@@ -72,10 +71,12 @@ class LockWatchIT {
       FutureTask<?> job = new FutureTask<>(() -> app.sql("TRUNCATE sale"));
       Thread.ofPlatform().daemon().start(job);
       Fixture.until(() -> worker.is("true FROM pg_locks WHERE waitstart < now() - interval '7s'"));
-      assertThatThrownBy(() -> worker.execute("TABLE public.sale"))
-          .isInstanceOf(BackupException.class);
+      // The watch ends one session after the other, so this may still get its answer.
+      var _ = catchThrowable(() -> worker.execute("TABLE public.sale"));
       assertThat(job).succeedsWithin(TIMEOUT);
       await().atMost(TIMEOUT).until(watch::reason, Objects::nonNull);
+      assertThat(pin.connection().isValid(0)).isFalse();
+      Fixture.until(() -> !worker.connection().isValid(0));
     }
   }
 

@@ -49,7 +49,7 @@ final class TestConsole implements AutoCloseable {
   }
 
   static TestConsole launched(WatchedLog log) {
-    TestConsole console = new TestConsole(log);
+    TestConsole console = new TestConsole(log, new AccessKeys(), 0, ConsoleServer.IDLE_TIMEOUT);
     console.open(console.launchLink());
     return console;
   }
