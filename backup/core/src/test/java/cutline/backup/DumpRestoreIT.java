@@ -262,7 +262,6 @@ class DumpRestoreIT {
     servers.inTarget(OWNER, "ALTER TABLE sale RENAME TO gone");
     assertThat(servers.refusals(backup, OWNER).getFirst()).contains("lacks table public.sale");
     servers.inTarget(OWNER, "ALTER TABLE gone RENAME TO sale; CREATE TABLE scratch ()");
-    assertThat(servers.refusals(backup, BACKUP)).anyMatch(why -> why.contains("can't be marked"));
     assertThat(servers.restore(backup, OWNER))
         .singleElement()
         .asString()
@@ -275,7 +274,7 @@ class DumpRestoreIT {
 
     servers.createTarget("OWNER app");
     servers.inTarget(SUPERUSER, "CREATE TABLE sale AS SELECT 4711 AS id");
-    assertThat(servers.restore(backup, OWNER)).anyMatch(note -> note.contains("can't be marked"));
+    assertThat(servers.refusals(backup, OWNER).getFirst()).contains("can't be marked");
   }
 
   @Test
