@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.bank.config.BankDefinition;
 import cutline.bank.controller.BankConnection;
 import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.DurationRange;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.operations.supervisor.LocalBank;
@@ -66,8 +68,16 @@ class LongRunsIT {
   void branchesInThisJvm(int branches, int controllers) throws Exception {
     try (SocketBank bank = new SocketBank(branches);
         ExecutorService threads = Executors.newCachedThreadPool()) {
-      BankDefinition definition = bank.of(1_000L * branches);
-      Callable<Void> controller = () -> run(() -> bank.take(definition, 10));
+      // All branches share one thread, so a larger bank makes no more transfers in total.
+      TrafficSettings traffic =
+          TrafficSettings.irregular(
+              Duration.ofMillis(branches),
+              new DurationRange(Duration.ZERO, Duration.ofMillis(50)),
+              100,
+              7);
+      BankDefinition definition =
+          BankDefinition.ofBranches(1_000L * branches, bank.members(), traffic);
+      Callable<Void> controller = () -> run(() -> bank.take(definition, 20));
       for (Future<Void> run : threads.invokeAll(Collections.nCopies(controllers, controller))) {
         run.get();
       }
