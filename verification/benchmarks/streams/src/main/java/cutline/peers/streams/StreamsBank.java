@@ -10,11 +10,15 @@ import java.util.List;
 import java.util.Properties;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -54,9 +58,22 @@ public final class StreamsBank implements KeyedBank {
                 clientSettings(broker), new StringSerializer(), json(Deposit.class).serializer());
         var streams =
             new KafkaStreams(topology(), streamsSettings(broker, directory), new CommitWatcher())) {
-      var _ = producer.partitionsFor(DEPOSITS); // Creates the topic.
+      createTopic(broker);
       streams.start();
       new KeyedLoad(new StreamsBank(producer), Integer.parseInt(arguments[0])).serve();
+    }
+  }
+
+  /** Also waits until each partition answers. Otherwise, a later batch can overtake the first. */
+  private static void createTopic(SyncingBroker broker) {
+    try (var consumer =
+        new KafkaConsumer<>(
+            clientSettings(broker), new StringDeserializer(), new StringDeserializer())) {
+      var _ =
+          consumer.endOffsets(
+              IntStream.range(0, BRANCHES)
+                  .mapToObj(each -> new TopicPartition(DEPOSITS, each))
+                  .toList());
     }
   }
 
