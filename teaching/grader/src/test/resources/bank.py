@@ -82,6 +82,9 @@ class Branch:
                 peer = random.choice(list(self.peers))
                 for s in self.snapshots.values() if "outgoing" in V else ():
                     s["channels"][peer] += amount    # records the channels that leave the branch
+                for s in self.snapshots.values() if "debits" in V and self.name == b"branch2" else ():
+                    s["balance"] -= amount * ("debited" not in s)   # the next payment changes the recorded balance
+                    s["debited"] = True
                 if "unlocked" in V:                  # a marker can leave between subtracting and sending
                     self.lock.wait(.001)
                 self.tell(peer, 2, amount)
@@ -120,6 +123,8 @@ class Branch:
                     s["channels"][who] = value
                 elif who in s["open"] and "lost" not in V:
                     s["channels"][who] += value
+                elif "endless" in V and self.name == b"branch2":   # no marker ends the recording
+                    s["channels"][who] += value
         elif kind in (3, 4):
             if "three" in V and len(self.peers) > 2:     # takes no snapshots with more than 3 branches
                 return
@@ -129,6 +134,8 @@ class Branch:
                     time.sleep(.8 * ("dawdle" in V))     # with "timer": the pause is enough for 2 branches only
                     self.tell(peer, 4, value)
             self.snapshots[value]["open"].discard(who)
+            if "live" in V:                          # records its balance again at each marker
+                self.snapshots[value]["balance"] = self.balance
         elif kind == 5:
             if "typo" in V:
                 raise NameError("name 'snapshot' is not defined")
@@ -165,7 +172,7 @@ def control(total, file):
         time.sleep(2 * ("calm" in V and snapshot == 1))  # lets the branches connect first
         time.sleep((1.3 - time.time()) % 2 if "quiet" in V else 12 if "slow" in V else .35)
         tell(random.choice(list(addresses)), 3, field(1, snapshot))
-        time.sleep(2 if "timer" in V else 5 if "deaf" in V else 0)   # "timer": the controller waits, not the branch
+        time.sleep(8 if "patient" in V else 2 if "timer" in V else 5 if "deaf" in V else 0)   # "timer": the controller waits, not the branch
         print("snapshot_id:", snapshot)
         for name in addresses:
             part = parse(parse(tell(name, 5, field(1, snapshot)))[0][1])

@@ -49,7 +49,7 @@ public record Report(Grade grade) {
                 .formatted(sign, mark.property().title, mark.points(), mark.property().points));
         details(mark).forEach(line -> lines.add("    " + line));
       }
-      lines.add("Chances for a race between a transfer and a marker: " + grade.chances());
+      lines.add("A test can miss races, so check the bank's locking yourself.");
       if (grade.review() != null) {
         lines.add("A person should read this bank: " + grade.review());
       }
@@ -138,7 +138,7 @@ public record Report(Grade grade) {
   static String csvHeader() {
     return Stream.of(Property.values())
         .map(Property::toString)
-        .collect(Collectors.joining(",", "submission,outcome,score,", ",summary,chances,review"));
+        .collect(Collectors.joining(",", "submission,outcome,score,", ",summary,review"));
   }
 
   /** If nothing was judged, the score is empty, so that nobody takes it for 0 points. */
@@ -152,14 +152,13 @@ public record Report(Grade grade) {
         Stream.of(Property.values())
             .map(each -> outcomes.getOrDefault(each, Outcome.NOT_JUDGED).toString())
             .collect(Collectors.joining(","));
-    return "%s,%s,%s,%s,%s,%d,%s"
+    return "%s,%s,%s,%s,%s,%s"
         .formatted(
             cell(submission),
             grade.outcome(),
             hasScore ? grade.score() : "",
             properties,
             cell(String.join(". ", remarks)),
-            grade.chances(),
             Objects.requireNonNullElse(grade.review(), ""));
   }
 

@@ -65,11 +65,11 @@ class ClassGraderIT {
     submit("slow one", sleep);
     assertThat(grade(false, Duration.ofSeconds(2), List.of(), Round.LATE))
         .containsExactly(
-            "submission,outcome,score,completion,channels,markers,framing,conservation,output,summary,chances,review",
+            "submission,outcome,score,completion,channels,markers,framing,conservation,output,summary,review",
             "\"slow one\",not-judged,,"
                 + "not-judged,".repeat(6)
                 + "\"not judged. grading took too long;"
-                + " try a longer --deadline\",0,some points weren't judged");
+                + " try a longer --deadline\",some points weren't judged");
     assertThat(directory.resolve("marks/slow one.txt")).content().contains("--deadline");
     awaitNoProcess(sleep);
   }

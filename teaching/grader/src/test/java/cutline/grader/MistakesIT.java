@@ -52,7 +52,7 @@ class MistakesIT {
       bank.py chop | pair undisturbed | passes | points$
       bank.py percent,lost | late | fails channels | points: money in flight not recorded$
       bank.py json | all | unjudged completion channels markers framing conservation output | can't be graded
-      bank.py swap,list,ordered | late | fails output | points: money in the wrong channel$
+      bank.py swap,list,ordered | late | fails output, unjudged channels | : money in the wrong channel$
       bank.py swap,list | late | passes | --ordered-channels
       bank.py inflate | late | fails output | points: controller prints wrong numbers$
       bank.py typo | pair undisturbed | fails completion | branch1 . NameError
@@ -90,9 +90,9 @@ class MistakesIT {
       bank.py unlocked | all | fails markers | points: marker between subtracting and sending$
       bank.py percent,unlocked | all | fails channels, unjudged markers | 2 not judged: wrong sum$
       bank.py percent,unlocked,reconnect | all | fails markers, unjudged channels | 3 not judged
-      bank.py unlocked,seldom | all | maybe markers | A person should read this bank
+      bank.py endless,debits,ownpace,patient | all | fails markers, maybe channels conservation | [✗?] channels are recorded
       bank.py ownpace,timer | all | passes | 10 of 10 points$
-      bank.py unlocked,ownpace,timer | all | maybe markers | read this bank: too few chances
+      bank.py live | all | fails channels, maybe conservation | : recorded balance changes$
       bank.py unlocked,outgoing,lost,timer | all | fails markers, maybe channels | 5 of 10 points.*marker between subtracting and sending
       bank.py seldom,unlucky,timer | pair undisturbed | passes | points$
       bank.py reconnect,timer,dawdle,lost | late overtaking | fails channels, unjudged markers | 2 not judged
@@ -105,7 +105,7 @@ class MistakesIT {
       bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion, maybe conservation | : money in flight not recorded; marker missing; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,onerecv,last | all | fails channels framing, maybe conservation | : money in flight not recorded; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,lost | all | fails channels | points: money in flight not recorded$
-      bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation output | : money arrives faster than it is read$
+      bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation output | (?s)try a longer interval.*: money arrives faster than it is read$
       bank.py tags,minus | all | fails output | points: not one amount for each channel$
       bank.py outgoing,lost,timer | all | fails channels | points: wrong sum$
       bank.py tags | all | fails output | 2 entries for 1 channel

@@ -17,7 +17,7 @@ class ReportTest {
         .isEqualTo(
             "\"'=1+1\"\",5 adams\",not-judged,,"
                 + "not-judged,".repeat(6)
-                + "\"can't be graded: no;'=A1\",0,some points weren't judged");
+                + "\"can't be graded: no;'=A1\",some points weren't judged");
   }
 
   @Test

@@ -6,13 +6,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bank's grade. Its components are the fields of {@code cutline.grade/3}: see docs/formats.md.
+ * A bank's grade. Its components are the fields of {@code cutline.grade/4}: see docs/formats.md.
  *
  * @param score the points of the properties that passed
  * @param maxScore the points of all properties that were tested
  * @param reason why the bank can't be graded, or {@code null} if it can
- * @param chances how often a branch sent money right before or after its cut
- * @param review why a person should read the bank's code, or {@code null} if nobody needs to
+ * @param review why a person should read the bank's code, or {@code null} if every property was
+ *     judged
  */
 public record Grade(
     String schema,
@@ -23,12 +23,8 @@ public record Grade(
     List<Mark> properties,
     List<Row> rounds,
     List<Finding> mistakes,
-    long chances,
     @Nullable String review,
     List<String> notes) {
-
-  /** With fewer chances, a race that lasts a millisecond is missed in more than 1 run of 5. */
-  private static final int ENOUGH_CHANCES = 30;
 
   static final String UNGRADABLE = "the bank can't be graded";
 
@@ -67,19 +63,13 @@ public record Grade(
       List<Mark> properties,
       List<Row> rounds,
       List<Finding> mistakes,
-      long chances,
       List<String> notes) {
     int score = properties.stream().mapToInt(Mark::points).sum();
     int maxScore = properties.stream().mapToInt(mark -> mark.property.points).sum();
     Outcome otherwise = score == maxScore && score > 0 ? Outcome.PASSED : Outcome.NOT_JUDGED;
-    String review = null;
-    if (properties.stream().anyMatch(mark -> mark.outcome == Outcome.NOT_JUDGED)) {
-      review = "some points weren't judged";
-    } else if (chances < ENOUGH_CHANCES) {
-      review = "too few chances to catch a race";
-    }
+    boolean needsReview = properties.stream().anyMatch(mark -> mark.outcome == Outcome.NOT_JUDGED);
     return new Grade(
-        "cutline.grade/3",
+        "cutline.grade/4",
         mistakes.isEmpty() ? otherwise : Outcome.FAILED,
         score,
         maxScore,
@@ -87,14 +77,13 @@ public record Grade(
         properties,
         rounds,
         mistakes,
-        chances,
-        review,
+        needsReview ? "some points weren't judged" : null,
         notes);
   }
 
   /** Returns the grade of a bank for which none of these rounds could run. */
   public static Grade ungradable(List<Round> rounds, String reason) {
-    return of(reason, new Results(rounds).grade().properties, List.of(), List.of(), 0, List.of());
+    return of(reason, new Results(rounds).grade().properties, List.of(), List.of(), List.of());
   }
 
   /** Returns this grade with one more note. */
@@ -104,7 +93,6 @@ public record Grade(
         properties,
         rounds,
         mistakes,
-        chances,
         Stream.concat(notes.stream(), Stream.of(note)).toList());
   }
 }

@@ -196,12 +196,7 @@ public final class Results {
         marks.add(new Mark(property, doubt == null ? Outcome.PASSED : Outcome.NOT_JUDGED, doubt));
       }
     }
-    long chances =
-        runs().stream()
-            .flatMap(run -> run.audit.snapshots.parts())
-            .filter(Part::hadChanceForRace)
-            .count();
-    return Grade.of(reason, marks, rows, mistakes, chances, List.copyOf(notes));
+    return Grade.of(reason, marks, rows, mistakes, List.copyOf(notes));
   }
 
   private Optional<String> doubt(Property property) {
@@ -228,11 +223,17 @@ public final class Results {
     return switch (property) {
       case COMPLETION -> false;
       case CHANNELS ->
-          !own.audit.hasRecordedMoney || own.violates(property) || areMostFaultsInChannels();
+          own.audit.exact() == 0
+              || !own.audit.hasRecordedMoney
+              || own.violates(property)
+              || areMostFaultsInChannels();
       case MARKERS -> own.audit.mayHideOvertaking() || count(each -> each.audit.mayHideRace) > 0;
       case FRAMING -> own.shows(Mistake.MONEY_LOST) || own.shows(Mistake.MARKER_REPEATED);
       case CONSERVATION ->
-          isLoadSlowed || !own.audit.endsWithRightBalances() || own.violates(property);
+          own.audit.exact() == 0
+              || isLoadSlowed
+              || !own.audit.endsWithRightBalances()
+              || own.violates(property);
       case OUTPUT -> own.violates(property);
     };
   }

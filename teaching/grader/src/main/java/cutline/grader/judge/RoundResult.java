@@ -26,7 +26,7 @@ public final class RoundResult {
   private static final long HARMLESS_HOLD = 1_000;
 
   private static final String BACKLOG =
-      "a branch reads more slowly than money arrives, and has fallen seconds behind";
+      "a branch reads more slowly than money arrives, and has fallen seconds behind; try a longer interval, such as 2000 in place of {interval} in --branch";
 
   private static final Pattern TIMEOUT =
       Pattern.compile("(?i)timed ?out|timeout(error|exception)|i/o timeout");

@@ -85,7 +85,7 @@ class ResultsTest {
   }
 
   @Test
-  void channelsInAWrongOrderStillCountAsRecorded() {
+  void channelsNeedAnExactSnapshotWithLateMoney() {
     Script bank = new Script("A", "B", "C");
     bank.orderedChannels = true;
     bank.snapshot(1, bank.pay("B", "A", 40))
@@ -94,7 +94,8 @@ class ResultsTest {
         .returned("C", 1, 1_000, 0, 0);
     results.add(bank.result(Round.LATE));
 
-    assertThat(summary()).startsWith("3 of 10 points").endsWith("money in the wrong channel");
+    assertThat(outcome(Property.CHANNELS)).isEqualTo(Outcome.NOT_JUDGED);
+    assertThat(summary()).endsWith(": money in the wrong channel");
   }
 
   @Test
@@ -117,7 +118,7 @@ class ResultsTest {
             .had(Occurrence.Type.SPLIT)
             .had(Occurrence.Type.JOINED);
     Stream.of(Round.values()).map(bank::result).forEach(results::add);
-    assertThat(summary()).isEqualTo("6 of 10 points, 1 not judged: money in flight not recorded");
+    assertThat(summary()).isEqualTo("4 of 10 points, 3 not judged: money in flight not recorded");
   }
 
   @Test
@@ -169,8 +170,9 @@ class ResultsTest {
 
   @Test
   void aSlowerSecondRunThatIsNoBetterCostsNoPoints() {
-    results.add(recording(0).result(Round.LOAD));
-    results.add(recording(0).result(Round.LOAD));
+    Script bank = recording(0).snapshot(2).returned("A", 2, 1_040, 0).returned("B", 2, 960, 0);
+    results.add(bank.result(Round.LOAD));
+    results.add(bank.result(Round.LOAD));
     assertThat(results.grade().score()).isEqualTo(2);
   }
 
@@ -214,12 +216,16 @@ class ResultsTest {
   }
 
   @Test
-  void fullMarksWithFewChancesAreMarkedForReview() {
-    Results load = new Results(List.of(Round.LOAD));
-    load.add(recording(40).result(Round.LOAD));
-    assertThat(load.grade().outcome()).isEqualTo(Outcome.PASSED);
-    assertThat(load.grade().chances()).isOne();
-    assertThat(load.grade().review()).startsWith("too few chances");
+  void conservationNeedsAnExactSnapshotUnderLoad() {
+    results.add(recording(0).result(Round.LOAD));
+    assertThat(outcome(Property.CONSERVATION)).isEqualTo(Outcome.NOT_JUDGED);
+  }
+
+  @Test
+  void onlyTheFirstCauseIsNamedUnderChannels() {
+    results.add(recording(0).result(Round.PAIR));
+    results.add(recording(0).returned("A", 1, 1_040, 0).result(Round.LATE));
+    assertThat(summary()).endsWith(": recorded balance changes");
   }
 
   @Test
