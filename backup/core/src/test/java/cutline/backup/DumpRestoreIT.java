@@ -268,12 +268,22 @@ class DumpRestoreIT {
         .contains("loaded by hand");
     assertThat(servers.inTarget(OWNER, "TABLE sale")).containsExactly("4711");
 
-    servers.inTarget(OWNER, "DROP TABLE scratch");
+    servers.inTarget(OWNER, "DROP TABLE scratch, customer; CREATE TABLE customer ()");
     servers.set("\"exclude\": {\"tables\": [\"public.customer\"]}");
     assertThat(servers.refusals(backup, OWNER).getFirst()).contains("was completed");
 
     servers.createTarget("OWNER app");
     servers.inTarget(SUPERUSER, "CREATE TABLE sale AS SELECT 4711 AS id");
+    assertThat(servers.refusals(backup, OWNER).getFirst()).contains("can't be marked");
+  }
+
+  @Test
+  void aRoleThatCannotMarkTheDatabaseDoesNotContinueItsRestore() throws Exception {
+    servers.inSource(OWNER, "CREATE TABLE sale ()");
+    Backup backup = servers.take();
+    servers.createTarget("OWNER app");
+    servers.restoreAlmost(backup);
+    servers.inTarget(SUPERUSER, "ALTER TABLE sale OWNER TO CURRENT_USER");
     assertThat(servers.refusals(backup, OWNER).getFirst()).contains("can't be marked");
   }
 

@@ -181,7 +181,7 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
   static BackupException gaveWay(String what) {
     return disturbed(
         what
-            + ". To let such a statement wait for the dump, raise \"giveWaySeconds\" (see docs/backup/databases.md)");
+            + ". Pause that job during the backup, or let it wait longer with \"giveWaySeconds\" (see docs/backup/databases.md)");
   }
 
   /** Explains that {@code what} has made a dump fail, and that another attempt may succeed. */

@@ -116,7 +116,7 @@ public final class PartitionReader implements AutoCloseable {
   static BackupException expired(OffsetOutOfRangeException e) {
     return new BackupException(
         Kind.CHANGED,
-        "records of partition %s expired before they were read: raise the topic's retention"
+        "records of partition %s expired before they were read: raise the topic's retention, or exclude any group that doesn't need them, such as a console consumer"
             .formatted(e.partitions().iterator().next()),
         e);
   }

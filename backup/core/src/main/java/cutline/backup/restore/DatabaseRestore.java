@@ -131,7 +131,8 @@ final class DatabaseRestore implements AutoCloseable {
               .formatted(
                   saved.dump() == null
                       ? "recover all servers again"
-                      : "rename or drop all restored databases"));
+                      : "rename or drop all restored databases (%s)"
+                          .formatted(String.join(", ", job.manifest().databases().keySet()))));
     }
   }
 

@@ -97,14 +97,14 @@ final class DumpRestore {
       }
       if (isByHand && preflight.isLoadedByHand(present)) {
         state = State.LOADED_BY_HAND;
-        if (!RestoreMark.canBeWritten(server, excluded)) {
-          findings.refuse(
-              "has no table that the restoring role owns, so it can't be marked as restored: restore with the role that loaded it");
-        }
       } else {
         preflight.checkEmpty(present, excluded);
       }
       preflight.checkLocale(saved);
+    }
+    if (isLoaded() && !RestoreMark.canBeWritten(server, excluded)) {
+      findings.refuse(
+          "has no table that the restoring role owns, so it can't be marked as restored: restore with the role that loaded it");
     }
     if (!isLoaded() && !isByHand) {
       preflight.checkExtensions();

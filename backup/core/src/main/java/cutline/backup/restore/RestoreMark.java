@@ -19,20 +19,24 @@ import cutline.backup.postgres.Sql;
  */
 record RestoreMark(String database, String backup) {
 
-  /** Chooses the oldest table, so that the second mark replaces the first. */
+  /**
+   * Marks several tables, because a migration may replace some. It chooses the oldest, so that the
+   * second mark replaces the first.
+   */
   private static final String WRITE =
       """
       DECLARE
-        marked regtype := (SELECT typarray FROM %s JOIN pg_type t ON t.oid = reltype
-          WHERE typarray <> 0 AND pg_has_role(typowner, 'USAGE')
-          ORDER BY relkind NOT IN ('r', 'p'), relispartition, typarray LIMIT 1);
+        marked regtype;
       BEGIN
         IF current_setting('is_superuser')::boolean THEN
           SET LOCAL session_replication_role = replica; -- Don't fire the restored event triggers.
         END IF;
-        IF marked IS NOT NULL THEN
+        FOR marked IN SELECT typarray FROM %s JOIN pg_type t ON t.oid = reltype
+          WHERE typarray <> 0 AND pg_has_role(typowner, 'USAGE')
+          ORDER BY relkind NOT IN ('r', 'p'), relispartition, typarray LIMIT 10
+        LOOP
           EXECUTE format('COMMENT ON TYPE %%s IS %%L', marked, %s);
-        END IF;
+        END LOOP;
       END
       """;
 
