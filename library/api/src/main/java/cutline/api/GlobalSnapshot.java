@@ -1,7 +1,7 @@
 package cutline.api;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.CodedInputStream;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
@@ -100,7 +100,7 @@ public final class GlobalSnapshot<S, M> {
    */
   public <V> SortedMap<String, V> keyedState(String process, String name, Class<V> type) {
     SortedMap<String, V> values = new TreeMap<>();
-    for (Map.Entry<String, ByteString> entry : named(entriesOf(process), name).entrySet()) {
+    for (Map.Entry<String, ByteString> entry : entriesOf(process, prefix(name)).entrySet()) {
       try {
         V value = codec.decodeValue(entry.getValue().toByteArray(), type);
         values.put(entry.getKey().substring(name.length() + 1), value);
@@ -114,19 +114,26 @@ public final class GlobalSnapshot<S, M> {
     return values;
   }
 
-  /** Returns a copy of the encoded values, by the name of their map, a space, and their key. */
-  private SortedMap<String, ByteString> entriesOf(String process) {
+  /**
+   * Returns a copy of the encoded values, by the name of their map, a space, and their key. It
+   * skips entries without the prefix, so that a small map needs little memory.
+   */
+  private SortedMap<String, ByteString> entriesOf(String process, String prefix) {
     ByteString encoded = entries.get(process);
     if (encoded == null) {
       throw new IllegalArgumentException(process + " is not one of " + states.keySet());
     }
     try {
       SortedMap<String, ByteString> values = new TreeMap<>();
-      KeyedEntries.parseFrom(encoded)
-          .getEntriesList()
-          .forEach(entry -> values.put(entry.getKey(), entry.getValue()));
+      CodedInputStream in = encoded.newCodedInput();
+      while (in.readTag() != 0) { // KeyedEntries has only one field.
+        KeyedEntry entry = KeyedEntry.parseFrom(in.readByteArray());
+        if (entry.getKey().startsWith(prefix)) {
+          values.put(entry.getKey(), entry.getValue());
+        }
+      }
       return values;
-    } catch (InvalidProtocolBufferException e) {
+    } catch (IOException e) {
       throw new IllegalArgumentException("the keyed state of %s is invalid".formatted(process), e);
     }
   }
@@ -139,10 +146,9 @@ public final class GlobalSnapshot<S, M> {
     return all;
   }
 
-  private static SortedMap<String, ByteString> named(
-      SortedMap<String, ByteString> entries, String name) {
+  private static String prefix(String name) {
     DueTime.requireOtherMap(name);
-    return entries.subMap(name + " ", name + "!"); // '!' is the character after the space.
+    return name + " ";
   }
 
   /**
@@ -154,8 +160,8 @@ public final class GlobalSnapshot<S, M> {
   public <V> GlobalSnapshot<S, M> withKeyedState(
       String process, String name, Class<V> type, Map<String, V> values) {
     SortedMap<String, ByteString> own =
-        entries.containsKey(process) ? entriesOf(process) : new TreeMap<>();
-    named(own, name).clear();
+        entries.containsKey(process) ? entriesOf(process, "") : new TreeMap<>();
+    own.subMap(prefix(name), name + "!").clear(); // '!' is the character after the space.
     values.forEach((key, value) -> {
       KeyedEntry entry = StoredProcess.entry(name, key, codec.encodeValue(value, type));
       own.put(entry.getKey(), entry.getValue());
@@ -183,8 +189,8 @@ public final class GlobalSnapshot<S, M> {
       throw new IllegalArgumentException(
           "%s and %s must both be in %s".formatted(leaving, heir, states.keySet()));
     }
-    SortedMap<String, ByteString> inherited = entriesOf(heir);
-    for (Map.Entry<String, ByteString> entry : entriesOf(leaving).entrySet()) {
+    SortedMap<String, ByteString> inherited = entriesOf(heir, "");
+    for (Map.Entry<String, ByteString> entry : entriesOf(leaving, "").entrySet()) {
       if (DueTime.isTimer(entry.getKey())) {
         inherited.merge(entry.getKey(), entry.getValue(), EARLIER_TIMER);
       } else if (inherited.put(entry.getKey(), entry.getValue()) != null) {

@@ -139,7 +139,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
-   * Runs an action on the application while the application isn't handling a message.
+   * Runs an action on the application while the application isn't handling a message. During a
+   * {@link #restore}, an action that turns out to change nothing counts as a read of the old state,
+   * and any other is refused.
    *
    * @param action may change the application and send messages, but must not block
    * @return a future with the action's result, which completes once all effects of the action are
@@ -156,7 +158,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
         }));
   }
 
-  /** Like {@link #call}, for an action without a result. */
+  /** Like {@link #call}, for an action without a result. During a restore, it is always refused. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
     return actions.apply(access -> {
       access.requireNoRestore();

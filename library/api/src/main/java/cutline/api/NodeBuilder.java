@@ -11,6 +11,7 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
 import cutline.runtime.UserKey;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.node.StoredProcess;
 import cutline.tcp.TcpNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -231,6 +232,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       }
       Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line));
       try {
+        if (snapshot != null) {
+          StoredProcess.reserve(store); // Reading the file may fail, or be interrupted.
+        }
         // No variable holds the snapshot, because the node needs that memory for its entries.
         String fullName =
             snapshot == null

@@ -158,6 +158,16 @@ class NewSystemTest {
   }
 
   @Test
+  void aStoreWhoseSnapshotWasNeverReadDoesNotStartEmpty() throws IOException {
+    stop();
+    assertThatThrownBy(() -> start(fresh("A", "AB").startFrom(data.resolve("missing"))))
+        .isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> start(fresh("A", "AB"))).hasMessageContaining("with startFrom again");
+    a = start(fresh("A", "AB").startFrom(file));
+    assertThat(a.call((till, _) -> till.cash).join()).isEqualTo(10);
+  }
+
+  @Test
   void aNodeThatHasLostItsDirectoryConfirmsNothing() throws IOException {
     b.close();
     var empty = start(fresh("B", "AB"));

@@ -96,7 +96,11 @@ class SmallHeapIT {
         for (int key = 0; key < Integer.parseInt(messages); key++) {
           b.run((_, context) -> context.send("A", new Note(0, "x".repeat(VALUE_BYTES)))).join();
         }
-        System.out.println(b.snapshot(TIMEOUT).handle((_, failure) -> failure).join());
+        System.out.println(
+            b.snapshot(TIMEOUT)
+                .thenApply(all -> "" + all.keyedState("A", "small", Integer.class))
+                .exceptionally(Throwable::toString)
+                .join());
         System.out.println(b.checkpoint(TIMEOUT).exceptionally(_ -> "no checkpoint").join());
       }
     }
@@ -204,6 +208,20 @@ class SmallHeapIT {
     b.outputWriter().append("0\n").flush();
     assertThat(b.waitFor()).isZero();
     assertThat(directory.resolve("B.log")).content().contains("-Xmx", "use checkpoint", "-B.1.2");
+  }
+
+  @Test
+  void aSmallMapCanBeReadBesideALargeOne() throws Exception {
+    a.run(
+            (_, context) -> {
+              context.keyedState("small", Integer.class).put("one", 1);
+              IntStream.range(0, 700_000)
+                  .forEach(key -> context.keyedState("large", Integer.class).put("" + key, 0));
+            })
+        .join();
+    b.outputWriter().append("0\n").flush();
+    assertThat(b.waitFor()).isZero();
+    assertThat(directory.resolve("B.log")).content().contains("{one=1}");
   }
 
   @Test

@@ -147,6 +147,15 @@ public record StoredProcess(
         : Optional.empty();
   }
 
+  /** If the store is new, keeps any process from using it until {@link #create} has filled it. */
+  public static void reserve(Store store) throws Store.StoreException {
+    BufferedStore buffered = new BufferedStore(store);
+    if (!buffered.contains(LocalProcess.PROCESS)) {
+      buffered.put(LocalProcess.UNFINISHED, new byte[0]);
+      buffered.commit();
+    }
+  }
+
   /**
    * Fills a new store with a process's part of a snapshot. When the process starts, it delivers the
    * messages that were in flight. This takes several commits. After a crash between them, no
@@ -156,9 +165,8 @@ public record StoredProcess(
    */
   public static void create(Store store, String system, ChannelOrder order, ProcessPart part)
       throws Store.StoreException {
+    reserve(store);
     BufferedStore buffered = new BufferedStore(store);
-    buffered.put(LocalProcess.UNFINISHED, new byte[0]);
-    buffered.commit();
     try {
       KeyedState.replaceAll(buffered, part.getEntries());
     } catch (IOException | IllegalArgumentException e) {
