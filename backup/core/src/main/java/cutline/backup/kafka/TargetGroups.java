@@ -46,7 +46,7 @@ record TargetGroups(RestoreJob job, Kafka kafka) {
         Manifest.Topic known = job.manifest().topics().get(topic);
         if (known != null && !known.groups().contains(group.name())) {
           throw BackupException.refused(
-              "group %s reads topic %s, but isn't in the backup, so it would see records twice: delete the group, or list it in \"exclude\": {\"groups\": [...]}"
+              "group %s reads topic %s, but isn't in the backup, so it could skip or repeat records: delete the group. Only if it keeps nothing in these databases, you may list it in \"exclude\": {\"groups\": [...]}"
                   .formatted(group.name(), topic));
         }
       }

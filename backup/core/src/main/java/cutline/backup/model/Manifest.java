@@ -329,7 +329,7 @@ public record Manifest(
     }
     if (!unsettledGroups().isEmpty()) {
       lines.add(
-          "no offset  %s (a restore must be told where to start)"
+          "no offset  %s (the restore's configuration says where to start)"
               .formatted(names(unsettledGroups())));
     }
     connectors.forEach(
