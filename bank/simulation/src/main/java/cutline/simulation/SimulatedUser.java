@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +44,9 @@ final class SimulatedUser {
 
     int deaths;
     boolean isAnswered;
-    @Nullable SnapshotId answeredId;
-    @Nullable String answeredReason;
+
+    /** Whether the process has died, and hasn't yet received the repeated request. */
+    boolean isCutOff;
 
     Request(String name, Duration timeout) {
       this.name = name;
@@ -91,6 +91,7 @@ final class SimulatedUser {
     for (Request request : requests.values()) {
       request.waited += process.localTime() - request.askedAt;
       request.deaths++;
+      request.isCutOff = !request.isAnswered;
     }
   }
 
@@ -109,6 +110,9 @@ final class SimulatedUser {
     }
     request.askedAt = process.localTime();
     process.post(access -> {
+      if (request.isCutOff) {
+        access.afterCommit(() -> request.isCutOff = false);
+      }
       switch (access.initiate(request.name, request.timeout)) {
         case Initiation.Started started -> {
           world.restorePoints.began(started.id());
@@ -137,6 +141,9 @@ final class SimulatedUser {
             process.name(), id, other.name, request.name);
       }
     }
+    if (request.id != null && !request.id.equals(id)) {
+      request.waited = 0; // The process remembers only its last decisions, so it has started over.
+    }
     request.id = id;
     world.started.add(id);
   }
@@ -147,20 +154,16 @@ final class SimulatedUser {
       throw Law.SNAPSHOT_ENDS.broken(
           "%s decided '%s', which nobody requested", process.name(), name);
     }
-    if (request.isAnswered
-        && process.lacksHeap(snapshot.reason())
-        && Objects.equals(request.answeredId, snapshot.id())
-        && Objects.equals(request.answeredReason, snapshot.reason())) {
-      return; // A restart has aborted the snapshot, and the repeated request says so again.
+    world.decided(snapshot.id());
+    world.restorePoints.answered(snapshot.id());
+    if (request.isCutOff && process.lacksHeap(snapshot.reason())) {
+      request.id = snapshot.id();
+      return; // The restart has aborted the snapshot. The user hears only the repetition's answer.
     }
     if (request.isAnswered) {
       throw Law.SNAPSHOT_ENDS.broken("%s decided snapshot %s twice", process.name(), snapshot.id());
     }
     request.isAnswered = true;
-    request.answeredId = snapshot.id();
-    request.answeredReason = snapshot.reason();
-    world.decided(snapshot.id());
-    world.restorePoints.answered(snapshot.id());
     long took = request.waited + process.localTime() - request.askedAt;
     long deadline = process.access().totalTimeout(request.timeout).toNanos();
     if (took > deadline + GRACE + request.deaths * FORGOTTEN_PER_DEATH) {

@@ -55,6 +55,12 @@ class CleanSeedsTest {
     assertNotTrivial(run("none"));
   }
 
+  @Test
+  void aRestartMayAbortMoreSnapshotsThanItsProcessRemembers() {
+    var search = new SeedSearch(Fault.parse("all"), null, () -> BugInjector.NONE);
+    assertThat(search.run(7960, 7960, () -> {}).first()).isNull();
+  }
+
   @ParameterizedTest
   @EnumSource
   void everyKindOfChannelsIsUsed(ChannelMode channels) {
