@@ -93,7 +93,7 @@ class MistakesIT {
       bank.py endless,debits,ownpace,patient | all | fails markers, maybe channels conservation | [✗?] channels are recorded
       bank.py ownpace,timer | all | passes | 10 of 10 points$
       bank.py live | all | fails channels, maybe conservation | : recorded balance changes$
-      bank.py unlocked,outgoing,lost,timer | all | fails markers, maybe channels | 5 of 10 points.*marker between subtracting and sending
+      bank.py unlocked,outgoing,lost,timer | all | fails markers, unjudged conservation, maybe channels | 3 of 10 points.*marker between subtracting and sending
       bank.py seldom,unlucky,timer | pair undisturbed | passes | points$
       bank.py reconnect,timer,dawdle,lost | late overtaking | fails channels, unjudged markers | 2 not judged
       bank.py timer,tires | undisturbed | fails completion | points: transfers stop$
@@ -107,7 +107,7 @@ class MistakesIT {
       bank.py serial,reconnect,hangup,timer,lost | all | fails channels | points: money in flight not recorded$
       bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation output | (?s)try a longer interval.*: money arrives faster than it is read$
       bank.py tags,minus | all | fails output | points: not one amount for each channel$
-      bank.py outgoing,lost,timer | all | fails channels | points: wrong sum$
+      bank.py outgoing,lost,timer | all | fails channels, unjudged conservation | : wrong sum$
       bank.py tags | all | fails output | 2 entries for 1 channel
       bank.py reconnect,seldom,slow | all | fails markers | : marker can overtake money$
       bank.py reconnect,lost | all | fails channels markers | money in flight not recorded;.* marker can overtake money$
