@@ -104,7 +104,7 @@ class MistakesIT {
       bank.py greeting,calm | all | fails framing, maybe conservation | : messages not read one by one$
       bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion, maybe conservation | : money in flight not recorded; marker missing; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,onerecv,last | all | fails channels framing, maybe conservation | : money in flight not recorded; messages not read one by one$
-      bank.py serial,reconnect,hangup,timer,lost | all | fails channels | points: money in flight not recorded$
+      bank.py serial,reconnect,hangup,timer,lost | all | fails channels, maybe conservation | : money in flight not recorded$
       bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation output | (?s)try a longer interval.*: money arrives faster than it is read$
       bank.py tags,minus | all | fails output | points: not one amount for each channel$
       bank.py outgoing,lost,timer | all | fails channels, unjudged conservation | : wrong sum$

@@ -83,14 +83,8 @@ public enum Mistake {
     };
   }
 
-  /**
-   * Whether a bank with this mistake also seems to make the other one. One mistake in recording
-   * looks like several, so only the first in this enum's order is named.
-   */
+  /** Whether a bank with this mistake also seems to make the other one. */
   boolean explains(Mistake other) {
-    if (property() == Property.CHANNELS && other.property() == Property.CHANNELS) {
-      return compareTo(other) < 0;
-    }
     return switch (other) {
       case WRONG_SUM -> namesTransfer() || this == MONEY_LOST || this == MARKER_OVERTAKES;
       case MONEY_LOST -> this == BALANCE_CHANGED || this == OVERWRITTEN;

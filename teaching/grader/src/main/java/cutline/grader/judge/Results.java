@@ -182,11 +182,7 @@ public final class Results {
     findings
         .values()
         .removeIf(each -> each.property() == Property.CHANNELS && 3 * each.count() < unexplained);
-    List<Finding> mistakes =
-        findings.values().stream()
-            .filter(each ->
-                findings.keySet().stream().noneMatch(other -> other.explains(each.mistake())))
-            .toList();
+    List<Finding> mistakes = causes(findings);
     List<Mark> marks = new ArrayList<>();
     for (Property property : Property.values()) {
       if (mistakes.stream().anyMatch(each -> each.property() == property)) {
@@ -197,6 +193,30 @@ public final class Results {
       }
     }
     return Grade.of(reason, marks, rows, mistakes, List.copyOf(notes));
+  }
+
+  /**
+   * Leaves out the mistakes that others explain. One mistake in recording looks like several, so
+   * this keeps only the most frequent one in {@code late}, or else in all rounds.
+   */
+  private List<Finding> causes(Map<Mistake, Finding> findings) {
+    List<Finding> causes = new ArrayList<>(findings.values());
+    causes.removeIf(
+        each -> findings.keySet().stream().anyMatch(other -> other.explains(each.mistake())));
+    List<Mistake> late =
+        Stream.ofNullable(results.get(Round.LATE))
+            .flatMap(run -> run.faults.stream())
+            .map(Fault::mistake)
+            .toList();
+    Comparator<Finding> byFrequency =
+        Comparator.comparingInt(each -> Collections.frequency(late, each.mistake()));
+    causes.removeAll(
+        causes.stream()
+            .filter(each -> each.property() == Property.CHANNELS)
+            .sorted(byFrequency.thenComparingInt(Finding::count).reversed())
+            .skip(1)
+            .toList());
+    return causes;
   }
 
   private Optional<String> doubt(Property property) {
@@ -290,11 +310,11 @@ public final class Results {
    * result.
    */
   public Picture picture() {
-    for (Mistake mistake : Mistake.values()) {
+    for (Finding finding : grade().mistakes()) {
       for (RoundResult result : runs()) {
         for (Fault fault : faults(result)) {
           Long snapshot = fault.snapshot();
-          if (fault.mistake() == mistake && snapshot != null) {
+          if (fault.mistake() == finding.mistake() && snapshot != null) {
             return new Picture(result.round, snapshot, BankLog.of(result.audit, snapshot));
           }
         }

@@ -222,10 +222,12 @@ class ResultsTest {
   }
 
   @Test
-  void onlyTheFirstCauseIsNamedUnderChannels() {
-    results.add(recording(0).result(Round.PAIR));
-    results.add(recording(0).returned("A", 1, 1_040, 0).result(Round.LATE));
+  void onlyTheCauseThatLateMoneyShowsIsNamedUnderChannels() {
+    results.add(recording(0).returned("A", 1, 1_040, 0).result(Round.PAIR));
     assertThat(summary()).endsWith(": recorded balance changes");
+    results.add(recording(0).result(Round.LATE));
+    assertThat(summary()).endsWith(": money in flight not recorded");
+    assertThat(results.picture().round()).isEqualTo(Round.LATE);
   }
 
   @Test
