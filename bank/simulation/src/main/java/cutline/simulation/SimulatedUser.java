@@ -48,6 +48,9 @@ final class SimulatedUser {
     /** Whether the process has died, and hasn't yet received the repeated request. */
     boolean isCutOff;
 
+    /** The snapshot that a restart has aborted without the user hearing of it, if any. */
+    @Nullable SnapshotId abortedId;
+
     Request(String name, Duration timeout) {
       this.name = name;
       this.timeout = timeout;
@@ -141,7 +144,7 @@ final class SimulatedUser {
             process.name(), id, other.name, request.name);
       }
     }
-    if (request.id != null && !request.id.equals(id)) {
+    if (request.abortedId != null && !request.abortedId.equals(id) && !id.equals(request.id)) {
       request.waited = 0; // The process remembers only its last decisions, so it has started over.
     }
     request.id = id;
@@ -157,7 +160,7 @@ final class SimulatedUser {
     world.decided(snapshot.id());
     world.restorePoints.answered(snapshot.id());
     if (request.isCutOff && process.lacksHeap(snapshot.reason())) {
-      request.id = snapshot.id();
+      request.abortedId = snapshot.id();
       return; // The restart has aborted the snapshot. The user hears only the repetition's answer.
     }
     if (request.isAnswered) {
