@@ -204,7 +204,7 @@ public final class Results {
     causes.removeIf(
         each -> findings.keySet().stream().anyMatch(other -> other.explains(each.mistake())));
     List<Mistake> late =
-        Stream.ofNullable(results.get(Round.LATE))
+        Optional.ofNullable(results.get(Round.LATE)).stream()
             .flatMap(run -> run.faults.stream())
             .map(Fault::mistake)
             .toList();
