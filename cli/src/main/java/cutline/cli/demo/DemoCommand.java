@@ -161,6 +161,8 @@ public final class DemoCommand implements Callable<Integer> {
         WebPage page = address.serve((at, keys) -> Console.of(at, keys, shown))) {
       if (page != null && open) {
         page.open();
+      } else if (open) {
+        lines.accept("--open has no page to open: run the demo interactively, or use --web 8080.");
       }
       List<String> head = new ArrayList<>();
       head.add(Formats.bankTitle(branches, total, chosen, protocol));

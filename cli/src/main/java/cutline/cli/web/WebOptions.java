@@ -7,6 +7,7 @@ import cutline.console.WebPage;
 import java.util.Stack;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,7 +28,7 @@ public final class WebOptions {
       paramLabel = "[ADDRESS]:PORT",
       parameterConsumer = Value.class,
       description = "Serve the page (default address: 127.0.0.1:8080).")
-  private WebAddress address = WebAddress.OFF;
+  private @Nullable WebAddress address;
 
   @Option(names = "--open", description = "Open the page in your browser.")
   private boolean open;
@@ -50,8 +51,12 @@ public final class WebOptions {
     }
   }
 
+  /** Without {@code --web}, there is a page only if {@code --open} asks for one. */
   public WebAddress address() {
-    return address;
+    if (address != null) {
+      return address;
+    }
+    return open ? WebAddress.parse(DEFAULT) : WebAddress.OFF;
   }
 
   public void announce(WebPage page, Consumer<String> out) {
@@ -62,11 +67,11 @@ public final class WebOptions {
   }
 
   public void serve(WebPage.Maker maker) throws CommandException, ConfigurationException {
-    if (!address.isWanted()) {
+    if (!address().isWanted()) {
       return;
     }
     var _ = new Interrupts();
-    try (WebPage page = address.serve(maker)) {
+    try (WebPage page = address().serve(maker)) {
       if (page != null) {
         announce(page, System.err::println);
         System.err.println("Press Ctrl-C to stop.");

@@ -72,6 +72,14 @@ class DemoIT {
   }
 
   @Test
+  void saysWhyItOpensNoPage() throws Exception {
+    try (Program demo = start("--count", "1", "--open")) {
+      demo.awaitErr("--open has no page to open: .*");
+      assertThat(demo.exitCode()).isZero();
+    }
+  }
+
+  @Test
   void branchesDoNotOutliveTheDemo() throws Exception {
     try (Program demo = start("--count", "1000", "--json")) {
       demo.awaitOut("\\{.*\"consistent\":true.*}");

@@ -151,6 +151,13 @@ class WebIT {
   }
 
   @Test
+  void openAsksForAPage() {
+    assertThat(new WebOptions().address().isWanted()).isFalse();
+    WebOptions options = CommandLine.populateCommand(new WebOptions(), "--open");
+    assertThat(options.address().isWanted()).isTrue();
+  }
+
+  @Test
   void refusesInvalidAddresses() {
     assertThat(CommandResult.run("demo", "--web", "99999").err())
         .contains("'99999' is invalid: enter a port from 0 to 65535, ADDRESS:PORT, or off");
