@@ -93,7 +93,9 @@ public final class ServicesDemo {
       separate = bank.auditSeparately(GAP).total();
       say(
           "Without Cutline, %d separate backups: total %,d  %s",
-          names.size(), separate, separate == bank.total() ? "by luck" : verdict(separate, bank));
+          names.size(),
+          separate,
+          separate == bank.total() ? "right, but only by luck" : verdict(separate, bank));
       for (int i = 0; i < backups; i++) {
         taken.add(take(kafka));
       }

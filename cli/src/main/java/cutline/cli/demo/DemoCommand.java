@@ -162,7 +162,8 @@ public final class DemoCommand implements Callable<Integer> {
       if (page != null && open) {
         page.open();
       } else if (open) {
-        lines.accept("--open has no page to open: run the demo interactively, or use --web 8080.");
+        lines.accept(
+            "--open has no page to open: without a terminal, or with --count or --json, the page is off. Try --web 8080 --count 1000.");
       }
       List<String> head = new ArrayList<>();
       head.add(Formats.bankTitle(branches, total, chosen, protocol));

@@ -157,7 +157,7 @@ public final class GradeCommand implements Callable<Integer> {
 
   private void checkOptions() {
     List<String> forClass = List.of("--output", "--jobs", "--deadline", "--share", "--no-sandbox");
-    List<String> forOne = List.of("--json", "--gradescope", "--web", "--open");
+    List<String> forOne = List.of("--json", "--gradescope", "--open", "--web");
     for (String option : submissions == null ? forClass : forOne) {
       if (spec.commandLine().getParseResult().hasMatchedOption(option)
           || (option.equals("--web") && web.address().isWanted())) {
