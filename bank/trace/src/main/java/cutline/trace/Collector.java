@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,9 @@ public final class Collector {
   private static final class Unreceived {
     final Map<String, Event> sent = new LinkedHashMap<>();
 
+    /** The messages whose send events have arrived, but are held back. */
+    final Set<String> held = new HashSet<>();
+
     /** The last message that was received, which may arrive a second time. */
     @Nullable String received;
 
@@ -100,9 +105,35 @@ public final class Collector {
     source.taken++;
     held++;
     ready.add(source);
+    lookAhead(event);
     emitReady();
     while (held > limit) {
       releaseOldest("too many events were waiting for the send event of ");
+    }
+  }
+
+  /**
+   * Learns from an event which send events are missing, even if the event itself must wait.
+   * Otherwise, two processes could hold each other back: A waits for a send event that B lost in a
+   * crash, and B's next send event, which reveals the loss, waits for an event of A.
+   */
+  private void lookAhead(LocalEvent event) {
+    switch (event.details()) {
+      case EventDetails.Outgoing outgoing -> {
+        Unreceived messages = unreceived(event.process(), outgoing.to());
+        messages.held.add(outgoing.message());
+        if (messages.incomplete && messages.firstAfterGap == null) {
+          messages.firstAfterGap = outgoing.message();
+          ready.add(source(outgoing.to()));
+        }
+      }
+      // Messages that the process sent just before this event may be missing from the log.
+      case EventDetails.Gap _, EventDetails.Restart _, EventDetails.Restore _ -> {
+        for (String peer : processes.names()) {
+          markIncomplete(unreceived(event.process(), peer));
+        }
+      }
+      default -> {}
     }
   }
 
@@ -167,6 +198,7 @@ public final class Collector {
   private boolean isMissing(EventDetails.Cause cause, Unreceived messages) {
     String afterGap = messages.firstAfterGap;
     return afterGap != null
+        && !messages.held.contains(cause.message())
         && (order == ChannelOrder.FIFO || MessageNumber.isBefore(cause.message(), afterGap));
   }
 
@@ -174,24 +206,15 @@ public final class Collector {
     LocalEvent event = source.waiting.remove();
     held--;
     Event emitted = emit(source, event.at(), event.details());
-    switch (event.details()) {
-      case EventDetails.Outgoing outgoing -> sent(emitted, outgoing);
-      // Messages that the process sent just before this event may be missing from the log.
-      case EventDetails.Gap _, EventDetails.Restart _, EventDetails.Restore _ -> {
-        for (String peer : processes.names()) {
-          markIncomplete(unreceived(event.process(), peer));
-        }
-      }
-      default -> {}
+    if (event.details() instanceof EventDetails.Outgoing outgoing) {
+      sent(emitted, outgoing);
     }
   }
 
   private void sent(Event event, EventDetails.Outgoing outgoing) {
     Source receiver = source(outgoing.to());
     Unreceived messages = unreceived(event.process(), outgoing.to());
-    if (messages.incomplete && messages.firstAfterGap == null) {
-      messages.firstAfterGap = outgoing.message();
-    }
+    messages.held.remove(outgoing.message());
     if (messages.sent.put(outgoing.message(), event) == null) {
       unreceived++;
     }

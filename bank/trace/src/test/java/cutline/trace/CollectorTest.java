@@ -157,6 +157,24 @@ class CollectorTest {
             "B received $1 from A (unreported). {A=1, B=3}");
   }
 
+  @Test
+  void sendEventThatIsHeldBackStillRevealsTheGapBeforeIt() {
+    take("A", receive("B", "lost"));
+    take("A", send("B", "m1"));
+    take("A", receive("B", "m2"));
+    take("B", new EventDetails.Restart(7L));
+    take("B", receive("A", "m1"));
+    take("B", send("A", "m2"));
+    assertThat(lines().subList(1, lines().size()))
+        .containsExactly(
+            "A has a gap in its log: the log has no send event for lost on B→A. {A=1}",
+            "A received $1 from B (lost). {A=2}",
+            "A sent $1 to B (m1). {A=3}",
+            "B received $1 from A (m1). {A=3, B=2}",
+            "B sent $1 to A (m2). {A=3, B=3}",
+            "A received $1 from B (m2). {A=4, B=3}");
+  }
+
   /**
    * The numbers in message ids show whether a message is missing or was only overtaken by other
    * messages.
