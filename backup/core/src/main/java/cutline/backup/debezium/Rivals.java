@@ -31,7 +31,7 @@ record Rivals(Connector first, Connector second) {
       return "delete one of them";
     }
     return first.name().equals(first.originalName())
-        ? "the last restore didn't create %s, so stop deploying it, take it out of any \"exclude\" (which would then match the other), and delete it %s. Then restart the other if it has failed"
+        ? "the last restore didn't create %s, so stop deploying it, take it out of any \"exclude\" (which would then match the other), and delete it %s. If the other has failed, see \"Never deploy the old name again\" in docs/backup/debezium.md"
             .formatted(first.name(), connect.howToDelete(first))
         : "delete the one that the last restore didn't create (see docs/backup/debezium.md)";
   }
