@@ -256,7 +256,7 @@ class DatabaseRulesIT {
     backup.restore(two(app.copy, other.copy, SUPERUSER), Trust.SIGNED, _ -> {});
     assertThatThrownBy(
             () -> backup.restore(two(app.copy + "2", other.copy, SUPERUSER), Trust.SIGNED, _ -> {}))
-        .hasMessageContainingAll("database b", "was completed", "all restored databases (a, b)");
+        .hasMessageContainingAll("database b", "was completed", app.copy + "2, " + other.copy);
     assertThat(other.sqlInCopy("TABLE sale")).containsExactly("1");
   }
 

@@ -126,13 +126,14 @@ final class DatabaseRestore implements AutoCloseable {
 
   private void requireUnfinished() throws BackupException {
     if (isConnectedToTarget() && mark.isFinished(server)) {
+      List<String> all = job.target().databases().values().stream().map(Database::dbname).toList();
       throw database.refused(
           "belongs to a restore of this backup that was completed, and may have changed since. To start over, stop the application, %s, and remove the restored topics and connectors (see \"If servers have survived\" in docs/backup/runbook.md)"
               .formatted(
                   saved.dump() == null
                       ? "recover all servers again"
                       : "rename or drop all restored databases (%s)"
-                          .formatted(String.join(", ", job.manifest().databases().keySet()))));
+                          .formatted(String.join(", ", all))));
     }
   }
 
