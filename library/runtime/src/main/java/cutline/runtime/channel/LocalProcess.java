@@ -44,7 +44,7 @@ public final class LocalProcess {
       local.requireSameProcess();
     } else if (store.contains(UNFINISHED)) {
       throw new Store.StoreException(
-          "its start from a saved snapshot didn't finish: start it with startFrom again");
+          "its start from a saved snapshot didn't finish: start it with startFrom again, or on a new store");
     }
     List<SavedTopology> topology = new ArrayList<>();
     store.read(TOPOLOGY, SavedTopology.parser(), (key, saved) -> topology.add(saved));
