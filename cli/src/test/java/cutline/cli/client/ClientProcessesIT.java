@@ -71,6 +71,10 @@ class ClientProcessesIT {
       client.type("balance");
     }
     for (Program client : clients) {
+      // Each snapshot has its own deadline, because on a busy machine, it can take seconds.
+      for (int number = 1; number <= 50; number++) {
+        client.awaitOut(".*\"id\":\"\\d\\.1\\.%d\".*".formatted(number));
+      }
       client.awaitOut("Client \\d: \\$[\\d,]+");
     }
     int withMoneyInFlight = 0;
