@@ -34,7 +34,7 @@ final class Gradability {
         Program.Exit exit = program.exit();
         if (exit != null && NOT_STARTED.contains(exit.code())) {
           return Optional.of(
-              "%s can't be started (%s); check that the program exists and is executable"
+              "%s can't be started (%s); check that the program builds, exists and is executable"
                   .formatted(program.name(), String.join(" ", program.lastLines())));
         }
       }
