@@ -42,7 +42,7 @@ public interface Application<S, M> {
 
   /**
    * Called for a {@linkplain DueTime timer} that is due, which this call removes. If it throws an
-   * exception, it is undone, and repeated after a second.
+   * exception, it is undone, and repeated after a second or more.
    */
   default void onTimer(String key, Sender<M> sender) {}
 

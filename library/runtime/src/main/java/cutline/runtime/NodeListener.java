@@ -48,6 +48,14 @@ public interface NodeListener<S, M> {
    */
   default void measured(String peer, long backlog, boolean isBlocked) {}
 
+  /**
+   * Called after each commit.
+   *
+   * @param earliest when the earliest timer is or was due, on {@link Application#timerClock};
+   *     {@code Long.MAX_VALUE} if there is no timer
+   */
+  default void measuredTimers(long earliest) {}
+
   /** Called when the handshake with a peer has succeeded. */
   default void connected(String peer) {}
 

@@ -314,6 +314,7 @@ public final class KeyedState {
         wanted.getFirst().isEmpty() || !cuts.since(wanted.getFirst()).isEmpty(),
         "a cut is kept until its restore has finished");
     readings.clear();
+    timers.forgetFailures();
     cuts.pin(null);
     while (wanted.getFirst().isEmpty() && !entries.isEmpty()) {
       rollBack(sorted.firstKey(), null);

@@ -2,14 +2,16 @@ package cutline.runtime.keyed;
 
 import cutline.runtime.DueTime;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.SequencedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timers in {@link KeyedState}, sorted by time and then by key. This order is only in memory.
+ * The timers in {@link KeyedState}, sorted by time and then by key. Those that have failed wait
+ * apart, so that they can't crowd out the others. All of this is only in memory.
  */
 public final class TimerQueue {
 
@@ -20,11 +22,14 @@ public final class TimerQueue {
     }
   }
 
-  private final NavigableSet<Timer> queue =
-      new TreeSet<>(Comparator.comparingLong(Timer::due).thenComparing(Timer::entry));
+  private static final Comparator<Timer> ORDER =
+      Comparator.comparingLong(Timer::due).thenComparing(Timer::entry);
 
-  /** The timers that are queued for another time than the stored one, by entry. */
-  private final Map<String, Timer> postponed = new HashMap<>();
+  private final NavigableSet<Timer> waiting = new TreeSet<>(ORDER);
+  private final NavigableSet<Timer> failed = new TreeSet<>(ORDER);
+
+  /** When each of the {@link #failed} timers last failed, in the node's time; earliest first. */
+  private final SequencedMap<Timer, Long> failures = new LinkedHashMap<>();
 
   /** Called for each change of any entry. A value is {@code null} if the entry doesn't exist. */
   void changed(String entry, byte @Nullable [] old, byte @Nullable [] value) {
@@ -32,24 +37,49 @@ public final class TimerQueue {
       return;
     }
     if (old != null) {
-      Timer later = postponed.remove(entry);
-      queue.remove(later == null ? new Timer(DueTime.decode(old).nanos(), entry) : later);
+      remove(new Timer(DueTime.decode(old).nanos(), entry));
     }
     if (value != null) {
-      queue.add(new Timer(DueTime.decode(value).nanos(), entry));
+      waiting.add(new Timer(DueTime.decode(value).nanos(), entry));
     }
   }
 
-  /** Returns the earliest timer; {@code null} if there is none. */
-  public @Nullable Timer first() {
-    return queue.isEmpty() ? null : queue.first();
+  private void remove(Timer timer) {
+    if (!waiting.remove(timer)) {
+      failed.remove(timer);
+      failures.remove(timer);
+    }
   }
 
-  /** Delays a timer until {@code due}, unless it changes or the process restarts before then. */
-  public void postpone(Timer timer, long due) {
-    Timer later = new Timer(due, timer.entry());
-    queue.remove(timer);
-    queue.add(later);
-    postponed.put(later.entry(), later);
+  /** Returns the earliest timer that hasn't failed; {@code null} if there is none. */
+  public @Nullable Timer first() {
+    return waiting.isEmpty() ? null : waiting.first();
+  }
+
+  /** Returns the timer that failed longest ago, with that time; {@code null} if there is none. */
+  public Map.@Nullable Entry<Timer, Long> firstFailure() {
+    return failures.firstEntry();
+  }
+
+  /** Returns the earliest time of all timers, even failed ones; {@code Long.MAX_VALUE} if none. */
+  public long earliest() {
+    return Math.min(earliest(waiting), earliest(failed));
+  }
+
+  private static long earliest(NavigableSet<Timer> timers) {
+    return timers.isEmpty() ? Long.MAX_VALUE : timers.first().due();
+  }
+
+  /** Sets a timer apart until it changes, or the process is restarted or restored. */
+  public void failed(Timer timer, long now) {
+    waiting.remove(timer);
+    failed.add(timer);
+    failures.putLast(timer, now);
+  }
+
+  void forgetFailures() {
+    waiting.addAll(failed);
+    failed.clear();
+    failures.clear();
   }
 }

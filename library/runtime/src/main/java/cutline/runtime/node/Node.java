@@ -133,6 +133,16 @@ public final class Node<S, M> {
     state.trustState(trust);
   }
 
+  /** Sets an action that tells the driver of new mail. It runs on the thread that brings it. */
+  public void onMail(Runnable action) {
+    mailbox.onPost(action);
+  }
+
+  /** Returns whether anything has arrived that the next {@link #step} must handle. */
+  public boolean hasMail() {
+    return !mailbox.isEmpty();
+  }
+
   Mailbox mailbox() {
     return mailbox;
   }

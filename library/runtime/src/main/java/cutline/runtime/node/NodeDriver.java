@@ -19,10 +19,10 @@ public final class NodeDriver implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NodeDriver.class.getName());
 
   /**
-   * Maximum duration of a timer. Timers can stop while the machine is asleep, so a long timer could
-   * expire much too late.
+   * Maximum time between steps while the node is waiting for something. A longer wait could end
+   * much too late, because the machine may sleep, and the clock of the node's timers may jump.
    */
-  private static final long MAX_WAIT = Duration.ofSeconds(5).toNanos();
+  private static final long MAX_WAIT = Duration.ofSeconds(1).toNanos();
 
   private final Node<?, ?> node;
   private final ScheduledExecutorService executor;
@@ -60,7 +60,7 @@ public final class NodeDriver implements AutoCloseable {
     this.executor = executor;
     this.ownsExecutor = ownsExecutor;
     this.ticker = ticker;
-    node.mailbox().onPost(this::wake);
+    node.onMail(this::wake);
     wake();
   }
 
@@ -97,7 +97,7 @@ public final class NodeDriver implements AutoCloseable {
 
   /** Uses a timer even if a step is due now, so that other tasks on this thread get their turn. */
   private void planNextTurn() {
-    long at = node.mailbox().isEmpty() ? node.nextStep() : 0;
+    long at = node.hasMail() ? 0 : node.nextStep();
     if (stopped || at == Long.MAX_VALUE || (timer != null && timerAt <= at)) {
       return;
     }

@@ -258,6 +258,7 @@ final class NodeState<S, M> {
       context.listener().measured(name, peer.backlog(), undelivered.isBlocked(name));
       peer.reconnect(transport, mailbox, now);
     }
+    context.listener().measuredTimers(keyed.timers().earliest());
   }
 
   /** Returns the restore that ends this state; {@code null} if none has been decided. */

@@ -5,8 +5,11 @@ import cutline.runtime.Untrusted;
 import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.channel.NodeContext;
 import cutline.runtime.keyed.TimerQueue;
+import cutline.runtime.keyed.TimerQueue.Timer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 
 /** Calls the application for each timer that is due. The timers of one step share its commit. */
 final class TimerRunner<M> {
@@ -14,12 +17,15 @@ final class TimerRunner<M> {
   private static final int MAX_PER_STEP = 1_000;
   private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();
 
-  /** The timers' clock may jump forward, so it is read at least this often while a timer is set. */
-  private static final long CLOCK_INTERVAL = Duration.ofSeconds(1).toNanos();
+  /** After this many retries have failed, all retries pause, so that the node doesn't spin. */
+  private static final int MAX_FAILED_RETRIES = 1_000;
 
   private final NodeContext<?, M> context;
   private final ApplicationInvoker<?, M> invoker;
   private final TimerQueue queue;
+
+  private int failedRetries;
+  private long retriesPauseUntil = Long.MIN_VALUE;
 
   TimerRunner(NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, TimerQueue queue) {
     this.context = context;
@@ -31,32 +37,61 @@ final class TimerRunner<M> {
    * Returns when to call {@link #fireDue}, in the node's time; {@code Long.MAX_VALUE} for never.
    */
   long nextAction(long now) {
-    TimerQueue.Timer first = queue.first();
+    Timer first = queue.first();
     if (first == null) {
-      return Long.MAX_VALUE;
+      return nextRetry();
     }
     long time = context.application().timerClock(now);
-    return now + (Math.clamp(first.due(), time, time + CLOCK_INTERVAL) - time);
+    long due = now + (Math.max(first.due(), time) - time);
+    return Math.min(due < now ? Long.MAX_VALUE : due, nextRetry()); // The sum may overflow.
   }
 
-  /**
-   * Timers have their own share of the step's time, so that a flood of messages can't starve them.
-   */
+  private long nextRetry() {
+    Map.Entry<Timer, Long> failure = queue.firstFailure();
+    return failure == null
+        ? Long.MAX_VALUE
+        : Math.max(failure.getValue() + RETRY_DELAY, retriesPauseUntil);
+  }
+
   void fireDue(long now, StepClock clock) {
+    repeat(() -> retryNext(now), clock);
+    repeat(() -> fireNext(now), clock);
+  }
+
+  /** Gives the work its own share of the step's time, so that no other work can starve it. */
+  private static void repeat(BooleanSupplier work, StepClock clock) {
     long end = clock.elapsed() + StepClock.TARGET;
-    for (int fired = 0; fired < MAX_PER_STEP; fired++) {
-      TimerQueue.Timer first = queue.first();
-      if (first == null || first.due() > context.application().timerClock(now)) {
-        return;
-      }
-      fire(first, now);
-      if (clock.elapsed() > end) {
-        return;
-      }
+    int count = 0;
+    while (count < MAX_PER_STEP && work.getAsBoolean() && clock.elapsed() <= end) {
+      count++;
     }
   }
 
-  private void fire(TimerQueue.Timer timer, long now) {
+  /** Fires the first timer, and returns whether it was due. */
+  private boolean fireNext(long now) {
+    Timer first = queue.first();
+    if (first == null || first.due() > context.application().timerClock(now)) {
+      return false;
+    }
+    fire(first, now);
+    return true;
+  }
+
+  /** Retries the timer that failed longest ago, and returns whether that was due. */
+  private boolean retryNext(long now) {
+    Map.Entry<Timer, Long> failure = queue.firstFailure();
+    if (failure == null || nextRetry() > now) {
+      return false;
+    }
+    if (!fire(failure.getKey(), now) && ++failedRetries == MAX_FAILED_RETRIES) {
+      failedRetries = 0;
+      retriesPauseUntil = now + RETRY_DELAY;
+    }
+    return true;
+  }
+
+  /** Returns whether the timer has taken effect. */
+  private boolean fire(Timer timer, long now) {
     String key = timer.key();
     Exception failure =
         invoker.call(() -> {
@@ -64,12 +99,13 @@ final class TimerRunner<M> {
           context.application().onTimer(key, context.sender());
         });
     if (failure != null) {
-      queue.postpone(timer, context.application().timerClock(now) + RETRY_DELAY);
+      queue.failed(timer, now);
       // The key isn't in the sentence, because the log limits only repeats of the same sentence.
       Exception named =
           new ExecutionException("the timer '" + Untrusted.line(key) + "' failed", failure);
-      context.afterCommit(() ->
-          context.listener().failed("a timer was undone, and fires again in a second", named));
+      context.afterCommit(
+          () -> context.listener().failed("a timer was undone, and fires again later", named));
     }
+    return failure == null;
   }
 }

@@ -26,6 +26,8 @@ class TimerTest {
   private final List<Exception> failures = new ArrayList<>();
   private final Diary diary = new Diary();
   private Node<String, String> node = start();
+  private long now;
+  private long earliest;
 
   /** Appends the key of each timer to its state. */
   private static final class Diary extends KeyedStateTest.Texts {
@@ -55,6 +57,11 @@ class TimerTest {
           public void failed(String sentence, Exception failure) {
             failures.add(failure);
           }
+
+          @Override
+          public void measuredTimers(long due) {
+            earliest = due;
+          }
         };
     Node<String, String> started =
         new Node<>(config, diary, diary, store, (_, _) -> {}, listener, 0);
@@ -73,8 +80,14 @@ class TimerTest {
   /** Runs one step, and returns all timers that have taken effect so far. */
   private String at(long time) {
     diary.time = time;
-    node.step(0);
+    node.step(now);
     return diary.state;
+  }
+
+  /** Like {@link #at}, after both of the node's clocks have advanced. */
+  private String after(long nanos) {
+    now += nanos;
+    return at(diary.time + nanos);
   }
 
   @Test
@@ -93,7 +106,7 @@ class TimerTest {
     at(9 * SECOND - 5);
     assertThat(node.nextStep()).isEqualTo(5);
     assertThat(at(0)).isEmpty();
-    assertThat(node.nextStep()).isEqualTo(SECOND);
+    assertThat(node.nextStep()).isEqualTo(9 * SECOND);
     assertThat(at(9 * SECOND)).isEqualTo("a");
   }
 
@@ -113,9 +126,58 @@ class TimerTest {
 
     diary.afterwards = (_, _) -> {};
     set("c", 2 * SECOND);
-    assertThat(at(SECOND - 1)).isEqualTo("ad");
-    assertThat(at(SECOND)).isEqualTo("adb");
-    assertThat(at(2 * SECOND)).isEqualTo("adbc");
+    assertThat(after(SECOND - 1)).isEqualTo("ad");
+    assertThat(earliest).isZero();
+    assertThat(after(1)).isEqualTo("adb");
+    assertThat(earliest).isEqualTo(2 * SECOND);
+    assertThat(after(SECOND)).isEqualTo("adbc");
+    assertThat(earliest).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void failingTimersNeitherDelayOthersNorKeepTheNodeBusy() {
+    List<String> keys = IntStream.range(1_000, 4_000).mapToObj(String::valueOf).toList();
+    node.post(access -> keys.forEach(key -> timers(access).put(key, new DueTime(0))));
+    set("beat", SECOND + 1);
+    diary.afterwards = (key, _) -> failUnless(key, "beat");
+    IntStream.range(0, 3).forEach(_ -> at(0));
+    assertThat(failures).hasSize(3_000);
+
+    assertThat(after(SECOND + 1)).isEqualTo("beat");
+    assertThat(failures).hasSize(4_000);
+    assertThat(node.nextStep()).isEqualTo(now + SECOND);
+
+    diary.afterwards = (_, _) -> {};
+    after(SECOND);
+    after(0);
+    assertThat(after(0)).as("retries that succeed don't pause").hasSize(4 + 4 * 3_000);
+  }
+
+  private static void failUnless(String key, String expected) {
+    if (!key.equals(expected)) {
+      throw new IllegalStateException("planned");
+    }
+  }
+
+  @Test
+  void aRestoreForgetsThatATimerHasFailed() {
+    set("a", 1);
+    set("b", 2);
+    node.post(access -> access.initiate("snapshot", World.LONG));
+    diary.afterwards = (key, _) -> failUnless(key, "b");
+    assertThat(at(2)).isEqualTo("b");
+
+    diary.afterwards = (_, _) -> {};
+    node.post(access -> access.restore("restore", new SnapshotId("A", 1, 1), World.LONG));
+    assertThat(at(2)).isEqualTo("ab");
+  }
+
+  @Test
+  void aTimerAtTheEndOfTimeIsNeverDue() {
+    set("a", Long.MAX_VALUE);
+    now = 5;
+    assertThat(at(0)).isEmpty();
+    assertThat(node.nextStep()).isEqualTo(Long.MAX_VALUE);
   }
 
   @ParameterizedTest
