@@ -43,7 +43,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The contract tests for every transport, and a network without sockets. -->
+            <!-- The contract tests for every transport and store. -->
             <id>contract</id>
             <goals>
               <goal>test-jar</goal>
@@ -56,7 +56,6 @@
               </archive>
               <includes>
                 <include>cutline/runtime/contract/*.class</include>
-                <include>cutline/runtime/memory/*.class</include>
               </includes>
             </configuration>
           </execution>

@@ -43,13 +43,6 @@
         </dependency>
         <dependency>
           <groupId>dev.cutline</groupId>
-          <artifactId>cutline-runtime</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>dev.cutline</groupId>
           <artifactId>cutline-backup-servers</artifactId>
           <scope>test</scope>
         </dependency>

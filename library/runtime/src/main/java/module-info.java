@@ -17,7 +17,8 @@ module cutline.runtime {
       cutline.quic,
       cutline.rocksdb,
       cutline.simulation,
-      cutline.tcp;
+      cutline.tcp,
+      cutline.testkit;
   exports cutline.runtime.files to
       cutline.api,
       cutline.bank,
@@ -27,12 +28,14 @@ module cutline.runtime {
   exports cutline.runtime.memory to
       cutline.api,
       cutline.cli,
-      cutline.simulation;
+      cutline.simulation,
+      cutline.testkit;
   exports cutline.runtime.node to
       cutline.api,
       cutline.bank,
       cutline.operations,
-      cutline.simulation;
+      cutline.simulation,
+      cutline.testkit;
   exports cutline.runtime.wire to
       cutline.api,
       cutline.simulation;

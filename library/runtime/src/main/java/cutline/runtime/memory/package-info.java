@@ -1,4 +1,4 @@
-/** An in-memory store, for tests and temporary processes. */
+/** A store and a network in memory, for tests and temporary processes. */
 @NullMarked
 package cutline.runtime.memory;
 

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,8 @@ class MemoryNetworkTest {
     }
   }
 
-  private final MemoryNetwork network = new MemoryNetwork();
+  private Executor arrivals = Runnable::run;
+  private final MemoryNetwork network = new MemoryNetwork(task -> arrivals.execute(task));
   private final List<End> accepted = new ArrayList<>();
 
   MemoryNetworkTest() {
@@ -97,6 +99,32 @@ class MemoryNetworkTest {
     a.connection.send(List.of());
     assertThat(b.told).containsExactly("one", "two", ".", "three", ".");
     assertThat(a.told).containsExactly("four", ".");
+  }
+
+  @Test
+  void delayedFramesKeepTheirOrder() {
+    List<Runnable> delayed = new ArrayList<>();
+    arrivals = delayed::add;
+    End a = dial("A");
+    a.send("one");
+    a.send("two");
+    a.connection.close();
+    assertThat(accepted.getFirst().told).isEmpty();
+    delayed.reversed().forEach(Runnable::run);
+    assertThat(accepted.getFirst().told).containsExactly("one", ".", "two", ".", "closed");
+  }
+
+  @Test
+  void aPartitionLastsUntilItIsHealed() {
+    End a = dial("A");
+    network.partition("B", "A");
+    assertThat(a.told).containsExactly("closed");
+    Dial dial = new Dial();
+    network.transport("A").dial("B", dial);
+    assertThat(dial.failures).hasSize(1);
+    dial("C");
+    network.heal("A", "B");
+    dial("A");
   }
 
   @Test

@@ -4,12 +4,15 @@ import cutline.runtime.DialFailure;
 import cutline.runtime.Transport;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 
 /**
- * Connects processes in one JVM. Frames are delivered on the thread that sends them, so with a
- * single thread, events always happen in the same order.
+ * Connects processes in one JVM. It has no thread or clock of its own, so with a single thread,
+ * events always happen in the same order.
  *
  * <p>Frames that arrive while their receiver is handling earlier frames are delivered afterwards.
  */
@@ -17,9 +20,23 @@ public final class MemoryNetwork {
 
   private final Map<String, Transport.Acceptor> acceptors = new ConcurrentHashMap<>();
   private final List<MemoryConnection> ends = new CopyOnWriteArrayList<>();
+  private final Set<Set<String>> partitions = ConcurrentHashMap.newKeySet();
+  private final Executor arrivals;
 
-  /** Creates a network in which nobody is listening yet. */
-  public MemoryNetwork() {}
+  /** Creates a network that delivers frames at once, on the thread that sends them. */
+  public MemoryNetwork() {
+    this(Runnable::run);
+  }
+
+  /**
+   * Creates a network with delays.
+   *
+   * @param arrivals gets a task for each group of frames that is sent. It may run the tasks late
+   *     and in any order, and each connection still keeps the order of its frames
+   */
+  public MemoryNetwork(Executor arrivals) {
+    this.arrivals = arrivals;
+  }
 
   /**
    * Makes {@code acceptor} accept all connections to {@code name}. Any earlier acceptor for this
@@ -40,15 +57,35 @@ public final class MemoryNetwork {
     ends.stream().filter(end -> end.isOf(a) && end.isOf(b)).forEach(MemoryConnection::cut);
   }
 
+  /** Like {@link #cut}, but the processes can't connect again until you call {@link #heal}. */
+  public void partition(String a, String b) {
+    partitions.add(pair(a, b));
+    cut(a, b);
+  }
+
+  /** Undoes {@link #partition}. */
+  public void heal(String a, String b) {
+    partitions.remove(pair(a, b));
+  }
+
+  /** Returns whether both processes are listening, and no partition separates them. */
+  public boolean canConnect(String a, String b) {
+    return acceptors.containsKey(a) && acceptors.containsKey(b) && !partitions.contains(pair(a, b));
+  }
+
+  private static Set<String> pair(String a, String b) {
+    return new TreeSet<>(List.of(a, b));
+  }
+
   /** Returns the transport with which the process {@code from} dials others. */
   public Transport transport(String from) {
     return (to, dialer) -> {
       Transport.Acceptor acceptor = acceptors.get(to);
-      if (acceptor == null) {
+      if (acceptor == null || partitions.contains(pair(from, to))) {
         dialer.failed(DialFailure.absent("no process is listening as " + to));
         return;
       }
-      MemoryConnection near = new MemoryConnection(from, to, ends::remove);
+      MemoryConnection near = new MemoryConnection(from, to, arrivals, ends::remove);
       MemoryConnection far = near.otherEnd();
       ends.addAll(List.of(near, far));
       Transport.Receiver dialled = dialer.connected(near);

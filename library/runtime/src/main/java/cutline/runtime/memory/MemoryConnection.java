@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +18,16 @@ final class MemoryConnection implements Connection {
 
   private final String local;
   private final String remote;
+  private final Executor arrivals;
   private final Consumer<MemoryConnection> whenClosed;
   private final MemoryConnection other;
 
   // All fields below except the volatile one are guarded by this object's lock.
 
-  /** Frames that haven't been delivered yet. An empty list marks the end of the connection. */
+  /** Frames in flight to this end. An empty list marks the end of the connection. */
+  private final Queue<List<byte[]>> inFlight = new ArrayDeque<>();
+
+  /** Frames that have arrived, but haven't been delivered yet. */
   private final Queue<List<byte[]>> arrived = new ArrayDeque<>();
 
   private Transport.@Nullable Receiver receiver;
@@ -38,7 +43,9 @@ final class MemoryConnection implements Connection {
 
   private volatile boolean cut;
 
-  MemoryConnection(String local, String remote, Consumer<MemoryConnection> whenClosed) {
+  MemoryConnection(
+      String local, String remote, Executor arrivals, Consumer<MemoryConnection> whenClosed) {
+    this.arrivals = arrivals;
     this.local = local;
     this.remote = remote;
     this.whenClosed = whenClosed;
@@ -48,6 +55,7 @@ final class MemoryConnection implements Connection {
   private MemoryConnection(MemoryConnection other) {
     this.local = other.remote;
     this.remote = other.local;
+    this.arrivals = other.arrivals;
     this.whenClosed = other.whenClosed;
     this.other = other;
   }
@@ -81,7 +89,7 @@ final class MemoryConnection implements Connection {
       }
     }
     if (!frames.isEmpty() && !hasEnded()) {
-      other.arrive(List.copyOf(frames));
+      other.expect(List.copyOf(frames));
     }
   }
 
@@ -92,7 +100,7 @@ final class MemoryConnection implements Connection {
   @Override
   public void close() {
     drop();
-    other.arrive(List.of());
+    other.expect(List.of());
   }
 
   /** Ends the connection on both sides and drops all undelivered frames. */
@@ -117,8 +125,16 @@ final class MemoryConnection implements Connection {
     handOver();
   }
 
-  private void arrive(List<byte[]> frames) {
+  private void expect(List<byte[]> frames) {
     synchronized (this) {
+      inFlight.add(frames);
+    }
+    arrivals.execute(this::arrive);
+  }
+
+  private void arrive() {
+    synchronized (this) {
+      List<byte[]> frames = inFlight.remove();
       if (!ended) {
         arrived.add(frames);
         ended = frames.isEmpty();
