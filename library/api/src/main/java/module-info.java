@@ -1,4 +1,5 @@
 /** Runs your own program as a node that takes part in snapshots of the whole system. */
+@SuppressWarnings("module") // The test kit is compiled later.
 module cutline.api {
   requires com.fasterxml.jackson.annotation;
   requires cutline.postgres;
@@ -11,4 +12,6 @@ module cutline.api {
   requires tools.jackson.databind;
 
   exports cutline.api;
+  exports cutline.api.internal to
+      cutline.testkit;
 }

@@ -21,8 +21,8 @@ public interface Application<S, M> {
   /**
    * Handles a {@linkplain Context#setTimer timer} that is due. All changes made in this call are
    * committed together with the timer's removal, so each timer takes effect exactly once. If this
-   * method throws an exception, its changes are undone, and it is called again after a second.
-   * Other timers don't wait for that.
+   * method throws an exception, its changes are undone, and it is called again after a second, or
+   * later if more than 1,000 timers are failing. Other timers don't wait for that.
    *
    * <p>The default throws an {@link UnsupportedOperationException}, which is enough for an
    * application without timers.

@@ -56,6 +56,9 @@ public interface Context<M> {
    * the given time. Each key has at most one timer: setting another replaces it. Like keyed state,
    * timers are committed or undone with the rest of the call, and snapshots include them.
    *
+   * <p>A timer doesn't wait for messages in flight. After an outage or a restore, an overdue
+   * timeout can fire before an answer that was sent in time, so expect that answer afterwards.
+   *
    * @param key any text of up to 497 characters; it needn't be a key of a map
    * @param time when the timer is due. Timers fire in the order of their times, which may be in the
    *     past

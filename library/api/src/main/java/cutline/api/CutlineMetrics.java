@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@code cutline.peers.connected}: the number of connected peers
  *   <li>{@code cutline.snapshot.age}: the seconds since the node last took a complete snapshot or
  *       checkpoint
+ *   <li>{@code cutline.timer.lag}: the seconds by which the earliest timer is overdue, for example
+ *       because it keeps failing; 0 if none is due
  *   <li>{@code cutline.channel.backlog}: for each {@code peer}, the messages that it hasn't
  *       acknowledged
  *   <li>{@code cutline.channel.blocked}: for each {@code peer}, 1 if the channel from it is
@@ -33,6 +35,9 @@ public final class CutlineMetrics implements MeterBinder {
     bind(
         registry,
         Gauge.builder("cutline.snapshot.age", node, CutlineMetrics::age).baseUnit("seconds"));
+    bind(
+        registry,
+        Gauge.builder("cutline.timer.lag", node, CutlineMetrics::lag).baseUnit("seconds"));
     for (String peer : node.others) {
       bind(
           registry,
@@ -54,8 +59,12 @@ public final class CutlineMetrics implements MeterBinder {
     gauge.register(registry);
   }
 
+  private static double lag(Node<?, ?, ?> node) {
+    return Math.max(0, System.currentTimeMillis() / 1e3 - node.earliestTimer / 1e9);
+  }
+
   private static double age(Node<?, ?, ?> node) {
-    Long last = node.snapshots.lastSnapshot;
+    Long last = node.lastSnapshot;
     return last == null
         ? Double.NaN
         : (System.nanoTime() - last) / (double) TimeUnit.SECONDS.toNanos(1);

@@ -1,6 +1,8 @@
 package cutline.api;
 
 import cutline.api.RefusedException.Reason;
+import cutline.api.internal.Adapters;
+import cutline.api.internal.Snapshots;
 import cutline.core.SnapshotId;
 import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.DialFailure;
@@ -19,10 +21,12 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -57,6 +61,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   static final System.Logger LOG = System.getLogger("cutline.api");
 
+  private static final InstantSource CLOCK = InstantSource.system();
+
   /** How long a node with a new store waits for its peers to say that it had another one. */
   private static final Duration OBJECTION_TIMEOUT = Duration.ofSeconds(2);
 
@@ -67,7 +73,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final cutline.runtime.node.Node<S, M> node;
   private final NodeDriver driver;
   private final NodeActions<S, M> actions;
-  final Snapshots<S, M> snapshots;
+  private final Snapshots<S, M> snapshots;
   final Set<String> others;
 
   private final Requests requests = new Requests(this::isNodeThread);
@@ -83,6 +89,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();
   final Map<String, Boolean> blocked = new ConcurrentHashMap<>();
   final Set<String> connected = ConcurrentHashMap.newKeySet();
+
+  /** The {@link System#nanoTime} of this node's last complete snapshot; {@code null} if none. */
+  volatile @Nullable Long lastSnapshot;
+
+  /** When the earliest timer is due, in nanoseconds since 1970; {@code Long.MAX_VALUE} if none. */
+  volatile long earliestTimer = Long.MAX_VALUE;
 
   Node(
       NodeConfig config,
@@ -103,14 +115,14 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     node =
         new cutline.runtime.node.Node<>(
             config,
-            Adapters.toRuntime(application),
+            Adapters.toRuntime(application, CLOCK),
             Adapters.toRuntime(codec),
             store,
             network.transport(peers),
             new Listener(),
             ticker.nanos());
     actions = new NodeActions<>(node, store, requests);
-    snapshots = new Snapshots<>(actions, codec, others);
+    snapshots = new Snapshots<>(actions, codec, others, () -> UUID.randomUUID().toString());
     network.listen(address, Endpoint.of(node));
     driver = new NodeDriver(name, node, ticker);
   }
@@ -152,7 +164,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   public <T> CompletableFuture<T> call(BiFunction<A, Context<M>, T> action) {
     return requests.change(() ->
         actions.call(access -> {
-          T result = action.apply(application, Adapters.toApi(access));
+          T result = action.apply(application, Adapters.toApi(access, CLOCK));
           access.requireNoChangesInRestore();
           return result;
         }));
@@ -162,7 +174,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
     return actions.apply(access -> {
       access.requireNoRestore();
-      action.accept(application, Adapters.toApi(access));
+      action.accept(application, Adapters.toApi(access, CLOCK));
     });
   }
 
@@ -216,7 +228,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
-    return requests.query(() -> snapshots.snapshot(timeout));
+    return requests.query(() -> snapshots.snapshot(timeout).thenApply(this::noteSnapshot));
   }
 
   /**
@@ -228,7 +240,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     snapshot fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<String> checkpoint(Duration timeout) {
-    return requests.query(() -> snapshots.checkpoint(timeout));
+    return requests.query(() -> snapshots.checkpoint(timeout).thenApply(this::noteSnapshot));
+  }
+
+  private <T> T noteSnapshot(T result) {
+    lastSnapshot = System.nanoTime();
+    return result;
   }
 
   /**
@@ -331,6 +348,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     public void measured(String peer, long backlog, boolean isBlocked) {
       backlogs.put(peer, backlog);
       blocked.put(peer, isBlocked);
+    }
+
+    @Override
+    public void measuredTimers(long earliest) {
+      earliestTimer = earliest;
     }
 
     @Override

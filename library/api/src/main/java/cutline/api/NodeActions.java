@@ -1,6 +1,7 @@
 package cutline.api;
 
 import cutline.api.RefusedException.Reason;
+import cutline.api.internal.Snapshots;
 import cutline.postgres.PostgresStore;
 import cutline.runtime.Store;
 import cutline.runtime.node.NodeAccess;
@@ -12,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the actions of requests on a node's thread. */
-final class NodeActions<S, M> {
+final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
 
   private final cutline.runtime.node.Node<S, M> node;
   private final Store store;
@@ -38,8 +39,8 @@ final class NodeActions<S, M> {
     });
   }
 
-  /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
-  void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
+  @Override
+  public void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
     var unused =
         call(
                 access -> {
@@ -62,8 +63,8 @@ final class NodeActions<S, M> {
     });
   }
 
-  /** The node's thread can't notice a timeout while it waits for its store. */
-  void failIfStoreWaits(CompletableFuture<?> future, Duration timeout) {
+  @Override
+  public void failIfStoreWaits(CompletableFuture<?> future, Duration timeout) {
     requests.whileOverdue(
         future, timeout, () -> storeRefusal().ifPresent(future::completeExceptionally));
   }

@@ -1,5 +1,6 @@
 package cutline.api;
 
+import cutline.api.internal.Origin;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.netty.ConnectionLimits;

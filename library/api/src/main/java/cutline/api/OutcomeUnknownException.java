@@ -6,7 +6,8 @@ package cutline.api;
  */
 public final class OutcomeUnknownException extends RuntimeException {
 
-  OutcomeUnknownException(String reason) {
+  /** Creates an exception, for example in your tests. */
+  public OutcomeUnknownException(String reason) {
     super(reason);
   }
 }

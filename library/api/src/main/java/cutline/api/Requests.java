@@ -1,10 +1,10 @@
 package cutline.api;
 
 import cutline.api.RefusedException.Reason;
+import cutline.api.internal.Adapters;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
@@ -92,7 +92,7 @@ final class Requests {
                   if (failure == null) {
                     promise.complete(value);
                   } else {
-                    promise.completeExceptionally(forUser(failure));
+                    promise.completeExceptionally(Adapters.forUser(failure));
                   }
                 },
                 results);
@@ -101,16 +101,6 @@ final class Requests {
       promise.completeExceptionally(ifStopped.apply(reason));
     }
     return promise;
-  }
-
-  private static Throwable forUser(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    return cause instanceof cutline.runtime.RefusedException refused
-        ? Adapters.toApi(refused)
-        : cause;
   }
 
   /** Returns a future that {@link #end} completes. */

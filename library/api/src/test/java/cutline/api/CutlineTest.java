@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.api.RefusedException.Reason;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -52,6 +53,9 @@ class CutlineTest {
 
     @Override
     public void onTimer(String key, Context<Integer> context) {
+      if (key.equals("failing")) {
+        throw new IllegalStateException("planned");
+      }
       fired.add(key);
     }
 
@@ -393,6 +397,22 @@ class CutlineTest {
       ended = node.ended();
     }
     assertThat(ended.join()).isNull();
+  }
+
+  @Test
+  void metricsShowHowLateAFailingTimerIs() throws Exception {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    try (var node = counter().start()) {
+      new CutlineMetrics(node).bindTo(registry);
+      Gauge lag = registry.get("cutline.timer.lag").gauge();
+      assertThat(lag.value()).isZero();
+      node.run((_, context) -> context.setTimer("failing", context.now().minusSeconds(7_200)))
+          .join();
+      assertThat(lag.value()).isBetween(7_199.0, 10_000.0);
+      node.run((_, context) -> context.setTimer("failing", context.now().plusSeconds(7_200)))
+          .join();
+      assertThat(lag.value()).isZero();
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import cutline.api.internal.Adapters;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
@@ -21,6 +22,7 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -278,7 +280,7 @@ class JsonCodecTest {
     Node<T, T> node =
         new Node<>(
             NodeConfig.of("system", "A", pair),
-            Adapters.toRuntime(keeper),
+            Adapters.toRuntime(keeper, InstantSource.system()),
             Adapters.toRuntime(Codec.json(type, type)),
             store,
             (_, _) -> {},

@@ -1,5 +1,10 @@
-package cutline.api;
+package cutline.api.internal;
 
+import cutline.api.Application;
+import cutline.api.BlockedChannel;
+import cutline.api.Codec;
+import cutline.api.Context;
+import cutline.api.RefusedException;
 import cutline.api.RefusedException.Reason;
 import cutline.runtime.DueTime;
 import cutline.runtime.MalformedException;
@@ -7,31 +12,35 @@ import cutline.runtime.MessageCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Converts between the API's types and the runtime's, so that users never depend on the runtime.
  */
-final class Adapters {
+public final class Adapters {
 
   private Adapters() {}
 
-  static <S, M> cutline.runtime.Application<S, M> toRuntime(Application<S, M> application) {
+  /** Returns an application whose timers follow {@code clock}. */
+  public static <S, M> cutline.runtime.Application<S, M> toRuntime(
+      Application<S, M> application, InstantSource clock) {
     return new cutline.runtime.Application<>() {
       @Override
       public void deliver(String from, M message, cutline.runtime.Sender<M> sender) {
-        application.deliver(from, message, toApi(sender));
+        application.deliver(from, message, toApi(sender, clock));
       }
 
       @Override
       public void onTimer(String key, cutline.runtime.Sender<M> sender) {
-        application.onTimer(key, toApi(sender));
+        application.onTimer(key, toApi(sender, clock));
       }
 
       @Override
       public long timerClock(long now) {
-        return nanos(Instant.now());
+        return nanos(clock.instant());
       }
 
       @Override
@@ -47,11 +56,12 @@ final class Adapters {
   }
 
   /** Returns the nanoseconds since 1970. A time that doesn't fit becomes the nearest that does. */
-  private static long nanos(Instant time) {
+  static long nanos(Instant time) {
     return TimeUnit.NANOSECONDS.convert(Duration.ofSeconds(time.getEpochSecond(), time.getNano()));
   }
 
-  static <S, M> MessageCodec<S, M> toRuntime(Codec<S, M> codec) {
+  /** Returns a codec that reports invalid bytes as the runtime expects. */
+  public static <S, M> MessageCodec<S, M> toRuntime(Codec<S, M> codec) {
     return new MessageCodec<>() {
       @Override
       public boolean isProven() {
@@ -102,7 +112,8 @@ final class Adapters {
     }
   }
 
-  static <M> Context<M> toApi(cutline.runtime.Sender<M> sender) {
+  /** Returns the context for one call to an application. */
+  public static <M> Context<M> toApi(cutline.runtime.Sender<M> sender, InstantSource clock) {
     return new Context<>() {
       @Override
       public void send(String to, M message) {
@@ -140,7 +151,7 @@ final class Adapters {
 
       @Override
       public Instant now() {
-        return Instant.now();
+        return clock.instant();
       }
 
       @Override
@@ -150,11 +161,21 @@ final class Adapters {
     };
   }
 
-  static <M> BlockedChannel<M> toApi(cutline.runtime.BlockedMessage<M> first) {
+  /** Returns the channel that a message blocks. */
+  public static <M> BlockedChannel<M> toApi(cutline.runtime.BlockedMessage<M> first) {
     return new BlockedChannel<>(first.from(), first.id(), first.message(), first.reason());
   }
 
-  static RefusedException toApi(cutline.runtime.RefusedException refused) {
+  /** Returns what the user gets to see of a request's failure. */
+  public static Throwable forUser(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return cause instanceof cutline.runtime.RefusedException refused ? toApi(refused) : cause;
+  }
+
+  private static RefusedException toApi(cutline.runtime.RefusedException refused) {
     Reason reason =
         switch (refused.kind()) {
           case BUSY -> Reason.BUSY;

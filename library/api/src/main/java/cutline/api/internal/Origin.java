@@ -1,5 +1,6 @@
-package cutline.api;
+package cutline.api.internal;
 
+import cutline.api.Codec;
 import cutline.core.ChannelOrder;
 import cutline.runtime.Store;
 import cutline.runtime.node.StoredProcess;
@@ -19,15 +20,16 @@ import java.util.SortedSet;
  *
  * @param part the part of the snapshot that this process starts with
  */
-record Origin(Path file, String system, ProcessPart part) {
+public record Origin(Path file, String system, ProcessPart part) {
 
   private static final String FROM = " from snapshot ";
 
-  static Origin read(
+  /** Reads the origin of the process {@code name}, or throws an exception that says why not. */
+  public static Origin read(
       Path file, Codec<?, ?> codec, String system, String name, SortedSet<String> members)
       throws IOException {
     SnapshotFile content = SnapshotFiles.read(file);
-    GlobalSnapshot.decode(file, content, codec); // Fails if the codec can't read it.
+    SnapshotContent.decode(file, content, codec); // Fails if the codec can't read it.
     List<String> gone =
         content.getPartsList().stream()
             .map(ProcessPart::getProcess)
@@ -51,7 +53,7 @@ record Origin(Path file, String system, ProcessPart part) {
   }
 
   /** Fills the store if it is new, and returns the full name of the system. */
-  String applyOnce(Store store) throws Store.StoreException {
+  public String applyOnce(Store store) throws Store.StoreException {
     String stored = StoredProcess.systemOf(store).orElse(null);
     if (stored == null) {
       StoredProcess.create(store, system, ChannelOrder.FIFO, part);
@@ -65,7 +67,7 @@ record Origin(Path file, String system, ProcessPart part) {
   }
 
   /** Returns the full name of the system, including the origin that the store remembers. */
-  static String resume(Store store, String system) throws Store.StoreException {
+  public static String resume(Store store, String system) throws Store.StoreException {
     return StoredProcess.systemOf(store)
         .filter(all -> all.startsWith(system + FROM))
         .orElse(system);

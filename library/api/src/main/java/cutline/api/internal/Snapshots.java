@@ -1,64 +1,79 @@
-package cutline.api;
+package cutline.api.internal;
 
 import com.google.protobuf.ByteString;
+import cutline.api.Codec;
+import cutline.api.GlobalSnapshot;
+import cutline.api.Node;
+import cutline.api.RefusedException;
 import cutline.api.RefusedException.Reason;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.DecidedSnapshot;
+import cutline.runtime.NodeListener;
 import cutline.runtime.TaggedId;
+import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out a node's requests to take or restore a snapshot. {@link Node} documents them. */
-final class Snapshots<S, M> {
+public final class Snapshots<S, M> {
+
+  /** How the requests reach their node. */
+  public interface Actions<S, M> {
+
+    /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
+    void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action);
+
+    /** Fails an overdue request, because the node can't while it waits for its store. */
+    default void failIfStoreWaits(CompletableFuture<?> result, Duration timeout) {}
+  }
 
   private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
 
-  private final NodeActions<S, M> actions;
+  private final Actions<S, M> actions;
   private final Codec<S, M> codec;
   private final Set<String> others;
+  private final Supplier<String> requestIds;
   private final Map<String, CompletableFuture<DecidedSnapshot<S, M>>> snapshots =
       new ConcurrentHashMap<>();
 
   private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
 
-  /**
-   * The {@link System#nanoTime} at which this node's last complete snapshot ended; {@code null} if
-   * none.
-   */
-  volatile @Nullable Long lastSnapshot;
-
-  Snapshots(NodeActions<S, M> actions, Codec<S, M> codec, Set<String> others) {
+  /** {@code requestIds} must not repeat an id, even after a restart. */
+  public Snapshots(
+      Actions<S, M> actions, Codec<S, M> codec, Set<String> others, Supplier<String> requestIds) {
+    this.requestIds = requestIds;
     this.actions = actions;
     this.codec = codec;
     this.others = others;
   }
 
-  CompletableFuture<String> checkpoint(Duration timeout) {
+  /** See {@link Node#checkpoint}. */
+  public CompletableFuture<String> checkpoint(Duration timeout) {
     return take(timeout)
-        .thenApply(decided -> {
-          lastSnapshot = System.nanoTime();
-          return new TaggedId(decided.tag(), Objects.requireNonNull(decided.snapshot().id()))
-              .toString();
-        });
+        .thenApply(decided ->
+            new TaggedId(decided.tag(), Objects.requireNonNull(decided.snapshot().id()))
+                .toString());
   }
 
-  CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
+  /** See {@link Node#snapshot}. */
+  public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
     return take(timeout).thenCompose(decided -> withKeyedState(decided, timeout));
   }
 
   private CompletableFuture<DecidedSnapshot<S, M>> take(Duration timeout) {
-    String request = UUID.randomUUID().toString();
+    String request = requestIds.get();
     CompletableFuture<DecidedSnapshot<S, M>> taken = new CompletableFuture<>();
     snapshots.put(request, taken);
     actions.start(
@@ -79,15 +94,14 @@ final class Snapshots<S, M> {
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
     actions.start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
     actions.failIfStoreWaits(fetched, timeout);
-    return fetched.thenApply(keyed -> {
-      lastSnapshot = System.nanoTime();
-      return new GlobalSnapshot<>(
-          new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), keyed);
-    });
+    return fetched.thenApply(keyed ->
+        new SnapshotContent<>(
+            new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), keyed));
   }
 
-  CompletableFuture<@Nullable Void> restore(String snapshot) {
-    String request = UUID.randomUUID().toString();
+  /** See {@link Node#restore}. */
+  public CompletableFuture<@Nullable Void> restore(String snapshot) {
+    String request = requestIds.get();
     CompletableFuture<@Nullable Void> restored = new CompletableFuture<>();
     restores.put(request, restored);
     actions.start(
@@ -110,7 +124,8 @@ final class Snapshots<S, M> {
     return restored.whenComplete((result, failure) -> restores.remove(request));
   }
 
-  void decided(String request, DecidedSnapshot<S, M> decided) {
+  /** Must be told of each {@link NodeListener#decided}. */
+  public void decided(String request, DecidedSnapshot<S, M> decided) {
     CompletableFuture<DecidedSnapshot<S, M>> future = snapshots.get(request);
     SnapshotResult<S, M> snapshot = decided.snapshot();
 
@@ -124,7 +139,8 @@ final class Snapshots<S, M> {
     }
   }
 
-  void restoreEnded(String request, @Nullable String failure) {
+  /** Must be told of each {@link NodeListener#restoreEnded}. */
+  public void restoreEnded(String request, @Nullable String failure) {
     CompletableFuture<@Nullable Void> future = restores.get(request);
     if (future == null) {
       return;

@@ -1,4 +1,4 @@
-package cutline.api;
+package cutline.api.internal;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;

@@ -1,0 +1,285 @@
+package cutline.api.internal;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import cutline.api.Codec;
+import cutline.api.GlobalSnapshot;
+import cutline.core.Channel;
+import cutline.core.SnapshotId;
+import cutline.runtime.DueTime;
+import cutline.runtime.TaggedId;
+import cutline.runtime.Untrusted;
+import cutline.runtime.node.StoredProcess;
+import cutline.runtime.wire.ChannelState;
+import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedEntry;
+import cutline.runtime.wire.LocalSnapshot;
+import cutline.runtime.wire.ProcessPart;
+import cutline.runtime.wire.SnapshotFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+
+/** The only implementation of {@link GlobalSnapshot}. */
+public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
+
+  private static final BinaryOperator<ByteString> EARLIER_TIMER =
+      BinaryOperator.minBy(
+          Comparator.comparingLong(due -> DueTime.decode(due.toByteArray()).nanos()));
+
+  private final TaggedId id;
+  private final Codec<S, M> codec;
+  private final SortedMap<String, S> states;
+  private final SortedMap<Channel, List<M>> channels;
+
+  /**
+   * For each process, an encoded {@link KeyedEntries}. Decoded entries would be many small objects,
+   * and the garbage collector would pause the process to copy them.
+   */
+  private final SortedMap<String, ByteString> entries;
+
+  SnapshotContent(
+      TaggedId id,
+      Codec<S, M> codec,
+      SortedMap<String, S> states,
+      SortedMap<Channel, List<M>> channels,
+      SortedMap<String, ByteString> entries) {
+    this.id = id;
+    this.codec = codec;
+    this.states = Collections.unmodifiableSortedMap(states);
+    SortedMap<Channel, List<M>> copies = new TreeMap<>(channels);
+    copies.replaceAll((channel, messages) -> List.copyOf(messages));
+    this.channels = Collections.unmodifiableSortedMap(copies);
+    this.entries = entries;
+  }
+
+  @Override
+  public String id() {
+    return id.toString();
+  }
+
+  @Override
+  public SortedMap<String, S> states() {
+    return states;
+  }
+
+  @Override
+  public List<InFlight<M>> inFlight() {
+    List<InFlight<M>> all = new ArrayList<>();
+    channels.forEach((channel, messages) ->
+        messages.forEach(each -> all.add(new InFlight<>(channel.from(), channel.to(), each))));
+    return Collections.unmodifiableList(all);
+  }
+
+  @Override
+  public <V> SortedMap<String, V> keyedState(String process, String name, Class<V> type) {
+    DueTime.requireOtherMap(name);
+    SortedMap<String, V> values = new TreeMap<>();
+    for (Map.Entry<String, ByteString> entry : entriesOf(process, name + " ").entrySet()) {
+      try {
+        V value = codec.decodeValue(entry.getValue().toByteArray(), type);
+        values.put(entry.getKey().substring(name.length() + 1), value);
+      } catch (IOException e) {
+        throw new IllegalArgumentException(
+            "the entry '%s' of %s can't be read: %s"
+                .formatted(Untrusted.line(entry.getKey()), process, e.getMessage()),
+            e);
+      }
+    }
+    return values;
+  }
+
+  @Override
+  public SortedMap<String, Instant> timers(String process) {
+    SortedMap<String, Instant> timers = new TreeMap<>();
+    String prefix = DueTime.MAP + " ";
+    entriesOf(process, prefix)
+        .forEach((key, due) ->
+            timers.put(
+                key.substring(prefix.length()),
+                Instant.EPOCH.plusNanos(DueTime.decode(due.toByteArray()).nanos())));
+    return timers;
+  }
+
+  /**
+   * Returns a copy of the encoded values, by the name of their map, a space, and their key. It
+   * skips entries without the prefix, so that a small map needs little memory.
+   */
+  private SortedMap<String, ByteString> entriesOf(String process, String prefix) {
+    ByteString encoded = entries.get(process);
+    if (encoded == null) {
+      throw new IllegalArgumentException(process + " is not one of " + states.keySet());
+    }
+    try {
+      SortedMap<String, ByteString> values = new TreeMap<>();
+      CodedInputStream in = encoded.newCodedInput();
+      while (in.readTag() != 0) { // KeyedEntries has only one field.
+        KeyedEntry entry = KeyedEntry.parseFrom(in.readByteArray());
+        if (entry.getKey().startsWith(prefix)) {
+          values.put(entry.getKey(), entry.getValue());
+        }
+      }
+      return values;
+    } catch (IOException e) {
+      throw new IllegalArgumentException("the keyed state of %s is invalid".formatted(process), e);
+    }
+  }
+
+  private SortedMap<String, ByteString> entriesWith(String process, Map<String, ByteString> own) {
+    KeyedEntries.Builder encoded = KeyedEntries.newBuilder();
+    own.forEach((key, value) -> encoded.addEntriesBuilder().setKey(key).setValue(value));
+    SortedMap<String, ByteString> all = new TreeMap<>(entries);
+    all.put(process, encoded.build().toByteString());
+    return all;
+  }
+
+  @Override
+  public <V> GlobalSnapshot<S, M> withKeyedState(
+      String process, String name, Class<V> type, Map<String, V> values) {
+    DueTime.requireOtherMap(name);
+    var changed = withMap(process, name, values, value -> codec.encodeValue(value, type));
+    changed.keyedState(process, name, type); // Fails if a value can't be read back.
+    return changed;
+  }
+
+  @Override
+  public GlobalSnapshot<S, M> withTimers(String process, Map<String, Instant> timers) {
+    return withMap(
+        process, DueTime.MAP, timers, time -> new DueTime(Adapters.nanos(time)).encode());
+  }
+
+  private <V> GlobalSnapshot<S, M> withMap(
+      String process, String name, Map<String, V> values, Function<V, byte[]> encoder) {
+    SortedMap<String, ByteString> own =
+        entries.containsKey(process) ? entriesOf(process, "") : new TreeMap<>();
+    own.subMap(name + " ", name + "!").clear(); // '!' is the character after the space.
+    values.forEach((key, value) -> {
+      KeyedEntry entry = StoredProcess.entry(name, key, encoder.apply(value));
+      own.put(entry.getKey(), entry.getValue());
+    });
+    return new SnapshotContent<>(id, codec, states, channels, entriesWith(process, own));
+  }
+
+  @Override
+  public GlobalSnapshot<S, M> without(String leaving, String heir, BinaryOperator<S> merge) {
+    if (leaving.equals(heir)) {
+      throw new IllegalArgumentException(leaving + " can't be its own heir");
+    }
+    if (!states.containsKey(leaving) || !states.containsKey(heir)) {
+      throw new IllegalArgumentException(
+          "%s and %s must both be in %s".formatted(leaving, heir, states.keySet()));
+    }
+    SortedMap<String, ByteString> inherited = entriesOf(heir, "");
+    for (Map.Entry<String, ByteString> entry : entriesOf(leaving, "").entrySet()) {
+      if (DueTime.isTimer(entry.getKey())) {
+        inherited.merge(entry.getKey(), entry.getValue(), EARLIER_TIMER);
+      } else if (inherited.put(entry.getKey(), entry.getValue()) != null) {
+        throw new IllegalArgumentException(
+            "%s and %s both have the entry '%s': combine their entries first, with withKeyedState"
+                .formatted(leaving, heir, entry.getKey()));
+      }
+    }
+    SortedMap<String, ByteString> newEntries = entriesWith(heir, inherited);
+    newEntries.remove(leaving);
+    SortedMap<String, S> newStates = new TreeMap<>(states);
+    S merged = merge.apply(newStates.get(heir), newStates.remove(leaving));
+    newStates.put(heir, Objects.requireNonNull(merged, "the merged state can't be null"));
+    Function<String, String> renamed = name -> name.equals(leaving) ? heir : name;
+    SortedMap<Channel, List<M>> newChannels = new TreeMap<>();
+    channels.forEach((old, messages) ->
+        newChannels
+            .computeIfAbsent(
+                new Channel(renamed.apply(old.from()), renamed.apply(old.to())),
+                unused -> new ArrayList<>())
+            .addAll(messages));
+    return new SnapshotContent<>(id, codec, newStates, newChannels, newEntries);
+  }
+
+  @Override
+  public <T, N> GlobalSnapshot<T, N> convert(
+      Codec<T, N> newCodec, Function<S, T> newState, Function<M, N> newMessage) {
+    SortedMap<String, T> newStates = new TreeMap<>();
+    states.forEach((process, state) -> newStates.put(process, newState.apply(state)));
+    SortedMap<Channel, List<N>> newChannels = new TreeMap<>();
+    channels.forEach((channel, messages) ->
+        newChannels.put(channel, messages.stream().map(newMessage).toList()));
+    return new SnapshotContent<>(id, newCodec, newStates, newChannels, entries);
+  }
+
+  @Override
+  public void save(Path file) throws IOException {
+    SnapshotFile.Builder content =
+        SnapshotFile.newBuilder().setSnapshot(id.id().toString()).setTag(id.tag());
+    entries.forEach((process, keyed) -> {
+      ProcessPart.Builder part = content.addPartsBuilder().setProcess(process).setEntries(keyed);
+      S state = states.get(process);
+      if (state != null) {
+        part.setLocal(encode(process, state));
+      }
+    });
+    SnapshotFiles.write(file, content.build());
+  }
+
+  private LocalSnapshot encode(String process, S state) {
+    LocalSnapshot.Builder local =
+        LocalSnapshot.newBuilder().setState(ByteString.copyFrom(codec.encodeState(state)));
+    channels.forEach((channel, messages) -> {
+      if (channel.to().equals(process)) {
+        ChannelState.Builder saved = local.addChannelsBuilder().setFrom(channel.from());
+        messages.forEach(each -> saved.addMessages(ByteString.copyFrom(codec.encodeMessage(each))));
+      }
+    });
+    return local.build();
+  }
+
+  /** See {@link GlobalSnapshot#load}. */
+  public static <S, M> GlobalSnapshot<S, M> load(Path file, Codec<S, M> codec) throws IOException {
+    return decode(file, SnapshotFiles.read(file), codec);
+  }
+
+  static <S, M> GlobalSnapshot<S, M> decode(Path file, SnapshotFile content, Codec<S, M> codec)
+      throws IOException {
+    SortedMap<String, S> states = new TreeMap<>();
+    SortedMap<Channel, List<M>> channels = new TreeMap<>();
+    SortedMap<String, ByteString> entries = new TreeMap<>();
+    try {
+      for (ProcessPart part : content.getPartsList()) {
+        if (part.hasLocal()) {
+          states.put(
+              part.getProcess(), codec.decodeState(part.getLocal().getState().toByteArray()));
+        }
+        entries.put(part.getProcess(), part.getEntries());
+        for (ChannelState channel : part.getLocal().getChannelsList()) {
+          List<M> messages = new ArrayList<>();
+          for (ByteString message : channel.getMessagesList()) {
+            messages.add(codec.decodeMessage(message.toByteArray()));
+          }
+          channels.put(new Channel(channel.getFrom(), part.getProcess()), messages);
+        }
+      }
+      TaggedId id = new TaggedId(content.getTag(), SnapshotId.parse(content.getSnapshot()));
+      return new SnapshotContent<>(id, codec, states, channels, entries);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new IOException(
+          ("%s can't be read with this codec (%s): load it with the codec that saved it, and use"
+                  + " GlobalSnapshot.convert")
+              .formatted(file, e.getMessage()),
+          e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "snapshot %s: %s, in flight: %s".formatted(id, states, channels);
+  }
+}
