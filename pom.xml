@@ -34,6 +34,7 @@
     <module>library/rocksdb</module>
     <module>library/postgres</module>
     <module>library/api</module>
+    <module>library/testkit</module>
     <module>bank/trace</module>
     <module>bank/core</module>
     <module>bank/simulation</module>

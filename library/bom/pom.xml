@@ -58,6 +58,11 @@
       </dependency>
       <dependency>
         <groupId>dev.cutline</groupId>
+        <artifactId>cutline-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.cutline</groupId>
         <artifactId>cutline-backup</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-api</artifactId>
+      <artifactId>cutline-testkit</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

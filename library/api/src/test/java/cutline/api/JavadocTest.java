@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JavadocTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"api", "core", "postgres", "quic", "rocksdb", "runtime", "tcp"})
+  @ValueSource(
+      strings = {"api", "core", "postgres", "quic", "rocksdb", "runtime", "tcp", "testkit"})
   void everyExportedMemberHasJavadoc(String module) throws IOException {
     Path sources = Path.of("..", module, "src/main/java");
     String descriptor = Files.readString(sources.resolve("module-info.java"));

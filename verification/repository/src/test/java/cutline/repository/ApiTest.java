@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ApiTest {
 
   private static final List<String> LIBRARIES =
-      List.of("library/core", "library/api", "backup/core");
+      List.of("library/core", "library/api", "library/testkit", "backup/core");
 
   private static final Pattern OF_ALL =
       Pattern.compile("(?m)^.* (toString|hashCode|equals|values|valueOf)\\(.*\n");
@@ -43,7 +43,8 @@ class ApiTest {
       for (Exports exported :
           ModuleFinder.of(all).findAll().iterator().next().descriptor().exports()) {
         String name = exported.source();
-        if (!name.endsWith(".wire")) { // These classes are generated.
+        // The first is generated, and the second is exported only to the test kit.
+        if (!name.endsWith(".wire") && !name.endsWith(".internal")) {
           try (Stream<Path> files = Files.list(all.resolve(name.replace('.', '/')))) {
             files.map(Path::toString).filter(f -> f.endsWith(".class")).forEach(classes::add);
           }

@@ -46,6 +46,7 @@ class ArchitectureTest {
   private static final String QUIC = "cutline.quic..";
   private static final String ROCKSDB = "cutline.rocksdb..";
   private static final String API = "cutline.api..";
+  private static final String TESTKIT = "cutline.testkit";
   private static final String TRACE = "cutline.trace..";
   private static final String BANK = "cutline.bank..";
   private static final String SIMULATION = "cutline.simulation..";
@@ -80,6 +81,7 @@ class ArchitectureTest {
             "rocksdb",
             "postgres",
             "api",
+            "testkit",
             "trace",
             "bank",
             "simulation",
@@ -115,6 +117,8 @@ class ArchitectureTest {
         .definedBy("cutline.postgres")
         .layer("api")
         .definedBy(API)
+        .layer("testkit")
+        .definedBy(TESTKIT)
         .layer("trace")
         .definedBy(TRACE)
         .layer("bank")
@@ -156,6 +160,8 @@ class ArchitectureTest {
         .mayOnlyAccessLayers("netty", "runtime", "core")
         .whereLayer("api")
         .mayOnlyAccessLayers("tcp", "rocksdb", "postgres", "netty", "runtime", "core")
+        .whereLayer("testkit")
+        .mayOnlyAccessLayers("api", "runtime", "core")
         .whereLayer("trace")
         .mayOnlyAccessLayers("core")
         .whereLayer("bank")
@@ -232,9 +238,18 @@ class ArchitectureTest {
         .check(cutline);
   }
 
+  /**
+   * The API's internal package implements its interfaces, and is a package only for the test kit.
+   */
   @Test
   void packagesHaveNoCycles() {
-    slices().matching("cutline.(**)").should().beFreeOfCycles().check(cutline);
+    slices()
+        .matching("cutline.(**)")
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(
+            resideInAnyPackage("cutline.api"), resideInAnyPackage("cutline.api.internal"))
+        .check(cutline);
   }
 
   @Test
@@ -320,7 +335,7 @@ class ArchitectureTest {
    * simulation used them, the same seed could lead to different results.
    */
   @ParameterizedTest
-  @ValueSource(strings = {CORE, RUNTIME, BANK_DOMAIN, SIMULATION})
+  @ValueSource(strings = {CORE, RUNTIME, BANK_DOMAIN, SIMULATION, TESTKIT})
   void reproducibleCodeUsesNoImmutableMapsAndSets(String reproducible) {
     forbidMembers(reproducible, Map.class, "of", "ofEntries", "copyOf");
     forbidMembers(reproducible, Set.class, "of", "copyOf");

@@ -22,7 +22,13 @@ class VersionTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"docs/use/library.md", "examples/paths/pom.xml", "examples/warehouse/pom.xml"})
+      strings = {
+        "docs/use/library.md",
+        "docs/use/test-kit.md",
+        "examples/orders/pom.xml",
+        "examples/paths/pom.xml",
+        "examples/warehouse/pom.xml"
+      })
   void examplesDependOnTheVersion(String file) throws IOException {
     assertThat(find(file, "cutline-\\w+</artifactId>\\s*<version>(.*)</version>"))
         .containsOnly(version());

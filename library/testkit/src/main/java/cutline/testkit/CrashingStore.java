@@ -1,0 +1,85 @@
+package cutline.testkit;
+
+import cutline.runtime.Batch;
+import cutline.runtime.Store;
+import java.util.Random;
+import java.util.function.BiConsumer;
+
+/**
+ * A store that can end a step with a crash: before the commit, after it, or after one of the
+ * actions that follow it.
+ */
+final class CrashingStore implements Store {
+
+  /** An error, so that neither the runtime nor an application's action handles it. */
+  static final class Crash extends Error {
+    Crash(String when) {
+      super(when, null, false, false);
+    }
+  }
+
+  private static final int NEVER = -2;
+  private static final int BEFORE_COMMIT = -1;
+
+  private final Store store;
+
+  /** How many of this step's actions run before the crash, unless it is one of the constants. */
+  private int crashAfter = NEVER;
+
+  private int actions;
+  private int actionsDone;
+
+  CrashingStore(Store store) {
+    this.store = store;
+  }
+
+  void beginStep() {
+    crashAfter = NEVER;
+    actions = 0;
+    actionsDone = 0;
+  }
+
+  void crashAfterCommit() {
+    crashAfter = 0;
+  }
+
+  void crashAnywhere(Random random) {
+    crashAfter = BEFORE_COMMIT + random.nextInt(actions + 2);
+  }
+
+  /** Returns an action that counts as one of this step's. */
+  Runnable action(Runnable action) {
+    actions++;
+    return () -> {
+      action.run();
+      if (++actionsDone == crashAfter) {
+        throw crashAfterActions();
+      }
+    };
+  }
+
+  @Override
+  public void commit(Batch batch) throws StoreException {
+    if (crashAfter == BEFORE_COMMIT) {
+      throw new Crash("before its commit");
+    }
+    store.commit(batch);
+    if (crashAfter == 0) {
+      throw crashAfterActions();
+    }
+  }
+
+  private Crash crashAfterActions() {
+    String loss =
+        ", with %d of its afterCommit actions still to run".formatted(actions - actionsDone);
+    return new Crash("after its commit" + (actionsDone == actions ? "" : loss));
+  }
+
+  @Override
+  public void scan(String prefix, BiConsumer<String, byte[]> visitor) throws StoreException {
+    store.scan(prefix, visitor);
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,172 @@
+package cutline.testkit;
+
+import cutline.api.Codec;
+import cutline.api.GlobalSnapshot;
+import cutline.api.OutcomeUnknownException;
+import cutline.api.RefusedException;
+import cutline.runtime.Untrusted;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Takes a {@link Scenario} through its phases for one seed, and checks its rules. */
+final class Exploration<S, M> {
+
+  private final World<S, M> world;
+  private final Scenario<S, M> scenario;
+  private final Faults<S, M> faults;
+
+  private Exploration(World<S, M> world) {
+    this.world = world;
+    this.scenario = new Scenario<>(new TestSystem<>(world));
+    this.faults = new Faults<>(world, scenario, this::checkMeanwhile);
+  }
+
+  static <S, M> Summary run(
+      Codec<S, M> codec, long first, long last, Consumer<Scenario<S, M>> setUp) {
+    if (first > last) {
+      throw new IllegalArgumentException("there are no seeds from %d to %d".formatted(first, last));
+    }
+    Tally tally = new Tally();
+    boolean needsSnapshots = false;
+    for (; tally.seeds <= last - first; tally.seeds++) {
+      long seed = first + tally.seeds;
+      World<S, M> world = new World<>(codec, seed);
+      world.tally = tally;
+      if (first == last) {
+        world.stepsShown = Steps.MAX_KEPT;
+        world.explanation = text -> "Seed " + seed + ": " + text;
+      } else {
+        world.explanation =
+            text ->
+                "Seed %1$d: %2$s\nTo repeat only this seed, and see more steps, call explore(codec, %1$d, %1$d, ...)."
+                    .formatted(seed, text);
+      }
+      Exploration<S, M> exploration = new Exploration<>(world);
+      try {
+        exploration.run(setUp);
+      } catch (RuntimeException | AssertionError e) {
+        throw world.fail("the test throws " + e, e);
+      }
+      needsSnapshots |= !exploration.scenario.always.isEmpty();
+    }
+    if (tally.callsAfterSetUp == 0) {
+      throw nothingChecked("no application was called after the set-up: add a workload");
+    } else if (needsSnapshots && tally.snapshots == 0) {
+      throw nothingChecked("no snapshot was completed amid the faults: try more seeds");
+    }
+    return tally.summary();
+  }
+
+  private static AssertionError nothingChecked(String reason) {
+    return new AssertionError("Nothing was checked, because " + reason);
+  }
+
+  private void run(Consumer<Scenario<S, M>> setUp) {
+    setUp.accept(scenario);
+    if (scenario.always.isEmpty() && scenario.atEnd.isEmpty()) {
+      throw world.fail("nothing is checked: add a rule with always or atEnd", null);
+    }
+    world.beginRequest();
+    addSavedTimers();
+    faults.begin();
+    for (int number = 0; number < scenario.requests; number++) {
+      request(number);
+    }
+    // The faults continue, so that they can also hit what follows a timeout.
+    pass(settlingTime());
+    faults.end();
+    world.log("end", "the faults have ended, and the system settles");
+    pass(settlingTime());
+    GlobalSnapshot<S, M> last = world.nodes.firstEntry().getValue().snapshot();
+    check(scenario.always, last, "at the end");
+    check(scenario.atEnd, last, "at the end");
+  }
+
+  private void addSavedTimers() {
+    if (world.origin != null) {
+      try {
+        GlobalSnapshot<S, M> saved = GlobalSnapshot.load(world.origin, world.codec);
+        for (String node : saved.states().keySet()) {
+          saved
+              .timers(node)
+              .values()
+              .forEach(due -> world.waits.add(Duration.between(world.instant(), due)));
+        }
+      } catch (IOException e) {
+        throw world.fail(String.valueOf(e.getMessage()), e);
+      }
+    }
+  }
+
+  private void request(int number) {
+    pass(faults.pause());
+    try {
+      scenario.workload.accept(number);
+    } catch (RefusedException | OutcomeUnknownException e) {
+      world.log("failed request", "request %d fails: %s".formatted(number, e.getMessage()));
+      // Otherwise, one long outage would use up all requests.
+      world.runUntil(() -> world.running().size() == world.nodes.size(), settlingTime());
+    }
+  }
+
+  private long settlingTime() {
+    return world.waits.settlingTime(scenario.settlingTime);
+  }
+
+  private void pass(long nanos) {
+    world.advance(Duration.ofNanos(nanos));
+  }
+
+  private void checkMeanwhile(GlobalSnapshot<S, M> snapshot, long began) {
+    world.tally.snapshots++;
+    world.tally.snapshotsInFlight += snapshot.inFlight().isEmpty() ? 0 : 1;
+    check(scenario.always, snapshot, "in a snapshot that began at " + Steps.time(began));
+  }
+
+  private void check(List<Scenario.Rule<S, M>> rules, GlobalSnapshot<S, M> snapshot, String when) {
+    for (Scenario.Rule<S, M> rule : rules) {
+      Throwable thrown = null;
+      try {
+        if (rule.holds().test(snapshot)) {
+          continue;
+        }
+      } catch (RuntimeException | AssertionError e) {
+        thrown = e;
+      }
+      String detail =
+          thrown == null
+              ? ""
+              : ": " + (thrown instanceof AssertionError ? thrown.getMessage() : thrown);
+      throw world.fail(
+          "the rule \"%s\" is broken %s%s\nThe snapshot:%s"
+              .formatted(rule.name(), when, detail, describe(snapshot)),
+          thrown);
+    }
+  }
+
+  private String describe(GlobalSnapshot<S, M> snapshot) {
+    StringBuilder text = new StringBuilder();
+    Consumer<String> line = each -> text.append("\n  ").append(Untrusted.line(each));
+    world.nodes.forEach((name, node) -> {
+      line.accept(name + " has the state " + snapshot.states().get(name));
+      node.maps.forEach(
+          (map, type) -> line.accept("  " + map + ": " + snapshot.keyedState(name, map, type)));
+      List<String> timers =
+          snapshot.timers(name).entrySet().stream()
+              .map(
+                  timer -> "'%s' at %s".formatted(timer.getKey(), world.describe(timer.getValue())))
+              .toList();
+      if (!timers.isEmpty()) {
+        line.accept("  timers: " + String.join(", ", timers));
+      }
+    });
+    line.accept(
+        "in flight: "
+            + snapshot.inFlight().stream()
+                .map(each -> "%s from %s to %s".formatted(each.message(), each.from(), each.to()))
+                .toList());
+    return text.toString();
+  }
+}

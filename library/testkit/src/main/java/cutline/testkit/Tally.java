@@ -1,0 +1,20 @@
+package cutline.testkit;
+
+/** The numbers of a {@link Summary}, while they are being counted. */
+final class Tally {
+
+  long seeds;
+  long messages;
+  long timers;
+  long crashes;
+  long cuts;
+  long restores;
+  long snapshots;
+  long snapshotsInFlight;
+  long callsAfterSetUp;
+
+  Summary summary() {
+    return new Summary(
+        seeds, messages, timers, crashes, cuts, restores, snapshots, snapshotsInFlight);
+  }
+}

@@ -1,0 +1,176 @@
+package cutline.testkit;
+
+import cutline.api.Application;
+import cutline.api.Context;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Stands between the runtime and an application, and describes each call as one of the steps. */
+final class Tracer<S, M> implements Application<S, M> {
+
+  /** A step's text gets no more effects once it has this many characters. */
+  private static final int MAX_TEXT = 400;
+
+  private final TestNode<S, M, ?> node;
+  private final World<S, M> world;
+  private final Application<S, M> application;
+  private final CrashingStore store;
+  private boolean crashesAfterCommit;
+
+  Tracer(TestNode<S, M, ?> node, Application<S, M> application, CrashingStore store) {
+    this.node = node;
+    this.world = node.world;
+    this.application = application;
+    this.store = store;
+  }
+
+  void crashAfterNextCommit() {
+    crashesAfterCommit = true;
+  }
+
+  @Override
+  public void deliver(String from, M message, Context<M> context) {
+    world.countCall();
+    world.tally.messages++;
+    trace(
+        kindOf(message) + " from " + from,
+        "receives " + message + " from " + from,
+        context,
+        traced -> {
+          application.deliver(from, message, traced);
+          return true;
+        });
+  }
+
+  @Override
+  public void onTimer(String key, Context<M> context) {
+    world.countCall();
+    world.tally.timers++;
+    trace(
+        "timer",
+        "fires the timer '" + key + "'",
+        context,
+        traced -> {
+          application.onTimer(key, traced);
+          return true;
+        });
+  }
+
+  <T extends @Nullable Object> T call(
+      String event, Context<M> context, Function<Context<M>, T> action) {
+    return trace(event, event, context, action);
+  }
+
+  private <T extends @Nullable Object> T trace(
+      String kind, String event, Context<M> context, Function<Context<M>, T> action) {
+    Call call = new Call(node.name + " " + event, context);
+    try {
+      return action.apply(call);
+    } catch (RuntimeException | Error e) {
+      call.effects.add("throws");
+      call.text.append(", and throws ").append(e);
+      throw e;
+    } finally {
+      String whole = node.name + " " + kind + call.effects;
+      world.log(whole, call.text.toString());
+      if (crashesAfterCommit) {
+        store.crashAfterCommit();
+      } else if (world.chance.strikes(node, whole)) {
+        store.crashAnywhere(world.random);
+      }
+    }
+  }
+
+  private static String kindOf(Object message) {
+    return message instanceof Enum<?> constant ? constant.name() : message.getClass().getName();
+  }
+
+  @Override
+  public S capture() {
+    return application.capture();
+  }
+
+  @Override
+  public void restore(S state) {
+    application.restore(state);
+  }
+
+  private final class Call implements Context<M> {
+    final StringBuilder text;
+
+    /** What the call has done, without the values. */
+    final Set<String> effects = new TreeSet<>();
+
+    private final Context<M> context;
+
+    Call(String event, Context<M> context) {
+      this.text = new StringBuilder(event);
+      this.context = context;
+    }
+
+    private boolean note(String effect) {
+      effects.add(effect);
+      return text.length() < MAX_TEXT;
+    }
+
+    @Override
+    public void send(String to, M message) {
+      context.send(to, message);
+      if (note(kindOf(message) + " to " + to)) {
+        text.append(", sends ").append(message).append(" to ").append(to);
+      }
+    }
+
+    @Override
+    public void setTimer(String key, Instant time) {
+      context.setTimer(key, time);
+      world.waits.add(Duration.between(now(), time));
+      if (note("sets a timer")) {
+        text.append(", sets the timer '").append(key).append("' to ").append(world.describe(time));
+      }
+    }
+
+    @Override
+    public void cancelTimer(String key) {
+      context.cancelTimer(key);
+      if (note("cancels a timer")) {
+        text.append(", cancels the timer '").append(key).append("'");
+      }
+    }
+
+    @Override
+    public void afterCommit(Runnable action) {
+      context.afterCommit(store.action(action));
+      if (note("acts")) {
+        text.append(", adds an afterCommit action");
+      }
+    }
+
+    @Override
+    public <V> Map<String, V> keyedState(String name, Class<V> type) {
+      Map<String, V> map = context.keyedState(name, type);
+      node.maps.put(name, type);
+      return map;
+    }
+
+    @Override
+    public boolean isConnected(String to) {
+      return context.isConnected(to);
+    }
+
+    @Override
+    public int backlog(String to) {
+      return context.backlog(to);
+    }
+
+    @Override
+    public Instant now() {
+      return context.now();
+    }
+  }
+}

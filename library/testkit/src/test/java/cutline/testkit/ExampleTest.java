@@ -1,0 +1,200 @@
+package cutline.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import cutline.api.Codec;
+import java.io.IOException;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs examples/orders as it is, and with mistakes. Also checks the guide that is based on it. */
+class ExampleTest {
+
+  private static final Path GUIDE = Path.of("../../docs/use/test-kit.md");
+
+  @TempDir private Path directory;
+
+  /** A compiled copy of the example. */
+  private record Example(ClassLoader loader) {
+
+    Example(Path classes) throws IOException {
+      this(
+          new URLClassLoader(
+              new URL[] {classes.toUri().toURL()}, ExampleTest.class.getClassLoader()));
+    }
+
+    private Method method(String name, Class<?>... parameters) throws Exception {
+      Method method = loader.loadClass("orders.OrdersTest").getDeclaredMethod(name, parameters);
+      method.setAccessible(true);
+      return method;
+    }
+
+    void test(String name) throws Exception {
+      Constructor<?> constructor = method(name).getDeclaringClass().getDeclaredConstructor();
+      constructor.setAccessible(true);
+      method(name).invoke(constructor.newInstance());
+    }
+
+    @SuppressWarnings("unchecked")
+    Summary explore(long first, long last, Consumer<Scenario<Object, Object>> more)
+        throws Exception {
+      var codec =
+          (Codec<Object, Object>) loader.loadClass("orders.Message").getField("CODEC").get(null);
+      Consumer<Scenario<Object, Object>> scenario =
+          MethodHandleProxies.asInterfaceInstance(
+              Consumer.class, MethodHandles.lookup().unreflect(method("scenario", Scenario.class)));
+      return TestSystem.explore(codec, first, last, scenario.andThen(more));
+    }
+
+    Summary explore(long first, long last) throws Exception {
+      return explore(first, last, _ -> {});
+    }
+
+    /** Returns the steps of some seeds, with every kind of fault. */
+    String steps() throws Exception {
+      StringBuilder steps = new StringBuilder();
+      explore(
+          1,
+          10,
+          scenario -> {
+            scenario.atEnd.clear();
+            scenario.includeRestores();
+            scenario.atEnd(
+                "", _ -> !steps.append(String.join("\n", scenario.system().steps())).isEmpty());
+          });
+      return steps.toString();
+    }
+  }
+
+  private static List<Path> sources() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("../../examples/orders/src"))) {
+      return files.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  private Example example(String... replacements) throws IOException {
+    Sources.compile(sources(), directory, replacements);
+    return new Example(directory);
+  }
+
+  @Test
+  void theExampleIsRight() throws Exception {
+    Example example = example();
+    example.test("anOrderIsPaid");
+    example.test("anOrderIsCanceledAfter15Minutes");
+    example.test("aChargeIsRepeatedAfterACrash");
+    Summary summary = example.explore(1, 20);
+    assertThat(
+            List.of(
+                summary.crashes(), summary.cuts(), summary.timers(), summary.snapshotsInFlight()))
+        .allMatch(count -> count > 10);
+    assertThat(summary.restores()).isZero();
+  }
+
+  @Test
+  @Tag("long")
+  void theExamplePasses2000Seeds() throws Exception {
+    assertThat(example().explore(1, 2_000).seeds()).isEqualTo(2_000);
+  }
+
+  /** Returns the failure's text, after checking that its advice repeats the failure. */
+  private String failure(String... mistake) throws Exception {
+    Example example = example(mistake);
+    example.test("anOrderIsPaid");
+    Throwable failure = catchThrowable(() -> example.explore(1, 200));
+    assertThat(failure).isInstanceOf(AssertionError.class);
+    String text = String.valueOf(failure.getMessage());
+    long seed = Long.parseLong(text.replaceAll("(?s)Seed (\\d+):.*", "$1"));
+    assertThat(text).contains("explore(codec, %d, %d, ...)".formatted(seed, seed));
+    assertThatThrownBy(() -> example.explore(seed, seed))
+        .hasMessageStartingWith(text.substring(0, text.indexOf("The last steps")));
+    return text;
+  }
+
+  @Test
+  void aMissingRefundIsFound() throws Exception {
+    assertThat(failure("context.send(\"payments\", new Refund(order));", "{}"))
+        .contains("\"exactly the paid orders were charged\" is broken at the end")
+        .containsPattern("orders receives Charged\\S+ from payments\n");
+  }
+
+  @Test
+  void aFieldThatIsNotCapturedIsFound() throws Exception {
+    assertThat(failure("return count;", "return 0;")).contains("orders restarts with the state 0");
+  }
+
+  @Test
+  void aRefundThatIsNotRepeatedIsFoundAsTheGuideShows() throws Exception {
+    String retry = "context.setTimer(request.order(),";
+    String text = failure(retry, "if (request instanceof Charge) " + retry);
+    assertThat(text).contains("afterCommit actions still to run");
+    assertThat(text).containsSubsequence(blocks("text").flatMap(ExampleTest::parts).toList());
+  }
+
+  @Test
+  void theGuidesCodeIsTheExamples() throws Exception {
+    StringBuilder all = new StringBuilder();
+    for (Path source : sources()) {
+      all.append(Files.readString(source).replaceAll("\\s+", " "));
+    }
+    assertThat(blocks("java").flatMap(ExampleTest::parts))
+        .hasSizeGreaterThan(3)
+        .allSatisfy(part -> assertThat(all).contains(part.replaceAll("\\s+", " ")));
+  }
+
+  private static Stream<String> blocks(String language) throws IOException {
+    return Pattern.compile("(?s)```" + language + "\n(.*?)```")
+        .matcher(Files.readString(GUIDE))
+        .results()
+        .map(block -> block.group(1));
+  }
+
+  /** The guide marks what it leaves out with an ellipsis. */
+  private static Stream<String> parts(String block) {
+    return Stream.of(block.split("…", -1)).map(String::strip).filter(part -> !part.isEmpty());
+  }
+
+  /** Prints the steps in another JVM. */
+  public static void main(String[] classes) throws Exception {
+    System.out.print(new Example(Path.of(classes[0])).steps());
+  }
+
+  @Test
+  void aSeedGivesTheSameStepsInAnotherJvm() throws Exception {
+    String steps = example().steps();
+    assertThat(steps).contains("crashes", "is cut", "has restored");
+    Path output = directory.resolve("output");
+    Process other =
+        new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                Sources.CLASS_PATH,
+                ExampleTest.class.getName(),
+                directory.toString())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      other.waitFor();
+    } finally {
+      other.destroyForcibly();
+    }
+    assertThat(output).hasContent(steps);
+  }
+}

@@ -1,0 +1,139 @@
+package cutline.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import cutline.api.Context;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class ExplorationTest {
+
+  private static void explore(Consumer<Scenario<String, String>> setUp) {
+    TestSystem.explore(Actor.CODEC, 1, 200, setUp);
+  }
+
+  /** A sends one message to B, which reacts. */
+  private static void oneMessage(
+      Scenario<String, String> scenario, BiConsumer<String, Context<String>> reaction) {
+    var a = scenario.system().add("A", Actor::new);
+    scenario.system().add("B", () -> new Actor(reaction));
+    scenario.workload(1, _ -> a.run((_, context) -> context.send("B", "x")));
+  }
+
+  /** A rule that always holds, and notes what it has seen. */
+  private static boolean note(Set<String> seen, String outcome) {
+    seen.add(outcome);
+    return true;
+  }
+
+  @Test
+  void aRunThatChecksNothingFails() {
+    assertThatThrownBy(() -> explore(scenario -> oneMessage(scenario, (_, _) -> {})))
+        .hasMessageContaining("add a rule");
+    assertThatThrownBy(() ->
+            explore(scenario -> {
+              scenario.system().add("A", Actor::new).run((_, _) -> {});
+              scenario.always("true", _ -> true);
+            }))
+        .hasMessageContaining("add a workload");
+  }
+
+  @Test
+  void aRuleThatIsBrokenOnlyMeanwhileIsFound() {
+    assertThatThrownBy(() ->
+            explore(scenario -> {
+              oneMessage(scenario, (_, _) -> {});
+              scenario.always("nothing is in flight", snapshot -> snapshot.inFlight().isEmpty());
+            }))
+        .hasMessageContaining("the rule \"nothing is in flight\" is broken in a snapshot")
+        .hasMessageContaining("in flight: [x from A to B]");
+  }
+
+  @Test
+  void crashesFallAtEveryPointOfAStep() {
+    Set<String> outcomes = new TreeSet<>();
+    explore(scenario -> {
+      List<String> done = new ArrayList<>();
+      oneMessage(
+          scenario,
+          (_, context) -> {
+            done.add("call");
+            context.afterCommit(() -> done.add("first"));
+            context.afterCommit(() -> done.add("second"));
+          });
+      scenario.atEnd("any outcome", _ -> note(outcomes, String.join(" ", done)));
+    });
+    assertThat(outcomes)
+        .contains("call", "call first", "call first second", "call call first second");
+  }
+
+  @Test
+  void outagesOutlastAMonthsTimerSoThatItBeatsAnAnswerThatWasSentInTime() {
+    Set<String> orders = new TreeSet<>();
+    explore(scenario -> {
+      var a = scenario.system().add("A", Actor::new);
+      var b = scenario.system().add("B", Actor::new);
+      a.run((_, context) -> context.setTimer("timeout ", context.now().plus(Duration.ofDays(30))));
+      b.run((_, context) -> context.send("A", "answer "));
+      scenario.workload(1, _ -> a.run((_, _) -> {}));
+      scenario.atEnd("any order", snapshot -> note(orders, "" + snapshot.states().get("A")));
+    });
+    assertThat(orders).containsExactly("answer timeout ", "timeout answer ");
+  }
+
+  @Test
+  void endlessMessagesFailEvenBesideAHeartbeat() {
+    assertThatThrownBy(() ->
+            explore(scenario -> {
+              TestSystem<String, String> system = scenario.system();
+              system.maxCalls(1_000);
+              var a = system.add("A", () -> new Actor((_, context) -> context.send("B", "x")));
+              system.add(
+                  "B",
+                  () ->
+                      new Actor((key, context) -> {
+                        context.send("A", "x");
+                        context.setTimer(key, context.now().plusSeconds(1));
+                      }));
+              scenario.workload(1, _ -> a.run((_, context) -> context.send("B", "x")));
+              scenario.atEnd("true", _ -> true);
+            }))
+        .hasMessageContaining("without a pause");
+  }
+
+  @Test
+  void anExceptionInTheWorkloadNamesTheSeed() {
+    assertThatThrownBy(() ->
+            explore(scenario -> {
+              var a = scenario.system().add("A", Actor::new);
+              scenario.workload(1, _ -> a.run((_, context) -> context.send("Z", "x")));
+              scenario.atEnd("true", _ -> true);
+            }))
+        .hasMessageStartingWith("Seed 1: ")
+        .hasRootCauseInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void theEndHealsWhatTheWorkloadHasBroken() {
+    TestSystem.explore(
+        Actor.CODEC,
+        1,
+        20,
+        scenario -> {
+          var a = scenario.system().add("A", Actor::new);
+          var b = scenario.system().add("B", Actor::new);
+          a.run((_, context) -> context.send("B", "x"));
+          b.crash();
+          scenario.workload(1, _ -> scenario.system().cut("A", "B"));
+          scenario.settleFor(Duration.ofSeconds(1));
+          scenario.atEnd("B has the message", snapshot -> "x".equals(snapshot.states().get("B")));
+        });
+  }
+}
