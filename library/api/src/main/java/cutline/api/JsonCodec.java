@@ -42,7 +42,12 @@ final class JsonCodec<S, M> implements Codec<S, M> {
     this.mapper =
         // By default, all threads contend for one pool of buffers.
         JsonMapper.builder(
-                JsonFactory.builder().recyclerPool(JsonRecyclerPools.threadLocalPool()).build())
+                JsonFactory.builder()
+                    .recyclerPool(JsonRecyclerPools.threadLocalPool())
+                    // It is always UTF-8. On JDK 25.0.3, the compiled detection fails for a single
+                    // byte.
+                    .disable(JsonFactory.Feature.CHARSET_DETECTION)
+                    .build())
             // Values saved by an older version of the application may lack new fields.
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             // Ignoring a field that was renamed or removed would silently lose its content.
