@@ -17,7 +17,7 @@ final class TimerRunner<M> {
   private static final int MAX_PER_STEP = 1_000;
   private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();
 
-  /** After this many retries have failed, all retries pause, so that the node doesn't spin. */
+  /** Once this many retries have failed in a second, the others wait, so that the node can rest. */
   private static final int MAX_FAILED_RETRIES = 1_000;
 
   private final NodeContext<?, M> context;
@@ -25,7 +25,9 @@ final class TimerRunner<M> {
   private final TimerQueue queue;
 
   private int failedRetries;
-  private long retriesPauseUntil = Long.MIN_VALUE;
+
+  /** When the second ends in which {@link #failedRetries} are counted. */
+  private long secondEnds = Long.MIN_VALUE;
 
   TimerRunner(NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, TimerQueue queue) {
     this.context = context;
@@ -48,9 +50,8 @@ final class TimerRunner<M> {
 
   private long nextRetry() {
     Map.Entry<Timer, Long> failure = queue.firstFailure();
-    return failure == null
-        ? Long.MAX_VALUE
-        : Math.max(failure.getValue() + RETRY_DELAY, retriesPauseUntil);
+    long pause = failedRetries < MAX_FAILED_RETRIES ? Long.MIN_VALUE : secondEnds;
+    return failure == null ? Long.MAX_VALUE : Math.max(failure.getValue() + RETRY_DELAY, pause);
   }
 
   void fireDue(long now, StepClock clock) {
@@ -83,10 +84,11 @@ final class TimerRunner<M> {
     if (failure == null || nextRetry() > now) {
       return false;
     }
-    if (!fire(failure.getKey(), now) && ++failedRetries == MAX_FAILED_RETRIES) {
+    if (now >= secondEnds) {
+      secondEnds = now + RETRY_DELAY;
       failedRetries = 0;
-      retriesPauseUntil = now + RETRY_DELAY;
     }
+    failedRetries += fire(failure.getKey(), now) ? 0 : 1;
     return true;
   }
 

@@ -7,6 +7,7 @@ import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.runtime.Application;
 import cutline.runtime.DecidedSnapshot;
+import cutline.runtime.DueTime;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
@@ -31,6 +32,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -193,6 +195,43 @@ class NodeDriverTest {
     CountDownLatch done = new CountDownLatch(1);
     node.post(_ -> done.countDown());
     assertThat(done.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+  }
+
+  @Test
+  void aTimerFiresSoonAfterItsClockHasJumpedForward() throws Exception {
+    long year = Duration.ofDays(365).toNanos();
+    AtomicLong clock = new AtomicLong();
+    CountDownLatch fired = new CountDownLatch(1);
+    var diary =
+        new KeyedStateTest.Texts() {
+          @Override
+          public long timerClock(long now) {
+            return clock.get();
+          }
+
+          @Override
+          public void onTimer(String key, Sender<String> sender) {
+            fired.countDown();
+          }
+        };
+    NodeConfig config = NodeConfig.of("diary", "A", World.complete("A"), () -> 1);
+    var node =
+        new Node<>(
+            config,
+            diary,
+            diary,
+            new MemoryStore(),
+            (_, _) -> {},
+            new NodeListener<String, String>() {},
+            0);
+    try (var executor = Executors.newSingleThreadScheduledExecutor();
+        var _ = new NodeDriver(node, executor, ticker)) {
+      node.call(access ->
+              "" + access.keyedState(DueTime.MAP, DueTime.class).put("t", new DueTime(year)))
+          .get();
+      executor.submit(() -> clock.set(year)).get(); // After the driver has planned its next turn.
+      assertThat(fired.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
   }
 
   @Test
