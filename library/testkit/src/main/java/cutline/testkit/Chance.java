@@ -17,4 +17,9 @@ interface Chance {
   default boolean strikes(TestNode<?, ?, ?> node, String kind) {
     return false;
   }
+
+  /** Called when a fake's answer to a node is due. Runs it now, or later. */
+  default void pass(String node, Runnable answer) {
+    answer.run();
+  }
 }

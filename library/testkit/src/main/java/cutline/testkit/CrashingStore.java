@@ -26,6 +26,7 @@ final class CrashingStore implements Store {
   /** How many of this step's actions run before the crash, unless it is one of the constants. */
   private int crashAfter = NEVER;
 
+  private int calls;
   private int actions;
   private int actionsDone;
 
@@ -35,8 +36,13 @@ final class CrashingStore implements Store {
 
   void beginStep() {
     crashAfter = NEVER;
+    calls = 0;
     actions = 0;
     actionsDone = 0;
+  }
+
+  void countCall() {
+    calls++;
   }
 
   void crashAfterCommit() {
@@ -51,28 +57,30 @@ final class CrashingStore implements Store {
   Runnable action(Runnable action) {
     actions++;
     return () -> {
+      crashIfDue(); // A step that has changed nothing runs its actions without a commit.
       action.run();
-      if (++actionsDone == crashAfter) {
-        throw crashAfterActions();
-      }
+      actionsDone++;
+      crashIfDue();
     };
   }
 
   @Override
   public void commit(Batch batch) throws StoreException {
-    if (crashAfter == BEFORE_COMMIT) {
-      throw new Crash("before its commit");
+    if (crashAfter != BEFORE_COMMIT) {
+      store.commit(batch);
     }
-    store.commit(batch);
-    if (crashAfter == 0) {
-      throw crashAfterActions();
-    }
+    crashIfDue();
   }
 
-  private Crash crashAfterActions() {
-    String loss =
-        ", with %d of its afterCommit actions still to run".formatted(actions - actionsDone);
-    return new Crash("after its commit" + (actionsDone == actions ? "" : loss));
+  private void crashIfDue() {
+    if (crashAfter == BEFORE_COMMIT) {
+      throw new Crash(
+          "before its commit, which undoes its last " + (calls == 1 ? "step" : calls + " steps"));
+    } else if (crashAfter == actionsDone) {
+      String loss =
+          ", with %d of its afterCommit actions still to run".formatted(actions - actionsDone);
+      throw new Crash("after its commit" + (actionsDone == actions ? "" : loss));
+    }
   }
 
   @Override

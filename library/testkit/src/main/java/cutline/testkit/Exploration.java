@@ -5,13 +5,15 @@ import cutline.api.GlobalSnapshot;
 import cutline.api.OutcomeUnknownException;
 import cutline.api.RefusedException;
 import cutline.runtime.Untrusted;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Takes a {@link Scenario} through its phases for one seed, and checks its rules. */
 final class Exploration<S, M> {
+
+  private static final int MAX_SETTLING_ROUNDS = 10;
+  private static final int MAX_SETTLING_TIMERS = 500;
 
   private final World<S, M> world;
   private final Scenario<S, M> scenario;
@@ -52,7 +54,8 @@ final class Exploration<S, M> {
       needsSnapshots |= !exploration.scenario.always.isEmpty();
     }
     if (tally.callsAfterSetUp == 0) {
-      throw nothingChecked("no application was called after the set-up: add a workload");
+      throw nothingChecked(
+          "no call to an application has succeeded after the set-up: add a workload");
     } else if (needsSnapshots && tally.snapshots == 0) {
       throw nothingChecked("no snapshot was completed amid the faults: try more seeds");
     }
@@ -69,33 +72,32 @@ final class Exploration<S, M> {
       throw world.fail("nothing is checked: add a rule with always or atEnd", null);
     }
     world.beginRequest();
-    addSavedTimers();
     faults.begin();
     for (int number = 0; number < scenario.requests; number++) {
       request(number);
     }
     // The faults continue, so that they can also hit what follows a timeout.
-    pass(settlingTime());
+    settle();
     faults.end();
-    world.log("end", "the faults have ended, and the system settles");
-    pass(settlingTime());
+    world.log("end", "the faults have ended, and the system settles (see settleFor)");
+    settle();
     GlobalSnapshot<S, M> last = world.nodes.firstEntry().getValue().snapshot();
-    check(scenario.always, last, "at the end");
+    check(scenario.always, last, "in the last snapshot");
     check(scenario.atEnd, last, "at the end");
   }
 
-  private void addSavedTimers() {
-    if (world.origin != null) {
-      try {
-        GlobalSnapshot<S, M> saved = GlobalSnapshot.load(world.origin, world.codec);
-        for (String node : saved.states().keySet()) {
-          saved
-              .timers(node)
-              .values()
-              .forEach(due -> world.waits.add(Duration.between(world.instant(), due)));
-        }
-      } catch (IOException e) {
-        throw world.fail(String.valueOf(e.getMessage()), e);
+  /**
+   * Lets the settling time pass. The default grows if the program sets a longer timer meanwhile. It
+   * is also repeated while few timers fire, which is cheap, and lets a chain of retries end.
+   */
+  private void settle() {
+    long timers = world.tally.timers;
+    for (int round = 0; round < MAX_SETTLING_ROUNDS; round++) {
+      long time = settlingTime();
+      pass(time);
+      boolean isBusy = world.tally.timers - timers > MAX_SETTLING_TIMERS;
+      if (scenario.settlingTime != null || (isBusy && settlingTime() == time)) {
+        return;
       }
     }
   }
@@ -121,7 +123,7 @@ final class Exploration<S, M> {
 
   private void checkMeanwhile(GlobalSnapshot<S, M> snapshot, long began) {
     world.tally.snapshots++;
-    world.tally.snapshotsInFlight += snapshot.inFlight().isEmpty() ? 0 : 1;
+    world.tally.snapshotsWithMessages += snapshot.inFlight().isEmpty() ? 0 : 1;
     check(scenario.always, snapshot, "in a snapshot that began at " + Steps.time(began));
   }
 

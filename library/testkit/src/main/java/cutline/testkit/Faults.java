@@ -1,6 +1,7 @@
 package cutline.testkit;
 
 import cutline.api.GlobalSnapshot;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,6 +28,7 @@ final class Faults<S, M> implements Chance {
   private static final long USUAL_DELAY = MILLISECOND / 5;
   private static final long MAX_DELAY = 2 * SECOND;
   private static final List<Double> RATES = List.of(0.0, 0.05, 0.2, 0.5);
+  private static final int MANY_CALLS = 20_000;
   private static final double SNAPSHOT_RATE = 2;
   private static final double RESTORE_RATE = 0.3;
 
@@ -100,11 +102,17 @@ final class Faults<S, M> implements Chance {
 
   @Override
   public boolean strikes(TestNode<?, ?, ?> node, String kind) {
-    world.tally.callsAfterSetUp++;
     if (isOver) {
       return false;
     }
     int count = calls.merge(kind, 1, Integer::sum);
+    if (count == MANY_CALLS && scenario.settlingTime == null && !world.tally.hasWarned) {
+      world.tally.hasWarned = true;
+      System.getLogger("cutline.testkit")
+          .log(
+              Level.WARNING,
+              "Seeds are slow, because a frequent timer keeps firing during outages that outlast a long one. Shorten them with settleFor.");
+    }
     maybe(SNAPSHOT_RATE / count, this::snapshot);
     maybe(cutRate / count, () -> cut(node.name, pick(List.copyOf(world.nodes.keySet()))));
     maybe(crashRate / count / 3, () -> crash(pick(List.copyOf(world.nodes.values()))));
@@ -114,6 +122,17 @@ final class Faults<S, M> implements Chance {
       world.scheduler.after(0, () -> crash(node));
     }
     return crashes;
+  }
+
+  /** To a node, an answer that is late is like a cut connection to the fake. */
+  @Override
+  public void pass(String node, Runnable answer) {
+    int count = calls.merge(node, 1, Integer::sum);
+    if (!isOver && random.nextDouble() < cutRate / count) {
+      planRepair(List.of(node, "answer", "" + count), answer);
+    } else {
+      answer.run();
+    }
   }
 
   /** With this probability, schedules an action for a moment after the current step. */

@@ -12,6 +12,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.DecidedSnapshot;
+import cutline.runtime.DueTime;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
@@ -24,6 +25,7 @@ import cutline.runtime.node.NodeAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -238,7 +240,7 @@ final class Incarnation<S, M, A extends Application<S, M>> {
   }
 
   void runLater(Duration delay, BiConsumer<A, Context<M>> action) {
-    world.scheduler.after(world.nanos(delay), () -> answer(action));
+    world.scheduler.after(world.nanos(delay), () -> world.chance.pass(name, () -> answer(action)));
     world.waits.add(delay);
     awaitedAnswers++;
   }
@@ -247,6 +249,7 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     awaitedAnswers--;
     try {
       if (isRunning) {
+        world.countCall();
         run("gets an answer", action);
       }
     } catch (OutcomeUnknownException e) {
@@ -256,6 +259,14 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     } catch (RuntimeException e) {
       world.unexpected("an answer to " + name + " failed", e);
     }
+  }
+
+  /** Notes the timers that the node got from a saved snapshot, rather than from a call. */
+  void noteTimers() {
+    request(access -> List.copyOf(access.keyedState(DueTime.MAP, DueTime.class).values()))
+        .forEach(due ->
+            world.waits.add(
+                Duration.between(world.instant(), Instant.EPOCH.plusNanos(due.nanos()))));
   }
 
   CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {

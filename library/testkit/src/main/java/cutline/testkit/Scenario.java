@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Your code sets up the {@link #system}, without faults.
- *   <li>The {@link #workload} runs amid delays, crashes and cut connections. Some of these outages
- *       outlast the timers that the program has set.
- *   <li>All nodes and connections come back, and the system gets {@linkplain #settleFor time to
+ *   <li>The {@link #workload} runs amid delays, crashes, cut connections and late answers. Some of
+ *       these outages outlast the timers that the program has set.
+ *   <li>All nodes restart, all cuts heal, and the system gets {@linkplain #settleFor time to
  *       settle}.
  * </ol>
  *
@@ -50,7 +50,7 @@ public final class Scenario<S, M> {
   /**
    * Sets the requests that clients make, at times that the seed chooses.
    *
-   * @param requests how often to call {@code request}
+   * @param requests how often to call {@code request}; at least once
    * @param request gets the request's number, from 0. It may end with a {@link RefusedException} or
    *     an {@link OutcomeUnknownException}, as real requests do when a node is down. Any other
    *     exception fails the test
@@ -59,6 +59,8 @@ public final class Scenario<S, M> {
   public void workload(int requests, IntConsumer request) {
     if (this.requests > 0) {
       throw new IllegalStateException("there is already a workload: let it make all requests");
+    } else if (requests < 1) {
+      throw new IllegalArgumentException("a workload needs at least one request, not " + requests);
     }
     this.requests = requests;
     this.workload = request;
@@ -88,7 +90,8 @@ public final class Scenario<S, M> {
    * similar length, so they may not outlast a longer timer.
    *
    * <p>The default is three times the longest timer or {@link TestNode#runLater} delay, and at
-   * least a minute. Timers of more than 400 days don't count.
+   * least a minute. It is repeated up to ten times while few timers fire. Timers of more than 400
+   * days don't count.
    *
    * @param time from zero to 1,200 days
    */

@@ -10,11 +10,12 @@ final class Tally {
   long cuts;
   long restores;
   long snapshots;
-  long snapshotsInFlight;
+  long snapshotsWithMessages;
   long callsAfterSetUp;
+  boolean hasWarned;
 
   Summary summary() {
     return new Summary(
-        seeds, messages, timers, crashes, cuts, restores, snapshots, snapshotsInFlight);
+        seeds, messages, timers, crashes, cuts, restores, snapshots, snapshotsWithMessages);
   }
 }

@@ -54,8 +54,8 @@ import java.util.function.Supplier;
  * <h2>Failures</h2>
  *
  * <p>A broken rule fails the test with an {@link AssertionError} that lists the last steps. So does
- * an exception that {@linkplain #tolerateExceptions nobody is waiting for}, or a program that
- * {@linkplain #maxCalls never comes to rest}. No test framework is needed.
+ * an exception in a delivery, a timer, an action or an answer (see {@link #tolerateExceptions}), or
+ * an endless loop (see {@link #maxCalls}). No test framework is needed.
  *
  * <p>The nodes start when the test first uses one of them, or lets time pass. Add all nodes, and
  * choose the start, before that. This class isn't thread-safe.
@@ -131,7 +131,7 @@ public final class TestSystem<S, M> {
   }
 
   /**
-   * Sets how many deliveries and timer calls may follow each other without a pause; 100,000 by
+   * Sets how many deliveries, timers and answers may follow each other without a pause; 100,000 by
    * default. One more fails the test, because the program is probably in an endless loop. A timer
    * that repeats forever is fine, since the system rests until it is due.
    */

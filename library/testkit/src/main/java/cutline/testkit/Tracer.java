@@ -70,7 +70,9 @@ final class Tracer<S, M> implements Application<S, M> {
       String kind, String event, Context<M> context, Function<Context<M>, T> action) {
     Call call = new Call(node.name + " " + event, context);
     try {
-      return action.apply(call);
+      T result = action.apply(call);
+      world.tally.callsAfterSetUp += world.chance == Chance.NONE ? 0 : 1;
+      return result;
     } catch (RuntimeException | Error e) {
       call.effects.add("throws");
       call.text.append(", and throws ").append(e);
@@ -78,6 +80,7 @@ final class Tracer<S, M> implements Application<S, M> {
     } finally {
       String whole = node.name + " " + kind + call.effects;
       world.log(whole, call.text.toString());
+      store.countCall();
       if (crashesAfterCommit) {
         store.crashAfterCommit();
       } else if (world.chance.strikes(node, whole)) {

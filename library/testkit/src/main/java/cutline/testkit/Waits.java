@@ -39,7 +39,10 @@ final class Waits {
         : Math.max(MIN_SETTLING_TIME.toNanos(), WAITS_TO_SETTLE * wait);
   }
 
-  /** Returns one of the waits. A program may also watch deadlines for which it sets no timer. */
+  /**
+   * Returns one of the waits, or a third of the settling time. That stands in for the deadlines
+   * that a program only polls.
+   */
   long pick(Random random, @Nullable Duration chosen) {
     long settlingTime = settlingTime(chosen);
     List<Long> waits = new ArrayList<>(longest.headMap(settlingTime, true).values());

@@ -42,7 +42,7 @@ final class World<S, M> implements InstantSource {
   int maxCalls = 100_000;
   int stepsShown = STEPS_SHOWN;
 
-  /** Adds to a failure's text what only the test's driver knows. */
+  /** Adds the seed to a failure's text, and how to repeat it. */
   UnaryOperator<String> explanation = text -> text;
 
   /** Whether a node is taking a step, so that the caller must be one of the applications. */
@@ -83,7 +83,7 @@ final class World<S, M> implements InstantSource {
     }
   }
 
-  /** New nodes connect at once. Only with a seed does that take time. */
+  /** Starts and connects the nodes, unless that has been done. */
   void startOnce() {
     if (!hasStarted) {
       if (nodes.isEmpty()) {
@@ -91,6 +91,9 @@ final class World<S, M> implements InstantSource {
       }
       hasStarted = true;
       nodes.values().forEach(TestNode::start);
+      if (origin != null) {
+        running().forEach(Incarnation::noteTimers);
+      }
       awaitConnections();
     }
   }
@@ -183,11 +186,11 @@ final class World<S, M> implements InstantSource {
     return isIdle() && running().stream().allMatch(Incarnation::isConnected);
   }
 
-  /** Counts a delivery or a timer call. */
+  /** Counts a delivery, a timer call or an answer. */
   void countCall() {
     if (++callsSincePause > maxCalls) {
       throw fail(
-          "there were more than %d deliveries and timer calls without a pause. If that isn't an endless loop, raise maxCalls"
+          "there were more than %d deliveries, timers and answers without a pause. If that isn't an endless loop, raise maxCalls"
               .formatted(maxCalls),
           null);
     }

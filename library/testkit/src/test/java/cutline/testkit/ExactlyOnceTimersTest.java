@@ -111,7 +111,7 @@ public class ExactlyOnceTimersTest {
                 summary.timers(),
                 summary.crashes(),
                 summary.restores(),
-                summary.snapshotsInFlight()))
+                summary.snapshotsWithMessages()))
         .allMatch(count -> count > 20);
   }
 

@@ -101,7 +101,10 @@ class ExampleTest {
     Summary summary = example.explore(1, 20);
     assertThat(
             List.of(
-                summary.crashes(), summary.cuts(), summary.timers(), summary.snapshotsInFlight()))
+                summary.crashes(),
+                summary.cuts(),
+                summary.timers(),
+                summary.snapshotsWithMessages()))
         .allMatch(count -> count > 10);
     assertThat(summary.restores()).isZero();
   }

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.api.Context;
+import cutline.api.RefusedException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ExplorationTest {
 
@@ -43,6 +47,30 @@ class ExplorationTest {
               scenario.always("true", _ -> true);
             }))
         .hasMessageContaining("add a workload");
+    assertThatThrownBy(() ->
+            explore(scenario -> {
+              var a = scenario.system().add("A", Actor::new);
+              scenario.workload(
+                  1,
+                  _ ->
+                      a.run((_, _) -> {
+                        throw new RefusedException(RefusedException.Reason.BUSY, "planned");
+                      }));
+              scenario.always("true", _ -> true);
+            }))
+        .hasMessageContaining("no call to an application has succeeded");
+    assertThatThrownBy(() ->
+            TestSystem.explore(
+                Actor.CODEC,
+                1,
+                1,
+                scenario -> {
+                  var a = scenario.system().add("A", Actor::new);
+                  a.run((_, context) -> context.setTimer("t", context.now().plusSeconds(1)));
+                  a.crash(); // Until the faults have ended.
+                  scenario.always("true", _ -> true);
+                }))
+        .hasMessageContaining("no snapshot was completed");
   }
 
   @Test
@@ -86,6 +114,83 @@ class ExplorationTest {
       scenario.atEnd("any order", snapshot -> note(orders, "" + snapshot.states().get("A")));
     });
     assertThat(orders).containsExactly("answer timeout ", "timeout answer ");
+  }
+
+  @Test
+  void faultsAndSettlingLastLongEnoughForTimersThatAreSetLate() {
+    Set<String> outcomes = new TreeSet<>();
+    explore(scenario -> {
+      List<String> done = new ArrayList<>();
+      oneMessage(
+          scenario,
+          (key, context) -> {
+            switch (key) {
+              case "x" -> context.setTimer("soon", context.now().plus(Duration.ofMinutes(15)));
+              case "soon" -> context.setTimer("late", context.now().plus(Duration.ofDays(1)));
+              default -> context.afterCommit(() -> done.add("action"));
+            }
+          });
+      scenario.atEnd("no timer is left", snapshot -> snapshot.timers("B").isEmpty());
+      scenario.atEnd("any outcome", _ -> note(outcomes, String.join(" ", done)));
+    });
+    assertThat(outcomes).containsExactly("", "action");
+  }
+
+  @Test
+  void theTimersOfASavedSnapshotCountForTheSettlingTime(@TempDir Path directory) throws Exception {
+    TestSystem<String, String> old = new TestSystem<>(Actor.CODEC);
+    Path file = directory.resolve("saved");
+    old.add("A", Actor::new)
+        .snapshot()
+        .withTimers("B", Map.of("t", old.now().plusSeconds(3_600)))
+        .save(file);
+    TestSystem.explore(
+        Actor.CODEC,
+        1,
+        5,
+        scenario -> {
+          scenario.system().add("A", Actor::new);
+          scenario.system().add("B", Actor::new);
+          scenario.system().startFrom(file, old.now());
+          scenario.atEnd("the timer has fired", snapshot -> "t".equals(snapshot.states().get("B")));
+        });
+  }
+
+  @Test
+  void aChainOfRetriesHasTimeToEnd() {
+    TestSystem.explore(
+        Actor.CODEC,
+        1,
+        10,
+        scenario -> {
+          oneMessage(
+              scenario,
+              (key, context) -> {
+                if (key.length() < 12) {
+                  context.setTimer(key + "x", context.now().plus(Duration.ofDays(1)));
+                }
+              });
+          scenario.atEnd("no timer is left", snapshot -> snapshot.timers("B").isEmpty());
+        });
+  }
+
+  @Test
+  void someAnswersComeAfterTheirTimeout() {
+    Set<String> orders = new TreeSet<>();
+    explore(scenario -> {
+      var a = scenario.system().add("A", Actor::new);
+      scenario.workload(
+          1,
+          _ ->
+              a.run((_, context) -> {
+                context.setTimer("timeout ", context.now().plus(Duration.ofMinutes(15)));
+                context.afterCommit(() ->
+                    a.runLater(
+                        Duration.ofSeconds(2), (actor, later) -> actor.onTimer("answer ", later)));
+              }));
+      scenario.atEnd("any order", snapshot -> note(orders, "" + snapshot.states().get("A")));
+    });
+    assertThat(orders).contains("answer timeout ", "timeout answer ", "timeout ");
   }
 
   @Test

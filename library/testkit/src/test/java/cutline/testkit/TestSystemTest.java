@@ -109,6 +109,13 @@ class TestSystemTest {
   }
 
   @Test
+  void aCrashAlsoLosesTheActionsOfACallThatChangesNothing() {
+    a.crashAfterNextCommit();
+    assertThatThrownBy(() -> a.run((_, context) -> context.afterCommit(() -> fail("", context))))
+        .isInstanceOf(OutcomeUnknownException.class);
+  }
+
+  @Test
   void aCrashLosesTheAnswersThatTheNodeWasWaitingFor() {
     a.runLater(HOUR, (actor, context) -> actor.onTimer("lost", context));
     a.restart();
@@ -227,6 +234,15 @@ class TestSystemTest {
     reaction = (to, context) -> context.send(to, to.equals("A") ? "B" : "A");
     send("A");
     assertThatThrownBy(system::deliver).hasMessageContaining("more than 100 deliveries");
+  }
+
+  @Test
+  void endlessAnswersFailTheTest() {
+    system.maxCalls(100);
+    reaction =
+        (key, _) -> a.runLater(Duration.ZERO, (actor, context) -> actor.onTimer(key, context));
+    setTimer("t", SECOND);
+    assertThatThrownBy(() -> system.advance(HOUR)).hasMessageContaining("raise maxCalls");
   }
 
   @Test

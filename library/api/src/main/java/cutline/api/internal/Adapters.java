@@ -166,7 +166,7 @@ public final class Adapters {
     return new BlockedChannel<>(first.from(), first.id(), first.message(), first.reason());
   }
 
-  /** Returns what the user gets to see of a request's failure. */
+  /** Unwraps a request's failure, and converts the runtime's refusals. */
   public static Throwable forUser(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
