@@ -106,7 +106,8 @@ final class Faults<S, M> implements Chance {
       return false;
     }
     int count = calls.merge(kind, 1, Integer::sum);
-    if (count == MANY_CALLS && scenario.settlingTime == null && !world.tally.hasWarned) {
+    boolean isFrequentTimer = count == MANY_CALLS && kind.startsWith(node.name + " timer");
+    if (isFrequentTimer && scenario.settlingTime == null && !world.tally.hasWarned) {
       world.tally.hasWarned = true;
       System.getLogger("cutline.testkit")
           .log(
