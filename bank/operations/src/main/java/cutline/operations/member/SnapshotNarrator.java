@@ -16,6 +16,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,9 +68,19 @@ final class SnapshotNarrator {
           narration(id).closed(from, held);
       case ProcessEvent.PartComplete(var part) -> narration(part.id()).finished(part);
       case ProcessEvent.SnapshotFailed(var id, var reason) ->
-          narration(id).end("gave up: %s".formatted(Untrusted.line(reason)));
+          narration(id)
+              .end(
+                  wasMissed(reason)
+                      ? "was too late: the snapshot had ended without it, INCOMPLETE"
+                      : "gave up: " + Untrusted.line(reason));
       case ProcessEvent.Sent<?, ?> _, ProcessEvent.Resumed<?, ?> _ -> {}
     }
+  }
+
+  /** Returns whether the initiator's reason lists this member, as in "no report from A, B". */
+  private boolean wasMissed(String reason) {
+    return reason.matches(
+        "INCOMPLETE: no report from (.*, )?" + Pattern.quote(member) + "([, ].*)?");
   }
 
   void retrieved(SnapshotId id) {

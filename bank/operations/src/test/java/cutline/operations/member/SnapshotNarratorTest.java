@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotNarratorTest {
 
@@ -56,6 +58,23 @@ class SnapshotNarratorTest {
             "received a marker from C",
             "recorded the channel from C: it held $5",
             "finished its part: balance $900, and $5 in flight");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          B                                        | was too late: the snapshot had ended without it, INCOMPLETE
+          C, B (messages still in flight from A: 1) | was too late: the snapshot had ended without it, INCOMPLETE
+          BB (messages still in flight from B: 1)  | gave up: INCOMPLETE: no report from BB
+          """)
+  void aMemberDoesNotReportItselfMissing(String missing, String step) {
+    narrator(2)
+        .narrate(
+            new ProcessEvent.SnapshotFailed<>(
+                new SnapshotId("A", 1, 1), "INCOMPLETE: no report from " + missing));
+    assertThat(lines).singleElement().asString().startsWith("◆ Snapshot A.1.1: B " + step);
   }
 
   @Test
