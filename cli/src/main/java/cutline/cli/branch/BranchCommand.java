@@ -133,10 +133,11 @@ public final class BranchCommand implements Callable<Integer> {
               ledger);
       try (Branch branch = Branch.start(name, environment);
           Network.Server server = ListenAddress.listen(network, address, port, branch.acceptor())) {
-        String where =
-            protocol.at("" + server.address().getPort())
-                + (address.equals(ListenAddress.ALL) ? ", at all addresses" : "");
-        run(branch, where, log::line, shutdown);
+        run(
+            branch,
+            protocol.at("" + server.address().getPort()) + reach(address),
+            log::line,
+            shutdown);
         return ExitCode.OK;
       }
     } catch (InterruptedException e) {
@@ -146,6 +147,13 @@ public final class BranchCommand implements Callable<Integer> {
     } finally {
       banks.remove();
     }
+  }
+
+  private static String reach(String address) {
+    if (Member.isLoopbackHost(address)) {
+      return ", at %s (this machine only)".formatted(address);
+    }
+    return address.equals(ListenAddress.ALL) ? ", at all addresses" : "";
   }
 
   private void run(Branch branch, String where, Consumer<String> log, ShutdownLatch shutdown)

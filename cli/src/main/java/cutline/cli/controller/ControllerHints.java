@@ -9,6 +9,8 @@ import cutline.cli.command.FileNames;
 import cutline.cli.command.TransportOptions;
 import cutline.operations.TransportProtocol;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the user what to do about branches that the controller can't reach or can't use. */
@@ -30,6 +32,22 @@ final class ControllerHints {
     return new CommandException(ExitCode.of(e), String.valueOf(e.getMessage()), hint);
   }
 
+  /**
+   * Returns a hint if an awaited branch is listed at an address that it doesn't listen on by
+   * default. Such a branch may well be running, and then waiting won't help.
+   */
+  static Optional<String> whileWaiting(
+      List<String> awaited, BankDefinition bank, @Nullable Path tls) {
+    return bank.members().stream()
+        .filter(branch -> awaited.contains(branch.name()) && !isAtDefaultAddress(branch))
+        .findFirst()
+        .map(branch -> howToStart(branch.name(), bank, tls));
+  }
+
+  private static boolean isAtDefaultAddress(Member branch) {
+    return branch.host().matches("127\\.0\\.0\\.1|localhost");
+  }
+
   private static String howToStartOver(BankDefinition bank, String deletion) {
     // A bank that starts from a snapshot needs the archive in cutline-data, so that must stay.
     String step =
@@ -48,8 +66,7 @@ final class ControllerHints {
     } else if (!branch.isLoopback()) {
       command += " --insecure";
     }
-    if (branch.isLoopback()
-        && (tls != null || !branch.host().matches("127\\.0\\.0\\.1|localhost"))) {
+    if (branch.isLoopback() && (tls != null || !isAtDefaultAddress(branch))) {
       command += " --bind " + quoted(branch.host());
     }
     command += TransportOptions.option(TransportProtocol.of(bank.order()));

@@ -21,12 +21,16 @@ import cutline.operations.TransportProtocol;
 import cutline.operations.UnavailableException;
 import cutline.runtime.Network;
 import cutline.runtime.Ticker;
+import cutline.runtime.Untrusted;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * exit code.
  */
 public final class ControllerRunner implements ControllerListener {
+
+  /** How long to wait for branches before hinting at the reason why they don't answer. */
+  private static final Duration HINT_DELAY = Duration.ofSeconds(3);
 
   /** What a command does with the bank besides printing its snapshots. */
   public interface Listener {
@@ -57,6 +64,9 @@ public final class ControllerRunner implements ControllerListener {
   private int members;
   private boolean isRunning;
   private Set<String> lastWaiting = Set.of();
+  private final Ticker ticker = Ticker.system();
+  private long hintAt;
+  private Function<List<String>, Optional<String>> hint = _ -> Optional.empty();
   private final SnapshotTally tally = new SnapshotTally();
 
   public ControllerRunner(
@@ -75,7 +85,7 @@ public final class ControllerRunner implements ControllerListener {
   }
 
   private ProgressBar newProgress() {
-    return new ProgressBar(err, isTerminal, Ticker.system());
+    return new ProgressBar(err, isTerminal, ticker);
   }
 
   public int run(
@@ -83,13 +93,15 @@ public final class ControllerRunner implements ControllerListener {
       throws CommandException, ControllerException, ConfigurationException, UnavailableException {
     boolean interrupted = false;
     members = bank.members().size();
+    hintAt = ticker.nanos() + HINT_DELAY.toNanos();
+    hint = awaited -> ControllerHints.whileWaiting(awaited, bank, tls);
     try (Network network = TransportProtocol.of(bank.order()).open(tls);
         Controller controller =
             new Controller(
                 bank,
                 options,
                 network.transport(bank.address().sockets()),
-                Ticker.system(),
+                ticker,
                 Clock.systemUTC(),
                 new SecureRandom().nextLong(),
                 this)) {
@@ -116,6 +128,14 @@ public final class ControllerRunner implements ControllerListener {
       progress.show("branches", branches, members - branches.size(), members);
     } else {
       printWaiting(branches);
+    }
+    if (!isRunning && ticker.nanos() >= hintAt) {
+      hintAt = Long.MAX_VALUE;
+      hint.apply(branches)
+          .ifPresent(text -> {
+            progress.erase();
+            err.println(Untrusted.line("hint: " + text));
+          });
     }
   }
 

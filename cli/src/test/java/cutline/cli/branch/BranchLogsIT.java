@@ -69,7 +69,7 @@ class BranchLogsIT {
     takeExactSnapshots("4001", 3);
     assertThat(a.err())
         .startsWith(
-            "A listening on %d, process %d, waiting for controller"
+            "A listening on %d, at 127.0.0.1 (this machine only), process %d, waiting for controller"
                 .formatted(port, a.process().pid()))
         .contains("A joined a bank with 2 branches and a total of $4,001. Balance: $2,001");
     a.awaitErr("A sent \\$\\d+ to B\\..*").awaitErr("A received \\$\\d+ from B\\..*");

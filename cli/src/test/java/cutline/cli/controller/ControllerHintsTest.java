@@ -30,6 +30,18 @@ class ControllerHintsTest {
   }
 
   @Test
+  void waitingGetsAHintOnlyForAnAddressThatNeedsAnOption() {
+    BankDefinition bank =
+        BankDefinition.ofBranches(
+            10,
+            List.of(BANK.members().getFirst(), new Member("B", "192.0.2.1", 9092)),
+            BANK.traffic());
+    assertThat(ControllerHints.whileWaiting(List.of("A"), bank, null)).isEmpty();
+    assertThat(ControllerHints.whileWaiting(List.of("A", "B"), bank, null).orElseThrow())
+        .contains("`./branch B 9092 --insecure`");
+  }
+
+  @Test
   void otherSettingsCanBeResumedOrDeleted() {
     assertThat(hint(Kind.OTHER_SETTINGS, BANK))
         .isEqualTo(

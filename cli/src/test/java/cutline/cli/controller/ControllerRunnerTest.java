@@ -149,6 +149,22 @@ class ControllerRunnerTest {
         .hasMessageContaining(": this bank holds $2,000, not $3,000");
   }
 
+  @Test
+  void hintsOnceWhileItWaitsForABranchAtAnotherAddress() {
+    BankDefinition bank =
+        BankDefinition.ofBranches(
+            10, List.of(new Member("A", "127.0.0.2", 1)), branches.of(10).traffic());
+    ControllerSettings options =
+        new ControllerSettings(1, Duration.ZERO, Duration.ofMillis(4_500), 1);
+    assertThatThrownBy(() -> run(false).run(bank, null, options, new Interrupts()))
+        .hasMessageStartingWith("no answer within");
+    assertThat(err())
+        .filteredOn(line -> line.startsWith("hint: "))
+        .singleElement()
+        .asString()
+        .contains("`./branch A 1 --bind 127.0.0.2`");
+  }
+
   /** Simulates a pipe to {@code head -1}, which stops reading after the first line. */
   @Test
   void stopsQuietlyWhenNobodyReadsTheOutput() throws Exception {

@@ -66,7 +66,7 @@ class ProcessesIT {
     assertThat(a.port() + b.port()).isPositive();
     assertThat(a.err().getFirst())
         .matches(
-            "A listening on %s, process %d, waiting for controller"
+            "A listening on %s, at 127.0.0.1 \\(this machine only\\), process %d, waiting for controller"
                 .formatted(
                     protocol == TransportProtocol.TCP ? "\\d+" : "\\d+ \\(UDP\\)",
                     a.process().pid()));
