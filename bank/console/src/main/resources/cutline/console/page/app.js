@@ -8,6 +8,18 @@ import { Player } from "./player.js";
 
 /** How long a notice is shown, in milliseconds. */
 const NOTICE_DURATION = 9_000;
+/**
+ * Recognizes the first event that a command causes. Slow motion skips to it, because it would stretch the bank's
+ * response time to many seconds.
+ *
+ * @type {Object<string, (event: import("./types.js").TraceEvent) => boolean>}
+ */
+const EFFECTS = {
+  snapshot: ({ type, process, snapshot }) => type === "record" && String(snapshot).startsWith(`${process}.`),
+  kill: ({ type }) => type === "kill",
+  restart: ({ type }) => type === "restart",
+  restore: ({ type }) => type === "restore",
+};
 
 export class App extends EventTarget {
   /** @type {Player} */
@@ -138,21 +150,34 @@ export class App extends EventTarget {
     return this.player.json?.commands.includes(command) ?? false;
   }
 
+  /** Returns the view to the present, because that is what a command acts on. */
+  async present() {
+    if (!this.player.following) {
+      await this.player.follow();
+    }
+  }
+
+  /** Why this page doesn't accept a command, and what to do instead. */
+  get refusal() {
+    const { mode, json } = this.player;
+    if (mode !== "live") {
+      return `A ${mode} can't be controlled.${this.lesson === null ? "" : " The tab “Bank” ends the lesson."}`;
+    }
+    return json?.commands.length
+      ? "This page didn't start the bank, so it can't kill, restart or pause it. Stop and start a process in its own terminal, or run ./cutline demo."
+      : "View only. To control the bank, use the “Page:” link.";
+  }
+
   /** @param {string} command @param {string|null} [process] @param {string|null} [snapshot] the snapshot to restore */
   async command(command, process = null, snapshot) {
     if (!this.may(command)) {
-      this.notify(
-        this.player.mode === "live"
-          ? "View only. To control the bank, use the “Page:” link."
-          : `A ${this.player.mode} can't be controlled.${this.lesson === null ? "" : " The tab “Bank” ends the lesson."}`,
-      );
+      this.notify(this.refusal);
       return;
     }
+    await this.present();
+    this.player.skipTo(EFFECTS[command]);
     if (command === "snapshot") {
       // Whoever takes a snapshot wants to see it.
-      if (!this.player.following) {
-        await this.player.follow();
-      }
       this.pin(null);
     }
     try {

@@ -4,8 +4,8 @@ import "./bank-stage.js";
 import "./event-list.js";
 import "./state-table.js";
 import { get } from "./api.js";
-import { legend } from "./dialogs.js";
 import { h } from "./dom.js";
+import { bankLegend } from "./legend.js";
 import { snapshotButton } from "./snapshot-button.js";
 import { outcome, summary } from "./snapshots-screen.js";
 
@@ -36,7 +36,7 @@ class BankScreen extends HTMLElement {
         "section",
         { class: "picture", "aria-label": "The bank" },
         h("div", { class: "stage" }, this.#stage, this.#table, this.#paused),
-        legend(),
+        bankLegend(),
       ),
       h("aside", { "aria-label": "Snapshot and events" }, this.#commands, this.#last, this.#events),
     );
@@ -58,6 +58,7 @@ class BankScreen extends HTMLElement {
           {
             type: "button",
             disabled: !app.may(String(command)),
+            title: !app.may(String(command)) && app.refusal,
             onclick: () => app.dispatchEvent(new CustomEvent("act", { detail: command })),
           },
           name,

@@ -284,7 +284,8 @@ export class BankStage extends HTMLElement {
     this.#updateBrackets(state, layout);
     for (const [name, text] of this.#counters) {
       const lane = state.lanes.get(name);
-      setText(text, lane && lane.count > 0 ? `${lane.count} · ${dollars(lane.sum)}` : "");
+      const marker = lane?.queue.some((one) => one.snapshot !== null) ? "◆ " : "";
+      setText(text, marker + (lane && lane.count > 0 ? `${lane.count} · ${dollars(lane.sum)}` : ""));
     }
   }
 

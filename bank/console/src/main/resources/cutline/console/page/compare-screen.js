@@ -2,7 +2,6 @@
 
 import "./run-strip.js";
 import { get } from "./api.js";
-import { legend } from "./dialogs.js";
 import { h, setText } from "./dom.js";
 import { nothingYet } from "./snapshot-button.js";
 import { strip } from "./snapshot-strip.js";
@@ -21,15 +20,8 @@ const LUCK = "right, by luck";
 class CompareScreen extends HTMLElement {
   #strip = strip("differences", "The naive sum's error at each snapshot", (id) => this.#app?.pin(id));
   #summary = h("p", { class: "summary" });
-  #left = panel("Snapshot", "exact", [
-    ["record", "a branch records its balance"],
-    ["line money", "transfer"],
-    ["line recorded", "counted as in flight"],
-  ]);
-  #right = panel("Naive sum", LUCK, [
-    ["asked", "a branch is asked for its balance"],
-    ["line wrong", "missed, or counted twice (2 ×)"],
-  ]);
+  #left = panel("Snapshot", "exact");
+  #right = panel("Naive sum", LUCK);
   #replay = h("button", { type: "button" }, "Play it");
   #none = h("div");
   #body = h("div");
@@ -218,22 +210,14 @@ function difference(off) {
 
 /** @typedef {ReturnType<typeof panel>} Panel */
 
-/** @param {string} name @param {string} right the verdict if the total is correct @param {string[][]} symbols */
-function panel(name, right, symbols) {
+/** @param {string} name @param {string} right the verdict if the total is correct */
+function panel(name, right) {
   const title = h("h2", {}, name);
   const sum = h("output");
   const verdict = h("span", { class: "verdict" });
   const story = h("p", { class: "story" });
   const strip = /** @type {RunStrip} */ (h(/** @type {any} */ ("run-strip")));
-  const section = h(
-    "section",
-    { "aria-label": name },
-    title,
-    h("div", { class: "sum" }, sum, verdict),
-    story,
-    strip,
-    legend(symbols),
-  );
+  const section = h("section", { "aria-label": name }, title, h("div", { class: "sum" }, sum, verdict), story, strip);
   return { section, title, sum, verdict, story, strip, right };
 }
 

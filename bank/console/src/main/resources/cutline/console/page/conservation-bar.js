@@ -11,7 +11,7 @@ export class ConservationBar extends HTMLElement {
   #flight = figure("in flight", "in-flight");
   #total = figure("total", "total");
   #snapshot = figure("", "snapshot");
-  #naive = figure("naive sum", "naive");
+  #naive = figure("naive sum (balances only)", "naive");
   #held = h("i", { class: "held" });
   #moving = h("i", { class: "moving" });
   #missing = h("i", { class: "missing" });
@@ -30,7 +30,7 @@ export class ConservationBar extends HTMLElement {
         h(
           "div",
           { class: "view" },
-          h("span", {}, "The page reads all logs. No branch has this view"),
+          h("span", {}, "You see all the money. A branch sees only its own."),
           h("div", { class: "bar", "aria-hidden": true }, this.#held, this.#moving, this.#missing),
         ),
       ),

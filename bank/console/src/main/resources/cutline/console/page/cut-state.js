@@ -11,6 +11,7 @@
  * @property {number|null} sentAt
  * @property {number|null} end when it will be received; null if not yet known
  * @property {boolean} late whether its sender had already recorded its state for a snapshot that is under way
+ * @property {number} reach the farthest place at which it may be drawn yet; below 1 only in slow motion
  * @property {number} place where it was last drawn, from 0 at the sender to 1 at the receiver
  *
  * @typedef {object} Lane a channel
@@ -104,6 +105,11 @@ export class CutState {
   /** @param {string} from @param {string} to */
   lane(from, to) {
     return this.lanes.get(key(from, to));
+  }
+
+  /** The message in flight that an event has sent or will receive, if any. @param {TraceEvent} event */
+  flight({ process, from = process, to = process, message }) {
+    return this.lane(from, to)?.queue.find((one) => one.id === message);
   }
 
   /**
@@ -274,7 +280,7 @@ export class CutState {
  * @returns {Flight}
  */
 function flight(id, amount, snapshot, sentAt) {
-  return { id, amount, snapshot, sentAt, end: null, late: false, place: 0 };
+  return { id, amount, snapshot, sentAt, end: null, late: false, reach: 1, place: 0 };
 }
 
 /** Takes the received message out of its lane, unless it arrives for the second time. @param {Lane} lane @param {TraceEvent} event @returns {Flight|null} */

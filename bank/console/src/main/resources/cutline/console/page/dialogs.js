@@ -53,22 +53,3 @@ export function help(keys) {
     h("dl", { class: "keys" }, ...keys.flatMap(([key, what]) => [h("dt", {}, h("kbd", {}, key)), h("dd", {}, what)])),
   );
 }
-
-const BANK_LEGEND = [
-  ["money", "money in flight"],
-  ["marker", "marker"],
-  ["half", "recording"],
-  ["channel", "channel being recorded"],
-  ["recorded", "in flight at the cut"],
-  ["late", "sent after the cut"],
-  ["full", "done"],
-];
-
-/** Explains the symbols in a picture. @param {string[][]} symbols each symbol's style and meaning */
-export function legend(symbols = BANK_LEGEND) {
-  return h(
-    "ul",
-    { class: "legend" },
-    ...symbols.map(([sign, what]) => h("li", {}, h("span", { class: `swatch ${sign}`, "aria-hidden": true }), what)),
-  );
-}

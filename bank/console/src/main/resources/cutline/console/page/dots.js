@@ -56,7 +56,8 @@ function put({ queue, pace }, clock, length) {
     // On some channels, a message can overtake the messages ahead of it.
     before = flight.end !== null && flight.end < end ? 1 : before;
     end = flight.end ?? 0;
-    flight.place = Math.min(Math.max(place(flight, clock, pace), (queue.length - 1 - index) * apart), before);
+    const due = Math.min(place(flight, clock, pace), flight.reach);
+    flight.place = Math.min(Math.max(due, (queue.length - 1 - index) * apart), before);
     before = flight.place - apart;
   });
 }

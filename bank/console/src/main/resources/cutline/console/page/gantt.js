@@ -2,6 +2,7 @@
 
 import { h, s, set } from "./dom.js";
 import { dollars, duration, short, ticks } from "./format.js";
+import { describe } from "./legend.js";
 
 /**
  * @typedef {import("./types.js").Snapshot} Snapshot
@@ -17,10 +18,11 @@ class SnapshotGantt extends HTMLElement {
   /** @type {Snapshot|null} */
   #snapshot = null;
   #svg = s("svg", { role: "img" });
+  #legend = h("ul", { class: "legend" });
   #sizes = new ResizeObserver(() => this.#draw());
 
   connectedCallback() {
-    this.replaceChildren(this.#svg);
+    this.replaceChildren(this.#svg, this.#legend);
     this.#sizes.observe(this);
   }
 
@@ -70,6 +72,7 @@ class SnapshotGantt extends HTMLElement {
         row(member, TOP + index * ROW, x, end(member), snapshot.slowest === member.process, members.length <= 6),
       );
     });
+    describe(this.#legend, this.#svg);
   }
 }
 
@@ -86,11 +89,7 @@ function row(member, y, x, until, last, named) {
   const group = s(
     "g",
     { class: last ? "last" : "" },
-    s(
-      "text",
-      { class: "name", x: LEFT - 16, y: middle + 4, "text-anchor": "end" },
-      `${short(member.process, 8)}${last ? " ◂" : ""}`,
-    ),
+    s("text", { class: "name", x: LEFT - 16, y: middle + 4, "text-anchor": "end" }, short(member.process, 8)),
   );
   if (member.firstMarker !== null && member.recorded !== null && member.firstMarker < member.recorded) {
     group.append(
@@ -111,7 +110,7 @@ function row(member, y, x, until, last, named) {
         },
         s("title", {}, `${member.process} recorded ${dollars(member.balance)}`),
       ),
-      s("rect", { class: "cut", x: x(member.recorded) - 3, y: middle - 8, width: 6, height: 16 }),
+      s("rect", { class: "cut", x: x(member.recorded) - 6, y: middle - 6, width: 12, height: 12 }),
     );
     let free = -Infinity;
     for (const { from, at, sum } of [...member.closed].sort((a, b) => a.at - b.at)) {

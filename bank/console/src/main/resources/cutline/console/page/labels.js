@@ -1,42 +1,102 @@
-/** Places labels so that they don't overlap. Labels without room are left out. */
+/** Places a diagram's amounts so that they don't overlap and, where there is room, no line crosses them. */
 
-const LINE_HEIGHT = 14;
+import { set } from "./dom.js";
+
+const HEIGHT = 13;
 const LETTER_WIDTH = 7.2;
 /** The possible places for a label along its line, from 0 to 1, best place first. */
-const PARTS = [0.3, 0.4, 0.22, 0.5, 0.6, 0.14, 0.7, 0.8];
+const PARTS = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74, 0.18, 0.82, 0.1, 0.9];
+/** With more lines than this, there is no free room to look for. */
+const MAX_LINES = 400;
 
-/** @typedef {{x1: number, y1: number, x2: number, y2: number}} Line */
+/**
+ * @typedef {{x1: number, y1: number, x2: number, y2: number}} Line
+ * @typedef {{x: number, y: number, half: number}} Box a label's center, and half its width
+ */
 
 export class Labels {
-  /** @type {{x: number, y: number, half: number}[]} */
+  /** @type {Box[]} */
   #taken = [];
-
-  /** Reserves the space of a label that has a fixed place. @param {number} x its center @param {number} y @param {string} text */
-  take(x, y, text) {
-    this.#taken.push({ x, y, half: (text.length * LETTER_WIDTH) / 2 });
-  }
+  #lines;
+  #left;
+  #right;
 
   /**
-   * Finds and reserves the first free place for a label along a line.
-   *
-   * @param {Line} line
-   * @param {string} text
-   * @param {number} left the left edge of the visible area
+   * @param {NodeListOf<Element>} lines the diagram's lines and polylines
+   * @param {number} left the left edge of the room for labels
    * @param {number} right its right edge
-   * @returns {number|null} the place, from 0 to 1 along the line, or null if there is none
    */
-  along({ x1, y1, x2, y2 }, text, left, right) {
-    const half = (text.length * LETTER_WIDTH) / 2;
-    const seen = (/** @type {number} */ x) => (x1 === x2 ? 0 : Math.min(1, Math.max(0, (x - x1) / (x2 - x1))));
-    const [begin, end] = [seen(left + half), seen(right - half)];
-    for (const part of PARTS) {
-      const at = x1 === x2 ? part : begin + (end - begin) * part;
-      const [x, y] = [x1 + (x2 - x1) * at, y1 + (y2 - y1) * at];
-      if (!this.#taken.some((one) => Math.abs(one.x - x) < one.half + half && Math.abs(one.y - y) < LINE_HEIGHT)) {
-        this.#taken.push({ x, y, half });
-        return at;
-      }
-    }
-    return null;
+  constructor(lines, left, right) {
+    this.#lines = lines.length > MAX_LINES ? [] : [...lines].flatMap(segments);
+    this.#left = left;
+    this.#right = right;
   }
+
+  /** Puts a label at one of a point's corners. @param {Element} label @param {number} x @param {number} y */
+  near(label, x, y) {
+    const half = halfWidth(label);
+    const corners = [8, 16].flatMap((gap) =>
+      [-13, 13].flatMap((dy) => [1, -1].map((side) => ({ x: x + side * (half + gap), y: y + dy, half }))),
+    );
+    this.#put(label, corners);
+  }
+
+  /** Puts a label just above or below a line. @param {Element} label @param {Line} line */
+  along(label, { x1, y1, x2, y2 }) {
+    const half = halfWidth(label);
+    const length = Math.hypot(x2 - x1, y2 - y1) || 1;
+    const [nx, ny] = [(y2 - y1) / length, (x1 - x2) / length];
+    const away = Math.abs(nx) * half + (Math.abs(ny) * HEIGHT) / 2 + 3;
+    const sides = PARTS.flatMap((part) =>
+      [away, -away].map((by) => ({ x: x1 + (x2 - x1) * part + nx * by, y: y1 + (y2 - y1) * part + ny * by, half })),
+    );
+    this.#put(label, sides);
+  }
+
+  /** Takes the first place with the fewest lines in or near it. A label without room is hidden. @param {Element} label @param {Box[]} places */
+  #put(label, places) {
+    const count = (/** @type {Box} */ box, /** @type {number} */ margin) =>
+      this.#lines.filter((line) => crosses(line, box, margin)).length;
+    const [best] = places
+      .filter(({ x, half }) => x - half >= this.#left && x + half <= this.#right)
+      .filter((box) => !this.#taken.some((one) => overlap(one, box)))
+      .map((box) => ({ box, cost: 4 * count(box, 0) + count(box, 7) }))
+      .sort((a, b) => a.cost - b.cost);
+    label.toggleAttribute("hidden", !best);
+    if (best) {
+      this.#taken.push(best.box);
+      set(label, { x: best.box.x, y: best.box.y + 4, "text-anchor": "middle" });
+    }
+  }
+}
+
+/** @param {Element} label */
+function halfWidth(label) {
+  return ((label.textContent ?? "").length * LETTER_WIDTH) / 2;
+}
+
+/** @param {Box} a @param {Box} b */
+function overlap(a, b) {
+  return Math.abs(a.x - b.x) < a.half + b.half + 8 && Math.abs(a.y - b.y) <= HEIGHT;
+}
+
+/** @param {Element} element a line or a polyline @returns {Line[]} */
+function segments(element) {
+  if (element instanceof SVGLineElement) {
+    const { x1, y1, x2, y2 } = element;
+    return [{ x1: x1.baseVal.value, y1: y1.baseVal.value, x2: x2.baseVal.value, y2: y2.baseVal.value }];
+  }
+  const points = [.../** @type {SVGPolylineElement} */ (element).points];
+  return points.slice(1).map(({ x, y }, i) => ({ x1: Number(points[i]?.x), y1: Number(points[i]?.y), x2: x, y2: y }));
+}
+
+/** Whether a line touches a box, by the separating axis theorem. @param {Line} line @param {Box} box @param {number} margin around the box */
+function crosses({ x1, y1, x2, y2 }, { x, y, half }, margin) {
+  const [across, down] = [half + margin, HEIGHT / 2 + margin];
+  const [dx, dy] = [Math.abs(x2 - x1), Math.abs(y2 - y1)];
+  return (
+    Math.abs((x1 + x2) / 2 - x) <= across + dx / 2 &&
+    Math.abs((y1 + y2) / 2 - y) <= down + dy / 2 &&
+    Math.abs((x - x1) * (y2 - y1) - (y - y1) * (x2 - x1)) <= across * dy + down * dx
+  );
 }

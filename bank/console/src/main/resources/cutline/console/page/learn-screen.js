@@ -4,10 +4,10 @@ import "./bank-stage.js";
 import "./run-strip.js";
 import "./space-time.js";
 import { explain, get } from "./api.js";
-import { legend } from "./dialogs.js";
 import { h, setText } from "./dom.js";
 import { counted } from "./format.js";
 import { fork, mayFork } from "./fork.js";
+import { bankLegend } from "./legend.js";
 import { question } from "./question.js";
 
 /**
@@ -79,7 +79,14 @@ class LearnScreen extends HTMLElement {
         this.#caption,
         h("div", { class: "steps" }, this.#back, this.#next),
       ),
-      h("div", { class: "pictures" }, h("div", { class: "stage" }, this.#stage), legend(), this.#diagram, this.#strip),
+      h(
+        "div",
+        { class: "pictures" },
+        h("div", { class: "stage" }, this.#stage),
+        bankLegend(),
+        this.#diagram,
+        this.#strip,
+      ),
       this.#handout,
     );
   }
@@ -207,8 +214,11 @@ class LearnScreen extends HTMLElement {
     if (this.#lesson.hidden) {
       return false;
     }
-    if (this.#open?.answers?.[Number(key) - 1] !== undefined) {
-      this.#answer(Number(key) - 1);
+    if (/^\d$/.test(key)) {
+      // Digits never switch screens here, or an answer that comes too early or too late would leave the lesson.
+      if (this.#open?.answers?.[Number(key) - 1] !== undefined) {
+        this.#answer(Number(key) - 1);
+      }
     } else if (key.toLowerCase() === "x" && this.#straight.offsetParent) {
       this.#straighten();
     } else {
@@ -288,6 +298,7 @@ class LearnScreen extends HTMLElement {
       because.scrollIntoView({ block: "nearest" });
     } else {
       /** @type {HTMLElement} */ (this.parentElement).scrollTop = 0;
+      this.#caption.scrollIntoView({ block: "nearest" });
     }
     this.#back.disabled = at === 0;
     if (last) {

@@ -1,6 +1,7 @@
 /** Shows the open log's mode and title, and a button that returns to the log with which the page began. */
 
 import { h, setText } from "./dom.js";
+import { whole } from "./format.js";
 import { navigate } from "./navigation.js";
 
 /** @typedef {import("./app.js").App} App */
@@ -27,7 +28,6 @@ export class LogChoice extends HTMLElement {
     this.dataset.log = player.log;
     this.#home.hidden = player.log === "main";
     setText(this.#home, `‹ ${logs[0]?.mode === "live" ? "The bank" : logs[0]?.title}`);
-    setText(this.#title, player.json?.title ?? "");
     this.update();
   }
 
@@ -41,9 +41,10 @@ export class LogChoice extends HTMLElement {
     if (!this.#app) {
       return;
     }
-    const { mode, following } = this.#app.player;
-    const shown = this.#offline ? "offline" : mode === "live" && !following ? "past" : mode;
+    const { mode, following, slow, lag, json } = this.#app.player;
+    const shown = this.#offline ? "offline" : slow ? "slow motion" : mode === "live" && !following ? "past" : mode;
     setText(this.#mode, shown.toUpperCase());
+    setText(this.#title, slow ? `${whole(Math.round(lag / 1_000_000))} s behind` : (json?.title ?? ""));
     this.#mode.dataset.mode = shown;
   }
 }

@@ -51,6 +51,8 @@ let changed = true;
 let fetchedAt = -Infinity;
 /** Whether the open log's snapshots are known. */
 let fetched = false;
+/** @type {string|null|undefined} the id of the newest snapshot that slow motion has reached */
+let reached;
 
 const tabs = SCREENS.map(([id, name], index) =>
   h("a", { href: `#${id}`, title: `${name} (${index + 1})` }, String(name)),
@@ -83,9 +85,8 @@ function go(id) {
 const screen = () => screens.get(current);
 
 /** @param {string} command */
-function command(command) {
-  const state = app.player.state;
-  if (!state) {
+async function command(command) {
+  if (!app.player.state) {
     return;
   }
   if (command === "naive" && current === "compare" && app.may(command)) {
@@ -98,6 +99,8 @@ function command(command) {
   } else if (!app.may(command)) {
     app.command(command);
   } else {
+    await app.present();
+    const { state } = app.player;
     const down = command === "restart";
     const names = state.processes.filter((name) => state.down.has(name) === down);
     const chosen =
@@ -159,6 +162,11 @@ const actions = [
 menu.actions = actions;
 app.addEventListener("act", (event) => command(/** @type {CustomEvent} */ (event).detail));
 
+/** The key's name. A character that isn't ASCII, such as “ы”, is replaced by that of a US keyboard. @param {KeyboardEvent} event */
+function latin({ key, code }) {
+  return /^[ -~]*$/.test(key) ? key : code === "Slash" ? "?" : code.replace(/^(Key|Digit)/, "");
+}
+
 document.addEventListener("keydown", (event) => {
   const target = /** @type {Element} */ (event.target);
   if (event.ctrlKey || event.metaKey || event.altKey || target.closest("dialog")) {
@@ -170,16 +178,17 @@ document.addEventListener("keydown", (event) => {
     }
     return;
   }
-  if (target.matches("input[type=range]") && /^(Arrow|Home|End)/.test(event.key)) {
+  if (target.matches("input[type=range]") && /^(Arrow|Home)/.test(event.key)) {
     return;
   }
   const onButton = target.matches("button, a, summary, [role=button]");
-  if (screen()?.key?.(event.key)) {
+  const pressed = latin(event);
+  if (screen()?.key?.(pressed)) {
     event.preventDefault();
     return;
   }
   const key =
-    { " ": "SPACE", ArrowRight: "→", PageDown: "→", ArrowLeft: "←", PageUp: "←" }[event.key] ?? event.key.toUpperCase();
+    { " ": "SPACE", ArrowRight: "→", PageDown: "→", ArrowLeft: "←", PageUp: "←" }[pressed] ?? pressed.toUpperCase();
   const action = actions.find((one) => one.key.toUpperCase() === key);
   if (action && !(onButton && event.key === " ")) {
     event.preventDefault();
@@ -233,6 +242,10 @@ function frame(now) {
     timeline.update();
     choice.update();
     screen()?.update?.();
+    if (app.player.slow && reached !== app.newest?.id) {
+      reached = app.newest?.id;
+      screen()?.render?.();
+    }
   }
   if (now - fetchedAt > FETCH_INTERVAL && (!fetched || app.player.mode === "live")) {
     fetchedAt = Infinity;

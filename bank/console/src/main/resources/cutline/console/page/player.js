@@ -1,7 +1,7 @@
 /**
  * The page's position in a log. It follows the newest events of a live bank, or shows the past by
  * playing, stepping or jumping to the slider's position. The server provides a state and the events after it, so
- * that most steps need no request.
+ * that most steps need no request. Slow motion is playing the past, while the bank's new events queue up.
  *
  * Fires `change` (the state has changed), `jump` (the state was replaced), `event` (an event was applied),
  * `arrive` (a message was received), `snapshot`, `notice` and `online`.
@@ -24,6 +24,8 @@ const AFTER = 1_000;
 const MAX_PAUSE = 1_000;
 /** The longest time to play until a given event, in milliseconds. */
 const MAX_PLAY = 2_400;
+/** How much longer a marker stays visible each time the speed is halved, in milliseconds. */
+const MARKER_TIME = 125;
 /** Event types that aren't visible in the picture. */
 const INVISIBLE = ["connect", "disconnect"];
 /** Events after which only the server knows what is in flight. */
@@ -40,12 +42,17 @@ export class Player extends EventTarget {
   clock = 0;
   playing = false;
   following = false;
-  /** Playback speed; 1 is normal. */
-  speed = 1;
   first = 1;
   last = 0;
   /** Whether the log's time is counted in ticks. */
   ticks = false;
+  #speed = 1;
+  /** Time of the newest event that the stream has delivered, in microseconds since the log's start. */
+  #lastAt = 0;
+  /** @type {((event: TraceEvent) => boolean)|undefined} recognizes the event that slow motion will skip to */
+  #awaited;
+  /** @type {import("./cut-state.js").Flight[]} markers that haven't been visible for long enough yet */
+  #departing = [];
   /** @type {TraceEvent[]} consecutive events, of which `#next` come before the position shown */
   #events = [];
   #next = 0;
@@ -89,6 +96,23 @@ export class Player extends EventTarget {
     return this.seq >= this.last;
   }
 
+  /** Whether a live bank is shown in slow motion. */
+  get slow() {
+    return this.mode === "live" && this.playing && this.#speed < 1;
+  }
+
+  /** How far the view is behind the newest event, in microseconds. */
+  get lag() {
+    return Math.max(0, this.#lastAt - this.clock);
+  }
+
+  /** @param {number} speed 1 is normal; below 1, the view falls behind a live bank */
+  set speed(speed) {
+    this.#speed = speed;
+    this.following &&= speed >= 1;
+    this.#fire("change");
+  }
+
   /** The latest events up to the position shown, newest last. */
   get recent() {
     return this.#events.slice(Math.max(0, this.#next - BEFORE), this.#next);
@@ -130,6 +154,7 @@ export class Player extends EventTarget {
   }
 
   pause() {
+    this.#awaited = undefined;
     this.following = false;
     this.#setPlaying(false);
   }
@@ -170,21 +195,28 @@ export class Player extends EventTarget {
     await this.#show(Math.min(Math.max(seq, this.first - 1), this.last));
   }
 
-  /** Jumps to the newest event and, if the log is live, follows it from there. */
+  /** Jumps to the newest event and, if the log is live, continues from there at the chosen speed. */
   async follow() {
     if (this.mode !== "live") {
       return this.seek(this.last);
     }
     this.#followedAt = performance.now();
-    this.following = true;
+    this.following = this.#speed >= 1;
     this.playing = true;
+    this.#until = null;
+    this.#hurry = 1;
     // Close the stream first. Otherwise, events could arrive before the state, which may or may not include them.
     this.#stream?.close();
     this.#stream = null;
     await this.#show(Infinity);
     if (!this.#stream && !this.#closed) {
-      this.#listen();
+      await this.#listen();
     }
+  }
+
+  /** Lets slow motion skip to an event as soon as it happens. @param {((event: TraceEvent) => boolean)|undefined} test */
+  skipTo(test) {
+    this.#awaited = this.slow ? test : undefined;
   }
 
   /** Stops the stream while the page is hidden. @param {boolean} visible */
@@ -212,10 +244,16 @@ export class Player extends EventTarget {
       this.clock += (this.state.at - this.clock) * Math.min(1, millis / 1_000) * (this.clock > this.state.at ? 0.1 : 2);
       return;
     }
-    const changed = this.#advance(Math.min(millis, 500) * this.speed);
+    const elapsed = Math.min(millis, 500);
+    const least = MARKER_TIME * -Math.log2(this.#speed);
+    this.#departing.forEach((marker) => (marker.reach = least > 0 ? marker.reach + elapsed / least : 1));
+    this.#departing = this.#departing.filter((marker) => marker.reach < 1);
+    const changed = this.#advance(elapsed * this.#speed);
     if (this.playing && this.#next === this.#events.length && this.#wanted === null) {
       if (!this.atEnd) {
         this.#show(this.seq);
+      } else if (this.slow) {
+        this.clock += elapsed * this.#speed * 1_000;
       } else if (this.mode === "live") {
         this.follow();
       } else {
@@ -246,11 +284,32 @@ export class Player extends EventTarget {
       this.clock = Math.max(this.clock, next);
       if (done) {
         this.#setPlaying(false);
-      } else {
-        this.#apply(/** @type {TraceEvent} */ (event));
+      } else if (!this.#playEvent(/** @type {TraceEvent} */ (event))) {
+        break;
       }
     }
     return changed;
+  }
+
+  /**
+   * Applies the next event, unless it has to wait. A marker may take only microseconds, which no speed makes
+   * visible. So in slow motion, no marker arrives until all markers have had time to cross their lanes. This also
+   * lets the branches record one after another.
+   *
+   * @param {TraceEvent} event
+   * @returns {boolean} whether the event was applied
+   */
+  #playEvent(event) {
+    if (event.type === "marker-receive" && this.#departing.length > 0) {
+      return false;
+    }
+    this.#apply(event);
+    const marker = event.type === "marker-send" && this.#speed < 1 && this.state?.flight(event);
+    if (marker) {
+      marker.reach = 0;
+      this.#departing.push(marker);
+    }
+    return true;
   }
 
   /** The time to show while a simulation stands still: halfway to the next event, where messages are seen in flight. */
@@ -332,9 +391,8 @@ export class Player extends EventTarget {
       this.json = json;
       this.#events = json.events;
       this.#whole = true;
-      this.#ends = new Map(
-        json.events.filter(({ type }) => type.endsWith("receive")).map((event) => [messageOf(event), event.at]),
-      );
+      this.#ends = new Map();
+      this.#noteArrivals(json.events);
       if (this.#wanted === seq && seq > json.last) {
         this.#wanted = this.last = json.seq + json.events.length;
       }
@@ -343,6 +401,10 @@ export class Player extends EventTarget {
       const gone = error instanceof ApiError && [400, 404, 409].includes(error.status);
       if (gone && !newest && this.#wanted === seq) {
         this.#wanted = Infinity;
+        if (this.mode === "live") {
+          this.#fire("notice", { text: "The log no longer has that moment, so the view is back to now.", done: true });
+          this.follow();
+        }
         return;
       }
       this.#fire("online", { online: false, reason: explain(error) });
@@ -350,6 +412,18 @@ export class Player extends EventTarget {
         throw error;
       }
       await new Promise((resolve) => setTimeout(resolve, 1_000));
+    }
+  }
+
+  /** Notes when messages will be received, so that they can move at an even pace. @param {TraceEvent[]} events */
+  #noteArrivals(events) {
+    for (const event of events.filter(({ type }) => type.endsWith("receive"))) {
+      this.#ends.set(messageOf(event), event.at);
+      // A transfer keeps its guessed pace, because it would jump. A marker would vanish in the middle of its lane.
+      const marker = event.type === "marker-receive" && this.state?.flight(event);
+      if (marker) {
+        marker.end = event.at;
+      }
     }
   }
 
@@ -380,6 +454,7 @@ export class Player extends EventTarget {
     }
   }
 
+  /** @returns {Promise<void>} resolves once no notice can be missed */
   #listen() {
     this.#stream?.close();
     const json = /** @type {StateJson} */ (this.json);
@@ -397,6 +472,7 @@ export class Player extends EventTarget {
       notice: (notice) => this.#fire("notice", notice),
       online: (online, reason) => this.#fire("online", { online, reason }),
     });
+    return this.#stream.ready;
   }
 
   async #resync() {
@@ -413,6 +489,7 @@ export class Player extends EventTarget {
   /** @param {import("./types.js").Batch} batch */
   #batch(batch) {
     this.last = batch.seq;
+    this.#lastAt = batch.at;
     if (this.following && this.state && this.#wanted === null) {
       this.#events.push(...batch.events);
       if (batch.state) {
@@ -430,8 +507,24 @@ export class Player extends EventTarget {
       if (batch.events.some(isOpaque) || !this.state.known || this.#mustRecheck(this.state)) {
         this.follow();
       }
+    } else if (this.slow) {
+      this.#queue(batch);
     }
     this.#fire("change");
+  }
+
+  /** Keeps new events for slow motion. Events that don't fit are fetched when their turn comes. @param {import("./types.js").Batch} batch */
+  #queue({ after, events, state }) {
+    const fits = after === (this.#events.at(-1)?.seq ?? this.seq) && this.#events.length < 2 * AFTER;
+    if (fits && !state) {
+      this.#events.push(...events);
+      this.#noteArrivals(events);
+    }
+    const awaited = this.#awaited && events.find(this.#awaited);
+    if (awaited) {
+      this.#awaited = undefined;
+      this.#show(awaited.seq);
+    }
   }
 
   /** Whether to fetch the total again, because later events may have told the server the right total. @param {CutState} state */

@@ -8,6 +8,7 @@ import { h, s, set, within } from "./dom.js";
 import { dollars, short } from "./format.js";
 import { messageOf } from "./key.js";
 import { Labels } from "./labels.js";
+import { describe } from "./legend.js";
 
 /**
  * @typedef {import("./types.js").TraceEvent} TraceEvent
@@ -29,9 +30,12 @@ import { Labels } from "./labels.js";
  * @property {boolean} counts whether money in flight between the readings is counted, as a snapshot does
  */
 
-const LEFT = 64;
-const RIGHT = 20;
-const TOP = 16;
+/** Length of a lane's dotted ends, in pixels. A message starts or ends there if that is outside the period shown. */
+const BEYOND = 36;
+const NAMES = 50;
+const LEFT = NAMES + BEYOND;
+const RIGHT = BEYOND;
+const TOP = 4;
 /** If more messages than this are highlighted, their amounts are left out, because they would be unreadable. */
 const MAX_TAGS = 8;
 
@@ -39,6 +43,7 @@ export class RunStrip extends HTMLElement {
   #svg = s("svg", { role: "img" });
   #arrowhead = arrowhead();
   #cursor = s("line", { class: "cursor" });
+  #legend = h("ul", { class: "legend" });
   /** @type {Stretch|null} */
   #stretch = null;
   /** @type {(Money & {kind: string})[]} */
@@ -46,7 +51,7 @@ export class RunStrip extends HTMLElement {
   #sizes = new ResizeObserver(() => this.#draw());
 
   connectedCallback() {
-    this.replaceChildren(this.#svg, h("div", { class: "time-axis" }, h("span", {}, "time →")));
+    this.replaceChildren(this.#svg, h("div", { class: "time-axis" }, h("span", {}, "time →")), this.#legend);
     this.#sizes.observe(this);
   }
 
@@ -77,7 +82,7 @@ export class RunStrip extends HTMLElement {
       const { sent, received, from, to } = message;
       const wasSent = sent === null || (readings.get(from)?.before(sent) ?? false);
       const wasReceived = received !== null && (readings.get(to)?.before(received) ?? false);
-      return { ...message, kind: wasSent === wasReceived ? "other" : wasSent ? "lost" : "twice" };
+      return { ...message, kind: wasSent === wasReceived ? "plain" : wasSent ? "lost" : "twice" };
     });
     this.#draw();
   }
@@ -106,67 +111,53 @@ export class RunStrip extends HTMLElement {
     if (!stretch || width < 100) {
       return;
     }
-    const lane = Math.max(26, Math.min(72, 224 / stretch.processes.length));
+    const lane = Math.max(26, Math.min(72, 256 / stretch.processes.length));
     const height = TOP * 2 + stretch.processes.length * lane;
     const y = (/** @type {string} */ name) => TOP + lane / 2 + stretch.processes.indexOf(name) * lane;
     set(this.#svg, { width, height, viewBox: `0 0 ${width} ${height}` });
     this.#svg.replaceChildren(s("title", {}, "When each branch's balance was read"), this.#arrowhead);
     for (const name of stretch.processes) {
       this.#svg.append(
-        s("line", { class: "lane", x1: LEFT - 10, x2: width, y1: y(name), y2: y(name) }),
-        s("text", { class: "name", x: LEFT - 20, y: y(name) + 4, "text-anchor": "end" }, short(name, 6)),
+        s("line", { class: "beyond", x1: NAMES, x2: width, y1: y(name), y2: y(name) }),
+        s("line", { class: "lane", x1: LEFT, x2: width - RIGHT, y1: y(name), y2: y(name) }),
+        s("text", { class: "name", x: NAMES - 8, y: y(name) + 4, "text-anchor": "end" }, short(name, 6)),
       );
     }
-    const readings = new Map(stretch.readings.map((one) => [one.process, one]));
-    const labels = new Labels();
-    for (const one of stretch.readings) {
-      labels.take(this.#x(one.at) + 26, y(one.process) - 10, dollars(one.balance));
-    }
-    /** @type {SVGTextElement[]} */
+    /** @type {{tag: SVGTextElement, ends: import("./labels.js").Line}[]} */
     const tags = [];
-    // The inner SVG clips messages that start before the period shown or end after it.
-    const inside = s("svg", {
-      x: LEFT - 10,
-      width: width - LEFT + 10,
-      height,
-      viewBox: `${LEFT - 10} 0 ${width - LEFT + 10} ${height}`,
-    });
-    this.#svg.append(inside);
-    const tagged = this.#messages.filter((one) => one.kind !== "other").length <= MAX_TAGS;
     for (const { sent, received, from, to, amount, kind } of this.#messages) {
-      const x1 = sent ? this.#x(sent.at) : LEFT - 10;
-      const x2 = received ? this.#x(received.at) : width;
-      if (Math.max(x1, x2) < LEFT - 10 || Math.min(x1, x2) > width) {
+      const [sentAt, receivedAt] = [sent?.at ?? -Infinity, received?.at ?? Infinity];
+      if (kind === "plain" && (receivedAt < stretch.begin || sentAt > stretch.end)) {
         continue;
       }
-      const line = s("line", {
-        class: `message ${kind === "lost" && stretch.counts ? "forward" : kind}`,
-        "marker-end": `url(#${this.#arrowhead.id})`,
-        x1,
-        x2,
+      const [early, late] = [sentAt < stretch.begin, receivedAt > stretch.end];
+      const ends = {
+        x1: early ? NAMES + 8 : this.#x(sentAt),
         y1: y(from),
+        x2: late ? width - 8 : this.#x(receivedAt),
         y2: y(to),
-      });
-      line.append(s("title", {}, `${from} → ${to}: ${dollars(amount)}`));
-      inside.append(line);
-      if (kind !== "other" && tagged) {
-        const text = `${kind === "twice" ? "2 × " : ""}${dollars(amount)}`;
-        const part = labels.along({ x1, y1: y(from), x2, y2: y(to) }, text, LEFT, width);
-        if (part !== null) {
-          tags.push(
-            s(
-              "text",
-              {
-                class: `tag ${stretch.counts ? "" : kind}`,
-                x: x1 + (x2 - x1) * part,
-                y: y(from) + (y(to) - y(from)) * part - 4,
-              },
-              text,
-            ),
-          );
-        }
+      };
+      const style = kind === "lost" && stretch.counts ? "forward" : kind;
+      this.#svg.append(
+        s(
+          "line",
+          {
+            class: `message ${style}${early || late ? " outside" : ""}`,
+            "marker-end": `url(#${this.#arrowhead.id})`,
+            ...ends,
+          },
+          s("title", {}, `${from} → ${to}: ${dollars(amount)}`),
+        ),
+        s("circle", { class: `sent ${style}`, cx: ends.x1, cy: ends.y1, r: 3.5 }),
+      );
+      if (kind !== "plain") {
+        tags.push({
+          tag: s("text", { class: `tag ${style}` }, `${kind === "twice" ? "2 × " : ""}${dollars(amount)}`),
+          ends,
+        });
       }
     }
+    const readings = new Map(stretch.readings.map((one) => [one.process, one]));
     const points = stretch.processes.map((name) => readings.get(name)).filter((one) => one !== undefined);
     this.#svg.append(
       s("polyline", {
@@ -174,19 +165,22 @@ export class RunStrip extends HTMLElement {
         points: points.map((one) => `${this.#x(one.at).toFixed(1)},${y(one.process)}`).join(" "),
       }),
     );
-    this.#svg.append(...tags);
+    const labels = new Labels(this.#svg.querySelectorAll(".beyond, .message, .cut"), NAMES / 2, width);
     for (const one of points) {
+      const balance = s("text", { class: "state" }, dollars(one.balance));
+      labels.near(balance, this.#x(one.at), y(one.process));
       this.#svg.append(
         stretch.counts
           ? s("rect", { class: "read", x: this.#x(one.at) - 6, y: y(one.process) - 6, width: 12, height: 12 })
           : s("circle", { class: "read", cx: this.#x(one.at), cy: y(one.process), r: 6.5 }),
-        s(
-          "text",
-          { class: "state", x: Math.min(this.#x(one.at) + 10, width - 46), y: y(one.process) - 10 },
-          dollars(one.balance),
-        ),
+        balance,
       );
     }
+    for (const { tag, ends } of tags.length <= MAX_TAGS ? tags : []) {
+      labels.along(tag, ends);
+      this.#svg.append(tag);
+    }
+    describe(this.#legend, this.#svg);
     set(this.#cursor, { y1: 4, y2: height - 4 });
     this.#svg.append(this.#cursor);
   }

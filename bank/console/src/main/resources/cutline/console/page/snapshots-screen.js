@@ -67,7 +67,6 @@ class SnapshotsScreen extends HTMLElement {
         { class: "story" },
         h("div", { class: "titles" }, this.#title, this.#outcome, this.#restore),
         this.#gantt,
-        h("p", { class: "hint" }, "■ balance recorded   ❘ channel closed   ◂ slowest"),
       ),
       h(
         "div",

@@ -2,7 +2,6 @@
 
 import "./space-time.js";
 import { explain, get } from "./api.js";
-import { legend } from "./dialogs.js";
 import { h, setText } from "./dom.js";
 import { dollars } from "./format.js";
 import { snapshotButton } from "./snapshot-button.js";
@@ -12,13 +11,6 @@ import { snapshotButton } from "./snapshot-button.js";
  * @typedef {import("./space-time.js").SpaceTime} SpaceTime
  * @typedef {import("./types.js").Snapshot} Snapshot
  */
-
-const LEGEND = [
-  ["line money", "transfer"],
-  ["line recorded", "in flight at the cut: sent before it, received after it"],
-  ["line marker", "marker"],
-  ["record", "a branch records its balance"],
-];
 
 class SpaceTimeScreen extends HTMLElement {
   #diagram = /** @type {SpaceTime} */ (h(/** @type {any} */ ("space-time")));
@@ -61,7 +53,6 @@ class SpaceTimeScreen extends HTMLElement {
       ),
       this.#verdict,
       this.#diagram,
-      legend(LEGEND),
     );
   }
 

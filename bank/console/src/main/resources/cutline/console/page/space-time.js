@@ -9,22 +9,23 @@ import { h, s, set } from "./dom.js";
 import { dollars, short } from "./format.js";
 import { key } from "./key.js";
 import { Labels } from "./labels.js";
+import { describe } from "./legend.js";
 import { words } from "./words.js";
 
 /**
  * @typedef {import("./types.js").Diagram} Diagram
  * @typedef {import("./types.js").DiagramMessage} Message
  * @typedef {import("./types.js").TraceEvent} TraceEvent
- * @typedef {{message: Message, line: SVGLineElement, hit: SVGLineElement, tag: SVGTextElement|null, part: number|null}} Drawn
+ * @typedef {{message: Message, line: SVGLineElement, hit: SVGLineElement, tag: SVGTextElement|null}} Drawn
  */
 
-const LEFT = 30;
+const LEFT = 46;
 const RIGHT = 46;
 const TOP = 46;
 /** How long events take to slide to new positions, in milliseconds. */
 const SLIDE_DURATION = 900;
-/** How far a message's line extends outside the diagram, in pixels, if the event at that end isn't shown. */
-const OUTSIDE = 160;
+/** Length of a lane's dotted ends, in pixels. A message starts or ends there if the event isn't shown. */
+const BEYOND = 30;
 /** Length of the line of a message that was never received, in pixels. */
 const STUB = 120;
 const MAX_COLUMN_WIDTH = 120;
@@ -52,6 +53,7 @@ export class SpaceTime extends HTMLElement {
   /** @type {Map<string, {line: SVGPolylineElement, label: SVGTextElement, past: SVGPolygonElement|null}>} */
   #cuts = new Map();
   #arrowhead = arrowhead();
+  #legend = h("ul", { class: "legend" });
   #playhead = s("line", { class: "playhead" });
   #laneHeight = 90;
   #width = 600;
@@ -69,7 +71,12 @@ export class SpaceTime extends HTMLElement {
   continues = false;
 
   connectedCallback() {
-    this.replaceChildren(this.#names, this.#scroller, h("div", { class: "time-axis" }, h("span", {}, "time →")));
+    this.replaceChildren(
+      this.#names,
+      this.#scroller,
+      h("div", { class: "time-axis" }, h("span", {}, "time →")),
+      this.#legend,
+    );
     this.#sizes.observe(this);
     this.#svg.onclick = (event) => {
       const target = /** @type {SVGElement} */ (event.target);
@@ -105,6 +112,7 @@ export class SpaceTime extends HTMLElement {
     this.#lay(processes);
     this.#build(diagram, processes);
     this.#place(false);
+    describe(this.#legend, this.#svg);
   }
 
   /** Moves the events to new positions. @param {Diagram} diagram the same events, placed differently, maybe without markers */
@@ -168,7 +176,7 @@ export class SpaceTime extends HTMLElement {
 
   /** @param {string[]} processes */
   #lay(processes) {
-    const room = Math.max(this.clientHeight - TOP - 24, 120);
+    const room = Math.max(this.clientHeight - TOP - 64, 100);
     this.#laneHeight = Math.min(140, Math.max(34, room / Math.max(processes.length, 1)));
     const middle = TOP + this.#laneHeight / 2;
     this.#lanes = new Map(processes.map((name, index) => [name, middle + index * this.#laneHeight]));
@@ -205,7 +213,11 @@ export class SpaceTime extends HTMLElement {
       this.#svg.append(past);
     }
     for (const name of processes) {
-      this.#svg.append(s("line", { class: "lane", x1: 0, x2: "100%", y1: this.#y(name), y2: this.#y(name) }));
+      const y = { y1: this.#y(name), y2: this.#y(name) };
+      this.#svg.append(
+        s("line", { class: "beyond", x1: 0, x2: "100%", ...y }),
+        s("line", { class: "lane", x1: BEYOND, ...y }),
+      );
     }
     this.#messages = diagram.messages.map((message, index) => this.#message(message, cut, index));
     for (const { line, hit } of this.#messages) {
@@ -285,7 +297,7 @@ export class SpaceTime extends HTMLElement {
       : forward
         ? s("text", { class: "tag" }, dollars(message.amount))
         : null;
-    return { message, line, hit, tag, part: 0.3 };
+    return { message, line, hit, tag };
   }
 
   /** @param {boolean} slide */
@@ -295,11 +307,12 @@ export class SpaceTime extends HTMLElement {
       return;
     }
     const to = this.#targets(diagram);
-    this.#label(to);
     cancelAnimationFrame(this.#moving);
+    this.classList.toggle("sliding", slide);
     if (!slide) {
       this.#x = new Map([...this.#x, ...to]);
       this.#draw();
+      this.#label();
       return;
     }
     const from = new Map(this.#x);
@@ -314,6 +327,8 @@ export class SpaceTime extends HTMLElement {
       this.#draw();
       if (t < 1) {
         this.#moving = requestAnimationFrame(frame);
+      } else {
+        this.#place(false);
       }
     };
     this.#moving = requestAnimationFrame(frame);
@@ -323,22 +338,23 @@ export class SpaceTime extends HTMLElement {
   #targets(diagram) {
     const least = Math.max(this.#scroller.clientWidth, 200) - LEFT - RIGHT;
     const column = Math.max(this.#column, Math.min(MAX_COLUMN_WIDTH, least / Math.max(diagram.columns - 1, 1)));
-    this.#width = LEFT + RIGHT + Math.max(diagram.columns - 1, 0) * column;
+    this.#width = Math.max(LEFT + RIGHT + Math.max(diagram.columns - 1, 0) * column, this.#scroller.clientWidth);
     return new Map(diagram.events.map(({ seq, column: place }) => [seq, LEFT + place * column]));
   }
 
   #draw() {
-    const width = Math.max(this.#width, this.#scroller.clientWidth);
+    const width = this.#width;
     set(this.#svg, { width, viewBox: `0 0 ${width} ${this.#svg.getAttribute("height")}` });
-    for (const [seq, { mark, tag, process }] of this.#marks) {
-      const x = this.#x.get(seq) ?? 0;
-      mark.setAttribute("transform", `translate(${x.toFixed(1)} ${this.#y(process)})`);
-      if (tag) {
-        set(tag, { x: x + 9, y: this.#y(process) - 10 });
-      }
+    this.#svg.querySelectorAll(".lane").forEach((lane) => set(lane, { x2: width - BEYOND }));
+    for (const [seq, { mark, process }] of this.#marks) {
+      mark.setAttribute("transform", `translate(${(this.#x.get(seq) ?? 0).toFixed(1)} ${this.#y(process)})`);
     }
-    for (const drawn of this.#messages) {
-      this.#drawMessage(drawn);
+    for (const { message, line, hit } of this.#messages) {
+      const ends = this.#ends(message);
+      set(line, ends);
+      set(hit, ends);
+      line.classList.toggle("open", message.received === null);
+      line.classList.toggle("outside", ends.x1 < BEYOND || ends.x2 > width - BEYOND);
     }
     const names = [...this.#lanes.keys()];
     for (const [snapshot, { line, label, past }] of this.#cuts) {
@@ -352,50 +368,37 @@ export class SpaceTime extends HTMLElement {
       }
       const all = [[first[0], 26], ...points, [last[0], Number(this.#svg.getAttribute("height")) - 8]];
       line.setAttribute("points", all.map((p) => `${p[0]?.toFixed(1)},${p[1]}`).join(" "));
-      label.setAttribute("x", String(Math.max(first[0] ?? 0, label.getComputedTextLength() / 2)));
+      const half = label.getComputedTextLength() / 2;
+      set(label, { x: Math.min(Math.max(first[0] ?? 0, half), width - half) });
       past?.setAttribute("points", `0,26 ${all.map((p) => p.join(",")).join(" ")} 0,${all.at(-1)?.[1]}`);
     }
   }
 
-  /** Decides where along its line each amount is shown. @param {Map<number, number>} xs */
-  #label(xs) {
-    const labels = new Labels();
+  /** Places the amounts. */
+  #label() {
+    const markers = this.#diagram?.straight ? ":not(.marker)" : "";
+    const labels = new Labels(this.#svg.querySelectorAll(`.lane, .cut, .message${markers}`), 0, this.#width);
     for (const [seq, { tag, process }] of this.#marks) {
       if (tag) {
-        labels.take((xs.get(seq) ?? 0) + 24, this.#y(process) - 10, tag.textContent ?? "");
+        labels.near(tag, this.#x.get(seq) ?? 0, this.#y(process));
       }
     }
-    for (const drawn of this.#messages) {
-      if (drawn.tag) {
-        drawn.part = labels.along(this.#ends(drawn.message, xs), drawn.tag.textContent ?? "", 0, this.#width);
-        drawn.tag.toggleAttribute("hidden", drawn.part === null);
+    for (const { message, tag } of this.#messages) {
+      if (tag) {
+        labels.along(tag, this.#ends(message));
       }
     }
   }
 
-  /** @param {Message} message @param {Map<number, number>} xs */
-  #ends(message, xs) {
+  /** @param {Message} message */
+  #ends(message) {
     const [y1, y2] = [this.#y(message.from), this.#y(message.to)];
-    const x1 = xs.get(message.sent ?? -1) ?? -OUTSIDE;
-    const x2 = xs.get((this.#diagram?.straight ? null : message.caused) ?? message.received ?? -1);
+    const x1 = this.#x.get(message.sent ?? -1) ?? BEYOND / 2;
+    const x2 = this.#x.get((this.#diagram?.straight ? null : message.caused) ?? message.received ?? -1);
     if (x2 !== undefined) {
       return { x1, y1, x2, y2 };
     }
-    return this.continues ? { x1, y1, x2: this.#width + OUTSIDE, y2 } : { x1, y1, x2: x1 + STUB, y2: (y1 + y2) / 2 };
-  }
-
-  /** @param {Drawn} drawn */
-  #drawMessage({ message, line, hit, tag, part }) {
-    const ends = this.#ends(message, this.#x);
-    set(line, ends);
-    set(hit, ends);
-    line.classList.toggle("open", message.received === null);
-    const at = part ?? 0.3;
-    const x = ends.x1 + (ends.x2 - ends.x1) * at;
-    const y = ends.y1 + (ends.y2 - ends.y1) * at;
-    if (tag) {
-      set(tag, { x, y: y - 5 });
-    }
+    return this.continues ? { x1, y1, x2: this.#width - BEYOND / 2, y2 } : { x1, y1, x2: x1 + STUB, y2: (y1 + y2) / 2 };
   }
 }
 
@@ -403,13 +406,11 @@ export class SpaceTime extends HTMLElement {
 function shape(event, chosen) {
   switch (event.type) {
     case "send":
-      return s("circle", { class: "event send", r: 4 });
     case "receive":
-      return s("circle", { class: "event receive", r: 4 });
+      return s("circle", { class: "event transfer", r: 3.5 });
     case "marker-send":
-      return s("path", { class: `event marker-sent${chosen ? "" : " other"}`, d: "M0-5.5 5.5 0 0 5.5-5.5 0Z" });
     case "marker-receive":
-      return s("path", { class: `event marker-came${chosen ? "" : " other"}`, d: "M0-5.5 5.5 0 0 5.5-5.5 0Z" });
+      return s("path", { class: "event diamond", d: "M0-5 5 0 0 5-5 0Z" });
     case "record":
       return s("rect", { class: `event record${chosen ? "" : " other"}`, x: -6, y: -6, width: 12, height: 12 });
     case "kill":

@@ -27,6 +27,9 @@ export class EventStream {
   #closed = false;
   /** @type {() => void} */
   #release = () => {};
+  #settle = () => {};
+  /** @type {Promise<void>} resolves once the stream is open, or it is clear that there will be none for now */
+  ready = new Promise((resolve) => (this.#settle = resolve));
 
   /**
    * @param {string} log
@@ -46,6 +49,7 @@ export class EventStream {
     this.#closed = true;
     this.#source?.close();
     clearTimeout(this.#timer);
+    this.#settle();
     this.#release();
   }
 
@@ -56,6 +60,7 @@ export class EventStream {
     } else if (mayStream) {
       this.#listen();
     } else {
+      this.#settle();
       this.#poll();
     }
   }
@@ -89,8 +94,12 @@ export class EventStream {
           take(JSON.parse(/** @type {MessageEvent} */ (event).data));
         }
       });
-    source.onopen = () => this.listener.online(true, "");
+    source.onopen = () => {
+      this.#settle();
+      this.listener.online(true, "");
+    };
     source.onerror = () => {
+      this.#settle();
       if (!this.#closed) {
         this.listener.online(false, explain(null));
         if (source.readyState === EventSource.CLOSED) {

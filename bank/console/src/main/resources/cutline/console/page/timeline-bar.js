@@ -56,6 +56,9 @@ export class TimelineBar extends HTMLElement {
 
   /** @param {Player} player */
   show(player) {
+    if (this.#player?.mode === "live") {
+      this.#speed.value = "0"; // A lesson shouldn't inherit the bank's slow motion.
+    }
     this.#player = player;
     this.#guide = null;
     this.#setSpeed();

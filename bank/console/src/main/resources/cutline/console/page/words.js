@@ -53,11 +53,9 @@ export function words(event) {
 export function sign(type) {
   switch (type) {
     case "send":
-      return "○";
     case "receive":
       return "●";
     case "marker-send":
-      return "◇";
     case "marker-receive":
       return "◆";
     case "record":
@@ -71,7 +69,7 @@ export function sign(type) {
       return "✗";
     case "restart":
     case "restore":
-      return "↺";
+      return "▶";
     default:
       return "·";
   }

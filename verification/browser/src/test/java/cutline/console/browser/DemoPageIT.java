@@ -65,6 +65,8 @@ class DemoPageIT {
       page.keyboard().press("n");
       Browser.awaitText(page.locator("#naive"), "\\$[\\d,]+");
 
+      page.keyboard().press(" "); // Commands must return to the present.
+      Browser.awaitText(page.locator(".mode"), "PAST");
       page.keyboard().press("k");
       page.locator("dialog[open]").waitFor();
       page.keyboard().press("Enter");
@@ -80,7 +82,10 @@ class DemoPageIT {
       assertThat(page.locator("#notices").boundingBox().x)
           .as("notices are beside the picture")
           .isGreaterThanOrEqualTo(page.locator("bank-stage").boundingBox().width);
+      page.locator("timeline-bar > input").fill("1"); // Here, all branches were running.
+      Browser.awaitText(page.locator("timeline-bar .place"), "event 1 of .*");
       page.keyboard().press("r");
+      Browser.awaitText(page.locator(".mode"), "LIVE");
       page.waitForCondition(() -> page.locator("g.node[data-phase=down]").count() == 0);
       Browser.awaitText(page.locator(".last"), ".*= \\$4,000, exact.*");
       Browser.awaitText(page.locator("#total"), "\\$4,000");

@@ -57,10 +57,15 @@ class LessonsPageIT {
       }
       """;
 
-  private static final String IS_EXPLANATION_VISIBLE =
+  /** Whether an element is above the buttons, and not covered by the bank's picture. */
+  private static final String IS_VISIBLE =
       """
-      () => document.querySelector(".because").getBoundingClientRect().bottom
-        <= document.querySelector(".lesson .steps").getBoundingClientRect().top + 1
+      selector => {
+        const one = document.querySelector(selector);
+        const { left, top, bottom } = one.getBoundingClientRect();
+        return one.contains(document.elementFromPoint(left + 5, top + 5))
+          && bottom <= document.querySelector(".lesson .steps").getBoundingClientRect().top + 1;
+      }
       """;
 
   @TempDir private Path directory;
@@ -105,7 +110,7 @@ class LessonsPageIT {
 
   @Test
   void everyLessonOfAnExportedSiteCanBePlayedOnAPhone() throws IOException {
-    playSite(browser.page(browser.context(390, 844, ColorScheme.LIGHT, ReducedMotion.REDUCE)));
+    playSite(browser.page(browser.context(390, 664, ColorScheme.LIGHT, ReducedMotion.REDUCE)));
   }
 
   @Tag("endurance")
@@ -141,7 +146,9 @@ class LessonsPageIT {
   }
 
   private static void play(Page page, List<Lesson> lessons) {
-    page.locator(".speed input").fill("4");
+    // A phone hides the slider during a lesson.
+    page.locator(".speed input")
+        .evaluate("e => { e.value = 4; e.dispatchEvent(new Event('input')); }");
     for (Lesson lesson : lessons) {
       Browser.awaitText(page.locator(".lesson h2"), Pattern.quote(lesson.title()));
       play(page, lesson);
@@ -173,8 +180,10 @@ class LessonsPageIT {
       page.locator(".caption:not(.past) p").first().waitFor();
       assertShows(page, log, steps.get(step), where);
       if (next(page).equals("Show the answer")) {
+        assertThat(page.evaluate(IS_VISIBLE, ".question")).as(where).isEqualTo(true);
         page.keyboard().press("1");
-        assertThat(page.evaluate(IS_EXPLANATION_VISIBLE)).as(where).isEqualTo(true);
+        page.keyboard().press("1"); // A late answer must not leave the lesson.
+        assertThat(page.evaluate(IS_VISIBLE, ".because")).as(where).isEqualTo(true);
       }
       if (step < steps.size() - 1) {
         page.keyboard().press("PageDown");

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -91,6 +92,14 @@ class ReplayPageIT {
     assertThat(page.locator("state-table table").first().isVisible()).isTrue();
     page.keyboard().press("l");
     assertThat(page.url()).contains("t=").endsWith("#bank");
+  }
+
+  @Test
+  void keysWorkOnACyrillicKeyboard() {
+    Page page = open("&t=100");
+    page.locator("g.node").first().waitFor();
+    page.locator("body").dispatchEvent("keydown", Map.of("key", "е", "code", "KeyT"));
+    page.locator("body.tables").waitFor();
   }
 
   @Test
@@ -215,7 +224,8 @@ class ReplayPageIT {
     page.locator("button.next").click();
     page.locator(".answers button").first().click();
     assertAccessible(page, colors, "lesson");
-    page.keyboard().press("1");
+    page.locator("nav a").first().click();
+    page.locator("bank-screen").waitFor();
     page.keyboard().press("t");
     page.locator("button.menu").click();
     assertAccessible(page, colors, "table and menu");
