@@ -64,7 +64,7 @@ public final class ControllerRunner implements ControllerListener {
   private int members;
   private boolean isRunning;
   private Set<String> lastWaiting = Set.of();
-  private final Ticker ticker = Ticker.system();
+  private final Ticker ticker;
   private long hintAt;
   private Function<List<String>, Optional<String>> hint = _ -> Optional.empty();
   private final SnapshotTally tally = new SnapshotTally();
@@ -75,6 +75,17 @@ public final class ControllerRunner implements ControllerListener {
       boolean json,
       @Nullable RunningBanks banks,
       Listener listener) {
+    this(out, err, json, banks, listener, Ticker.system());
+  }
+
+  ControllerRunner(
+      PrintStream out,
+      PrintStream err,
+      boolean json,
+      @Nullable RunningBanks banks,
+      Listener listener,
+      Ticker ticker) {
+    this.ticker = ticker;
     this.out = out;
     this.err = err;
     this.json = json;
@@ -101,7 +112,7 @@ public final class ControllerRunner implements ControllerListener {
                 bank,
                 options,
                 network.transport(bank.address().sockets()),
-                ticker,
+                Ticker.system(),
                 Clock.systemUTC(),
                 new SecureRandom().nextLong(),
                 this)) {

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,10 +155,17 @@ class ControllerRunnerTest {
     BankDefinition bank =
         BankDefinition.ofBranches(
             10, List.of(new Member("A", "127.0.0.2", 1)), branches.of(10).traffic());
-    ControllerSettings options =
-        new ControllerSettings(1, Duration.ZERO, Duration.ofMillis(4_500), 1);
-    assertThatThrownBy(() -> run(false).run(bank, null, options, new Interrupts()))
+    AtomicLong nanos = new AtomicLong();
+    ControllerRunner run =
+        new ControllerRunner(stream(out), stream(err), false, null, _ -> {}, nanos::get);
+    ControllerSettings options = new ControllerSettings(1, Duration.ZERO, Duration.ofMillis(1), 1);
+    assertThatThrownBy(() -> run.run(bank, null, options, new Interrupts()))
         .hasMessageStartingWith("no answer within");
+    run.waiting(List.of("A"));
+    assertThat(err()).noneMatch(line -> line.startsWith("hint: "));
+    nanos.set(Duration.ofSeconds(3).toNanos());
+    run.waiting(List.of("A"));
+    run.waiting(List.of("A"));
     assertThat(err())
         .filteredOn(line -> line.startsWith("hint: "))
         .singleElement()

@@ -61,5 +61,9 @@ public sealed interface ProcessEvent<S, M> {
   record PartComplete<S, M>(LocalSnapshot<S, M> part) implements ProcessEvent<S, M> {}
 
   /** The process can't complete its part of a snapshot, or has learned that the snapshot failed. */
-  record SnapshotFailed<S, M>(SnapshotId snapshot, String reason) implements ProcessEvent<S, M> {}
+  record SnapshotFailed<S, M>(SnapshotId snapshot, String reason) implements ProcessEvent<S, M> {
+
+    /** In a reason, precedes the comma-separated processes that missed the deadline. */
+    public static final String NO_REPORT = "no report from ";
+  }
 }

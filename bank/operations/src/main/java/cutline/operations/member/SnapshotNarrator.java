@@ -71,7 +71,7 @@ final class SnapshotNarrator {
           narration(id)
               .end(
                   wasMissed(reason)
-                      ? "was too late: the snapshot had ended without it, INCOMPLETE"
+                      ? "was too late: the snapshot had ended without it"
                       : "gave up: " + Untrusted.line(reason));
       case ProcessEvent.Sent<?, ?> _, ProcessEvent.Resumed<?, ?> _ -> {}
     }
@@ -79,8 +79,8 @@ final class SnapshotNarrator {
 
   /** Returns whether the initiator's reason lists this member, as in "no report from A, B". */
   private boolean wasMissed(String reason) {
-    return reason.matches(
-        "INCOMPLETE: no report from (.*, )?" + Pattern.quote(member) + "([, ].*)?");
+    String start = ".*" + Pattern.quote(ProcessEvent.SnapshotFailed.NO_REPORT);
+    return reason.matches(start + "(.*, )?" + Pattern.quote(member) + "([, ].*)?");
   }
 
   void retrieved(SnapshotId id) {

@@ -65,8 +65,8 @@ class SnapshotNarratorTest {
       delimiter = '|',
       textBlock =
           """
-          B                                        | was too late: the snapshot had ended without it, INCOMPLETE
-          C, B (messages still in flight from A: 1) | was too late: the snapshot had ended without it, INCOMPLETE
+          B                                        | was too late: the snapshot had ended without it
+          C, B (messages still in flight from A: 1) | was too late: the snapshot had ended without it
           BB (messages still in flight from B: 1)  | gave up: INCOMPLETE: no report from BB
           """)
   void aMemberDoesNotReportItselfMissing(String missing, String step) {

@@ -11,6 +11,7 @@ import cutline.core.SnapshotStatus;
 import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.Fragments;
 import cutline.runtime.MalformedException;
+import cutline.runtime.ProcessEvent;
 import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
 import cutline.runtime.channel.BufferedStore;
@@ -279,7 +280,7 @@ public final class Initiator<S, M> {
   }
 
   private String noReportFrom(List<Peer> late) {
-    StringJoiner names = new StringJoiner(", ", "no report from ", "");
+    StringJoiner names = new StringJoiner(", ", ProcessEvent.SnapshotFailed.NO_REPORT, "");
     for (Peer peer : late) {
       long backlog = peer.isConnected() ? peer.backlog() : 0;
       names.add(
