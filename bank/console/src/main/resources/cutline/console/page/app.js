@@ -158,7 +158,7 @@ export class App extends EventTarget {
   }
 
   /** Why this page doesn't accept a command, and what to do instead. */
-  get refusal() {
+  get reasonForNoControl() {
     const { mode, json } = this.player;
     if (mode !== "live") {
       return `A ${mode} can't be controlled.${this.lesson === null ? "" : " The tab “Bank” ends the lesson."}`;
@@ -171,7 +171,7 @@ export class App extends EventTarget {
   /** @param {string} command @param {string|null} [process] @param {string|null} [snapshot] the snapshot to restore */
   async command(command, process = null, snapshot) {
     if (!this.may(command)) {
-      this.notify(this.refusal);
+      this.notify(this.reasonForNoControl);
       return;
     }
     await this.present();
@@ -183,6 +183,7 @@ export class App extends EventTarget {
     try {
       await post("/api/commands", { command, process, snapshot });
     } catch (error) {
+      this.player.skipTo(undefined);
       this.notify(explain(error), "bad");
     }
   }
@@ -207,6 +208,9 @@ export class App extends EventTarget {
   #onPlayerEvent(name, detail) {
     if (name === "notice") {
       const { command, done, text, balances } = /** @type {import("./types.js").Notice} */ (detail);
+      if (command && !done) {
+        this.player.skipTo(undefined);
+      }
       if (balances) {
         this.naive = balances;
       } else if (this.player.json && done && (command === "pause" || command === "resume")) {

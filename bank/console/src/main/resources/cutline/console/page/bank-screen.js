@@ -58,7 +58,7 @@ class BankScreen extends HTMLElement {
           {
             type: "button",
             disabled: !app.may(String(command)),
-            title: !app.may(String(command)) && app.refusal,
+            title: !app.may(String(command)) && app.reasonForNoControl,
             onclick: () => app.dispatchEvent(new CustomEvent("act", { detail: command })),
           },
           name,

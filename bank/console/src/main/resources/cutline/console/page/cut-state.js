@@ -35,6 +35,16 @@ import { key } from "./key.js";
 const FIRST_GUESS = 1_000_000;
 
 export class CutState {
+  /** Whether the log is from real branches. A simulation may have a planted bug, so only its events count. */
+  #real;
+  /**
+   * The sender and snapshot of each process's last marker that overtook nothing. If that marker makes the process
+   * record, its channel is empty and is never recorded. But a real branch logs that only after sending its own markers.
+   *
+   * @type {Map<string, string>}
+   */
+  #marked = new Map();
+
   #lost;
   #ends;
 
@@ -44,6 +54,7 @@ export class CutState {
    * @param {Map<string, number>} ends when messages will be received, by their keys; unknown messages are left out
    */
   constructor(json, lost, ends) {
+    this.#real = json.mode !== "simulation";
     this.#lost = lost;
     this.#ends = ends;
     this.seq = json.seq;
@@ -166,13 +177,20 @@ export class CutState {
         return null;
       case "marker-receive": {
         const lane = this.#lane(String(event.from), process);
+        if (this.#real && lane.queue[0]?.id === event.message) {
+          this.#marked.set(process, key(lane.from, String(event.snapshot)));
+        }
         return learn(lane, take(lane, event), event.at);
       }
       case "record":
         this.#part(String(event.snapshot)).set(process, {
           snapshot: String(event.snapshot),
           balance: event.balance ?? null,
-          open: new Map((this.into.get(process) ?? []).map(({ from }) => [from, 0])),
+          open: new Map(
+            (this.into.get(process) ?? [])
+              .filter(({ from }) => this.#marked.get(process) !== key(from, String(event.snapshot)))
+              .map(({ from }) => [from, 0]),
+          ),
           complete: false,
         });
         return null;

@@ -46,6 +46,25 @@ export function choose(question, names, then) {
   buttons[0]?.focus();
 }
 
+/**
+ * Waits for what a dialog needs. Meanwhile, it catches Enter, which a fast typist means for that dialog.
+ *
+ * @param {Promise<void>} wait
+ * @returns {Promise<boolean>} whether Enter was pressed
+ */
+export async function enteredDuring(wait) {
+  let entered = false;
+  const listen = (/** @type {KeyboardEvent} */ event) => {
+    if (event.key === "Enter" && !event.repeat) {
+      event.preventDefault();
+      entered = true;
+    }
+  };
+  document.addEventListener("keydown", listen);
+  await wait.finally(() => document.removeEventListener("keydown", listen));
+  return entered;
+}
+
 /** @param {[string, string][]} keys */
 export function help(keys) {
   dialog(

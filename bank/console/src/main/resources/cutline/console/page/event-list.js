@@ -14,7 +14,7 @@ export class EventList extends HTMLElement {
   #shown = "";
 
   connectedCallback() {
-    this.replaceChildren(h("h2", {}, "Events"), this.#list);
+    this.replaceChildren(h("h2", {}, "Events, newest first"), this.#list);
     this.#list.onclick = (event) => {
       const row = /** @type {Element} */ (event.target).closest("li");
       if (row?.dataset.seq) {

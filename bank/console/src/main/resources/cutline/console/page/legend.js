@@ -13,15 +13,21 @@ const BANK = [
   ["full", "branch done"],
 ];
 
+/** Under a veil, later events are hidden, and a transfer doesn't show yet whether it crosses the cut. */
+const HIDDEN = ".veil .ahead";
+const UNJUDGED = ".veil .unjudged";
+const UNDERWAY = ".open, .veil .underway";
+
 /** The symbols of the diagrams: each one's style, its meaning, and a selector for the elements that show it. */
 const DIAGRAMS = [
   ["record", "balance recorded", ".record, rect.read, rect.cut"],
   ["asked", "balance asked for", "circle.read"],
-  ["line money", "transfer", ".message:is(.before, .future, .plain)"],
-  ["line recorded", "counted as in flight", ".message.forward:not(.guilty)"],
-  ["line wrong", "missed or counted twice", ".message:is(.lost, .twice, .backward, .guilty)"],
-  ["marker", "marker", ".message.marker"],
-  ["beyond", "sent earlier, or received later", ".message.outside"],
+  ["line money", "transfer", `.message:is(.before, .future, .plain, ${UNJUDGED}):not(.marker, ${UNDERWAY})`],
+  ["line pending", "transfer that hasn't arrived", `:is(${UNDERWAY}):is(:not(.guilty), ${UNJUDGED}):not(.marker)`],
+  ["line recorded", "counted as in flight", `.message.forward:not(.guilty, ${UNJUDGED})`],
+  ["line wrong", "missed or counted twice", `.message:is(.lost, .twice, .backward, .guilty):not(${UNJUDGED})`],
+  ["line marker", "marker", ".message.marker"],
+  ["beyond", "time outside the picture", ".message.outside"],
   ["cross", "killed, or gave up", ".cross"],
   ["back", "restarted or restored", ".back"],
   ["gap", "events are missing", ".gap"],
@@ -34,9 +40,12 @@ export function bankLegend() {
   return h("ul", { class: "legend" }, ...BANK.map(entry));
 }
 
-/** Fills a legend with exactly the symbols that a diagram contains. @param {Element} legend @param {Element} diagram */
+/** Fills a legend with exactly the symbols that a diagram shows. @param {Element} legend @param {Element} diagram */
 export function describe(legend, diagram) {
-  legend.replaceChildren(...DIAGRAMS.filter(([, , selector]) => diagram.querySelector(String(selector))).map(entry));
+  const shown = DIAGRAMS.filter(([, , selector]) => diagram.querySelector(`:is(${selector}):not(${HIDDEN})`));
+  if (legend.textContent !== shown.map(([, meaning]) => meaning).join("")) {
+    legend.replaceChildren(...shown.map(entry));
+  }
 }
 
 /** @param {string[]} symbol */

@@ -11,7 +11,7 @@ import "./compare-screen.js";
 import "./learn-screen.js";
 import { App } from "./app.js";
 import { explain, takeKey } from "./api.js";
-import { choose, help } from "./dialogs.js";
+import { choose, enteredDuring, help } from "./dialogs.js";
 import { h, set, setText } from "./dom.js";
 import { offerChange } from "./fork.js";
 import { copyLink, exports, openLink } from "./artefacts.js";
@@ -99,12 +99,16 @@ async function command(command) {
   } else if (!app.may(command)) {
     app.command(command);
   } else {
-    await app.present();
+    const entered = await enteredDuring(app.present());
     const { state } = app.player;
     const down = command === "restart";
     const names = state.processes.filter((name) => state.down.has(name) === down);
     const chosen =
-      app.chosen !== null && names.includes(app.chosen) ? app.chosen : names.length === 1 ? names[0] : undefined;
+      app.chosen !== null && names.includes(app.chosen)
+        ? app.chosen
+        : entered || names.length === 1
+          ? names[0]
+          : undefined;
     if (names.length === 0) {
       app.notify(down ? "All branches are running." : "No branch is running.");
     } else if (chosen !== undefined) {
@@ -162,9 +166,15 @@ const actions = [
 menu.actions = actions;
 app.addEventListener("act", (event) => command(/** @type {CustomEvent} */ (event).detail));
 
-/** The key's name. A character that isn't ASCII, such as “ы”, is replaced by that of a US keyboard. @param {KeyboardEvent} event */
-function latin({ key, code }) {
-  return /^[ -~]*$/.test(key) ? key : code === "Slash" ? "?" : code.replace(/^(Key|Digit)/, "");
+/**
+ * The key's name. A US keyboard's name replaces a character that isn't ASCII, such as “ы”, and a symbol on a number
+ * key, such as AZERTY's “&”.
+ *
+ * @param {KeyboardEvent} event
+ */
+function latin({ key, code, shiftKey }) {
+  const usable = /^[ -~]*$/.test(key) && (shiftKey || !code.startsWith("Digit"));
+  return usable ? key : code === "Slash" ? "?" : code.replace(/^(Key|Digit)/, "");
 }
 
 document.addEventListener("keydown", (event) => {

@@ -10,6 +10,7 @@
 import { ApiError, explain, get } from "./api.js";
 import { CutState } from "./cut-state.js";
 import { messageOf } from "./key.js";
+import { SlowMotion } from "./slow-motion.js";
 import { EventStream } from "./stream.js";
 
 /**
@@ -24,8 +25,6 @@ const AFTER = 1_000;
 const MAX_PAUSE = 1_000;
 /** The longest time to play until a given event, in milliseconds. */
 const MAX_PLAY = 2_400;
-/** How much longer a marker stays visible each time the speed is halved, in milliseconds. */
-const MARKER_TIME = 125;
 /** Event types that aren't visible in the picture. */
 const INVISIBLE = ["connect", "disconnect"];
 /** Events after which only the server knows what is in flight. */
@@ -51,8 +50,7 @@ export class Player extends EventTarget {
   #lastAt = 0;
   /** @type {((event: TraceEvent) => boolean)|undefined} recognizes the event that slow motion will skip to */
   #awaited;
-  /** @type {import("./cut-state.js").Flight[]} markers that haven't been visible for long enough yet */
-  #departing = [];
+  #slowMotion = new SlowMotion();
   /** @type {TraceEvent[]} consecutive events, of which `#next` come before the position shown */
   #events = [];
   #next = 0;
@@ -106,10 +104,14 @@ export class Player extends EventTarget {
     return Math.max(0, this.#lastAt - this.clock);
   }
 
-  /** @param {number} speed 1 is normal; below 1, the view falls behind a live bank */
+  /** @param {number} speed 1 is normal; below 1, the view falls behind a live bank, until the speed is 1 or more again */
   set speed(speed) {
+    const wasSlow = this.slow;
     this.#speed = speed;
     this.following &&= speed >= 1;
+    if (wasSlow && !this.slow) {
+      this.follow();
+    }
     this.#fire("change");
   }
 
@@ -171,6 +173,7 @@ export class Player extends EventTarget {
     this.pause();
     const next = this.#events[this.#next];
     if (next && this.#wanted === null) {
+      this.#slowMotion.release();
       this.#apply(next);
       this.clock = this.#rest;
       this.#fire("change");
@@ -245,9 +248,7 @@ export class Player extends EventTarget {
       return;
     }
     const elapsed = Math.min(millis, 500);
-    const least = MARKER_TIME * -Math.log2(this.#speed);
-    this.#departing.forEach((marker) => (marker.reach = least > 0 ? marker.reach + elapsed / least : 1));
-    this.#departing = this.#departing.filter((marker) => marker.reach < 1);
+    this.#slowMotion.tick(elapsed, this.#speed);
     const changed = this.#advance(elapsed * this.#speed);
     if (this.playing && this.#next === this.#events.length && this.#wanted === null) {
       if (!this.atEnd) {
@@ -291,24 +292,14 @@ export class Player extends EventTarget {
     return changed;
   }
 
-  /**
-   * Applies the next event, unless it has to wait. A marker may take only microseconds, which no speed makes
-   * visible. So in slow motion, no marker arrives until all markers have had time to cross their lanes. This also
-   * lets the branches record one after another.
-   *
-   * @param {TraceEvent} event
-   * @returns {boolean} whether the event was applied
-   */
+  /** Applies the next event, unless it has to wait. @param {TraceEvent} event @returns {boolean} whether it was applied */
   #playEvent(event) {
-    if (event.type === "marker-receive" && this.#departing.length > 0) {
+    const state = /** @type {CutState} */ (this.state);
+    if (this.#slowMotion.holds(event, state)) {
       return false;
     }
     this.#apply(event);
-    const marker = event.type === "marker-send" && this.#speed < 1 && this.state?.flight(event);
-    if (marker) {
-      marker.reach = 0;
-      this.#departing.push(marker);
-    }
+    this.#slowMotion.played(event, state);
     return true;
   }
 
@@ -364,6 +355,7 @@ export class Player extends EventTarget {
     }
     this.#wanted = null;
     this.#next = next;
+    this.#slowMotion.release();
     this.state = new CutState(json, this.lost, this.#ends);
     for (const event of this.#events.slice(0, next)) {
       this.state.apply(event);

@@ -36,6 +36,8 @@ const NAMES = 50;
 const LEFT = NAMES + BEYOND;
 const RIGHT = BEYOND;
 const TOP = 4;
+/** How far right of the cursor the veil starts, in pixels, as in style.css. */
+const VEIL_MARGIN = 10;
 /** If more messages than this are highlighted, their amounts are left out, because they would be unreadable. */
 const MAX_TAGS = 8;
 
@@ -95,8 +97,18 @@ export class RunStrip extends HTMLElement {
       if (seen) {
         set(this.#cursor, { x1: this.#x(at), x2: this.#x(at) });
         this.style.setProperty("--past", `${this.#x(at)}px`);
+        this.#markAhead(this.#x(at));
       }
     }
+  }
+
+  /** Keeps what the veil covers out of the legend. @param {number} past the cursor's place */
+  #markAhead(past) {
+    for (const one of this.#svg.querySelectorAll(".message, .read")) {
+      const x = one.getAttribute("x1") ?? one.getAttribute("cx") ?? one.getAttribute("x");
+      one.classList.toggle("ahead", Number(x) > past + VEIL_MARGIN);
+    }
+    describe(this.#legend, this.#svg);
   }
 
   /** @param {number} at */

@@ -12,6 +12,9 @@ import { rows, table } from "./state-table.js";
  * @typedef {import("./types.js").Snapshot} Snapshot
  */
 
+/** The most branches that a summary lists. */
+const MAX_NAMES = 9;
+
 /** @param {Snapshot} snapshot @returns {[string, string, string]} symbol, tone and word */
 export function outcome(snapshot) {
   if (snapshot.status === "UNDECIDED") {
@@ -26,6 +29,16 @@ export function outcome(snapshot) {
   return snapshot.consistent ? ["✓", "good", "exact"] : ["●", "", "complete"];
 }
 
+/** The order in which the branches recorded; empty if they are too many, or the times don't tell. @param {Snapshot} snapshot */
+function recordingOrder({ members = [] }) {
+  const times = new Set(members.map(({ recorded }) => recorded));
+  if (times.size < 2 || times.size > MAX_NAMES || times.size < members.length || times.has(null)) {
+    return "";
+  }
+  const sorted = [...members].sort((a, b) => Number(a.recorded) - Number(b.recorded));
+  return `recorded in the order ${sorted.map(({ process }) => process).join(", ")}`;
+}
+
 /** The snapshot's result, or what it is waiting for, in one line. @param {Snapshot} snapshot */
 export function summary(snapshot) {
   const [sign, , words] = outcome(snapshot);
@@ -35,6 +48,7 @@ export function summary(snapshot) {
       ? `${sign} ${words}`
       : `${sign} ${dollars(balanceTotal)} + ${dollars(inFlightTotal)} in flight = ${dollars(total)}, ${words}`,
     !durationMicros ? "" : duration(durationMicros),
+    status === "COMPLETE" ? recordingOrder(snapshot) : "",
     !slowest ? "" : status === "UNDECIDED" ? `waiting for ${slowest}` : `${slowest} finished last`,
     reason ?? "",
     ...(violations ?? []).map((one) => one.sentence),

@@ -64,8 +64,17 @@ export class SpaceTime extends HTMLElement {
   #guilty = new Set();
   #column = 30;
   #sizes = new ResizeObserver(() => {
+    const { cursor } = this.dataset;
     delete this.dataset.cursor;
+    if (this.#diagram && !this.#diagram.straight && this.#scroller.scrollHeight > this.#scroller.clientHeight) {
+      const processes = [...this.#lanes.keys()];
+      this.#lay(processes);
+      this.#build(this.#diagram, processes);
+    }
     this.#place(false);
+    if (cursor !== undefined) {
+      this.cursor(Number(cursor));
+    }
   });
   /** Whether the log continues after the diagram, so that messages may be received later. */
   continues = false;
@@ -156,6 +165,7 @@ export class SpaceTime extends HTMLElement {
       line.classList.toggle("unjudged", !judged && !atEnd);
       tag?.classList.toggle("ahead", (!judged && !atEnd) || (message.sent ?? 0) > seq);
     }
+    describe(this.#legend, this.#svg);
     this.#playhead.toggleAttribute("hidden", atEnd);
     set(this.#playhead, { x1: at + 8, x2: at + 8 });
     if (!atEnd && moved) {

@@ -16,7 +16,7 @@ export function words(event) {
     case "receive":
       return `${process} receives ${dollars(event.amount)} from ${from}${event.recorded ? ", recorded as in flight" : ""}`;
     case "record":
-      return `${process} records its state for ${snapshot}: ${dollars(event.balance)}${from ? `, before it receives a transfer that ${from} sent after its cut` : ""}`;
+      return `${process} records its balance for ${snapshot}: ${dollars(event.balance)}${from ? `, before it receives a transfer that ${from} sent after its cut` : ""}`;
     case "marker-send":
       return `${process} sends a marker for ${snapshot} to ${to}`;
     case "marker-receive":

@@ -67,9 +67,7 @@ class DemoPageIT {
 
       page.keyboard().press(" "); // Commands must return to the present.
       Browser.awaitText(page.locator(".mode"), "PAST");
-      page.keyboard().press("k");
-      page.locator("dialog[open]").waitFor();
-      page.keyboard().press("Enter");
+      killBeforeThePresentHasLoaded(page);
       page.locator("g.node[data-phase=down]").first().waitFor();
       assertThat(page.locator("g.node[data-phase=down]").count()).isOne();
       Browser.awaitText(page.locator("#notices"), ".* killed\\. .*");
@@ -82,6 +80,8 @@ class DemoPageIT {
       assertThat(page.locator("#notices").boundingBox().x)
           .as("notices are beside the picture")
           .isGreaterThanOrEqualTo(page.locator("bank-stage").boundingBox().width);
+      page.keyboard().press(" ");
+      Browser.awaitText(page.locator(".mode"), "PAST");
       page.locator("timeline-bar > input").fill("1"); // Here, all branches were running.
       Browser.awaitText(page.locator("timeline-bar .place"), "event 1 of .*");
       page.keyboard().press("r");
@@ -100,6 +100,14 @@ class DemoPageIT {
       tmux.line("q");
       tmux.awaitLine("^Reproduce: .*");
     }
+  }
+
+  private static void killBeforeThePresentHasLoaded(Page page) {
+    page.evaluate(
+        """
+        () => ["k", "Enter"].forEach(key =>
+          document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true })))
+        """);
   }
 
   private static void visitALesson(Page page) {

@@ -179,6 +179,13 @@ class LessonsPageIT {
       Browser.awaitText(page.locator(".lesson .place"), place);
       page.locator(".caption:not(.past) p").first().waitFor();
       assertShows(page, log, steps.get(step), where);
+      if (step == 0 && steps.getFirst() == 0) {
+        assertThat(
+                page.locator(".pictures :is(space-time, run-strip) .legend li:visible")
+                    .allTextContents())
+            .as("%s: nothing has happened, so the legend must give nothing away", where)
+            .isSubsetOf("balance asked for");
+      }
       if (next(page).equals("Show the answer")) {
         assertThat(page.evaluate(IS_VISIBLE, ".question")).as(where).isEqualTo(true);
         page.keyboard().press("1");

@@ -13,6 +13,7 @@ import cutline.trace.Collector;
 import cutline.trace.EventDetails;
 import cutline.trace.LocalEvent;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +30,8 @@ class SnapshotPageIT {
   private static final List<String> NAMES = List.of("A", "B", "C");
 
   /**
-   * In each frame, notes the markers that are drawn: their lanes, and for how long they were there.
+   * Notes the lanes from which markers disappear, and the branches that record. Steps that share a
+   * frame are noted in the order of sending, or of the alphabet.
    */
   private static final String WATCH_MARKERS =
       """
@@ -42,17 +44,19 @@ class SnapshotPageIT {
             .some(({ x, y }) => Math.hypot(x - e, y - f) < 3);
         };
         const since = new Map();
-        window.arrived = [];
+        window.steps = [];
         requestAnimationFrame(function frame(now) {
           const lanes = [...stage.querySelectorAll(".token.diamond")].map(token =>
             ["AB", "AC", "BA", "BC", "CA", "CB"].find(lane => isOn(lane, token.transform.baseVal[0].matrix)));
           for (const [lane, start] of since) {
             if (!lanes.includes(lane)) {
               since.delete(lane);
-              arrived.push(now - start >= 450 ? lane : lane + " too briefly");
+              steps.push(now - start >= 450 ? lane : lane + " too briefly");
             }
           }
           lanes.forEach(lane => since.set(lane, since.get(lane) ?? now));
+          stage.querySelectorAll("[data-phase=recording]").forEach(({ dataset: { process } }) =>
+            steps.includes(process) || steps.push(process));
           requestAnimationFrame(frame);
         });
       }
@@ -104,6 +108,17 @@ class SnapshotPageIT {
     browser.close();
   }
 
+  private void setHidden(boolean hidden) {
+    page.evaluate(
+        """
+        value => {
+          Object.defineProperty(document, "hidden", { value, configurable: true });
+          document.dispatchEvent(new Event("visibilitychange"));
+        }
+        """,
+        hidden);
+  }
+
   private void add(String process, EventDetails details) {
     bank.take(new LocalEvent(process, ++now, details));
   }
@@ -136,13 +151,14 @@ class SnapshotPageIT {
     add(payer, new EventDetails.Send("A", message, 5, 995L));
     now += 1_000_000;
     record("A", id, 1_000);
+    receiveMarker("A", "C", id);
+    receiveMarker("A", "B", id);
     for (String branch : List.of("C", "B")) {
-      receiveMarker("A", branch, id);
       record(branch, id, branch.equals(payer) ? 995 : 1_000);
       add(branch, new EventDetails.ChannelClosed("A", id));
     }
     add("A", new EventDetails.Receive(payer, message, 5, 1_005L, List.of(id)));
-    for (String lane : List.of("CA", "CB", "BA", "BC")) {
+    for (String lane : List.of("BC", "BA", "CB", "CA")) {
       receiveMarker(lane.substring(0, 1), lane.substring(1), id);
       add(lane.substring(1), new EventDetails.ChannelClosed(lane.substring(0, 1), id));
     }
@@ -162,9 +178,28 @@ class SnapshotPageIT {
     page.waitForCondition(commands::tryAcquire);
     idle(20, 1_000_000);
     snapshot(1);
-    page.waitForCondition(() -> page.evaluate("arrived.length >= 6").equals(true));
-    assertThat(page.evaluate("arrived")).isEqualTo(List.of("AC", "AB", "CA", "CB", "BA", "BC"));
-    Browser.awaitText(page.locator(".last"), ".*= \\$3,000, exact.*");
+    page.waitForCondition(() -> page.evaluate("steps.length >= 9").equals(true));
+    assertThat(page.evaluate("steps"))
+        .isEqualTo(List.of("A", "AC", "AB", "C", "B", "BC", "BA", "CB", "CA"));
+    Browser.awaitText(page.locator(".last"), ".*= \\$3,000, exact.*order A, C, B.*");
+  }
+
+  @Test
+  void normalSpeedEndsSlowMotion() {
+    page.getByLabel("Speed").fill("-4");
+    idle(200, 1_000_000);
+    Browser.awaitText(page.locator("log-choice"), "SLOW MOTION\\s+\\d{3} s behind");
+    page.getByLabel("Speed").fill("0");
+    Browser.awaitText(page.locator(".mode"), "LIVE");
+  }
+
+  @Test
+  void theChannelOfTheFirstMarkerIsNotShownAsBeingRecorded() {
+    record("A", "A.1.1", 1_000);
+    receiveMarker("A", "C", "A.1.1");
+    record("C", "A.1.1", 1_000);
+    page.locator("[data-process=C][data-phase=recording]").waitFor();
+    assertThat(page.locator("g.bracket").count()).as("B to A, C to A, and B to C").isEqualTo(3);
   }
 
   @Test
@@ -172,8 +207,10 @@ class SnapshotPageIT {
     page.keyboard().press(" ");
     Browser.awaitText(page.locator(".mode"), "PAST");
     page.getByLabel("Speed").fill("-4");
+    setHidden(true); // Otherwise, the page might notice the loss and start playing before Space.
     idle(WatchedLog.MAX_EVENTS * 3 / 5, 0);
     page.keyboard().press(" ");
+    setHidden(false);
     Browser.awaitText(page.locator("#notices"), "The log no longer has that moment.*");
     Browser.awaitText(page.locator("timeline-bar .place"), "event (1[\\d,]{6}) of .*");
     Browser.awaitText(page.locator(".mode"), "SLOW MOTION");
@@ -186,7 +223,8 @@ class SnapshotPageIT {
       snapshot(number);
       now += 1_000_000;
     }
-    page.keyboard().press("4");
+    // On an AZERTY keyboard, the key 4 types an apostrophe.
+    page.locator("body").dispatchEvent("keydown", Map.of("key", "'", "code", "Digit4"));
     for (int number = 1; number <= 20; number++) {
       page.locator("[role=option]").nth(number - 1).click();
       Browser.awaitText(page.locator(".panels h2"), "Snapshot A.1." + number);
