@@ -17,7 +17,6 @@ import cutline.runtime.Ticker;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.NodeDriver;
-import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -103,8 +102,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       Store store,
       Network network,
       Map<String, InetSocketAddress> peers,
-      InetSocketAddress address)
-      throws IOException, Store.StoreException {
+      Endpoint endpoint)
+      throws Store.StoreException {
     this.name = config.name();
     this.application = application;
     this.store = store;
@@ -123,7 +122,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
             ticker.nanos());
     actions = new NodeActions<>(node, store, requests);
     snapshots = new Snapshots<>(actions, codec, others, () -> UUID.randomUUID().toString());
-    network.listen(address, Endpoint.of(node));
+    endpoint.attach(node);
     driver = new NodeDriver(name, node, ticker);
   }
 
@@ -154,6 +153,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * Runs an action on the application while the application isn't handling a message. During a
    * {@link #restore}, an action that turns out to change nothing counts as a read of the old state,
    * and any other is refused.
+   *
+   * <p>Calls are linearizable, even those that only read. A call completes, with its result or its
+   * own exception, only if this process still owned the node's state after the call began. With a
+   * {@linkplain NodeBuilder#store(javax.sql.DataSource) database}, that costs a write to it.
    *
    * @param action may change the application and send messages, but must not block
    * @return a future with the action's result, which completes once all effects of the action are

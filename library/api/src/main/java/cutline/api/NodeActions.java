@@ -2,7 +2,6 @@ package cutline.api;
 
 import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Snapshots;
-import cutline.postgres.PostgresStore;
 import cutline.runtime.Store;
 import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
@@ -70,7 +69,7 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
   }
 
   private Optional<RefusedException> storeRefusal() {
-    Reason reason = store instanceof PostgresStore ? Reason.STORE_UNAVAILABLE : Reason.STORE_FULL;
+    Reason reason = store.isRemote() ? Reason.STORE_UNAVAILABLE : Reason.STORE_FULL;
     return Optional.ofNullable(store.waitReason()).map(why -> new RefusedException(reason, why));
   }
 }

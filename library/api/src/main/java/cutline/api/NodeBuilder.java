@@ -12,6 +12,7 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
 import cutline.runtime.UserKey;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.StoredProcess;
 import cutline.tcp.TcpNetwork;
 import java.io.IOException;
@@ -123,11 +124,14 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * schema. The first start creates the tables.
    *
    * <p>The node keeps one connection, and ends it physically when it is closed. While the database
-   * is unavailable, pending requests wait, and new ones are refused with {@link
+   * is unavailable, pending requests wait, even reads, and new ones are refused with {@link
    * RefusedException.Reason#STORE_UNAVAILABLE}.
    *
-   * @param database connects to the primary server with PostgreSQL's JDBC driver. It may be a pool,
-   *     but must not lead through a transaction pooler
+   * <p>While that connection lasts, no second process can start under this name. Once it has
+   * broken, one can. The first process then confirms nothing more, and stops within seconds.
+   *
+   * @param database connects to the primary server with PostgreSQL's JDBC driver, such as a {@code
+   *     PGSimpleDataSource}. It must not lead through a transaction pooler
    */
   public NodeBuilder<S, M, A> store(DataSource database) {
     Objects.requireNonNull(database);
@@ -231,6 +235,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       if (credentials == null) {
         network.requireSameUser(UserKey.ofThisUser());
       }
+      // Opening a database takes the state over, so a start that lacks its port must fail first.
+      Endpoint endpoint = Endpoint.forPeers();
+      network.listen(address, endpoint);
       Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line));
       try {
         if (snapshot != null) {
@@ -242,7 +249,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
                 ? Origin.resume(store, system)
                 : Origin.read(snapshot, chosen, system, name, names).applyOnce(store);
         NodeConfig config = NodeConfig.of(fullName, name, topology);
-        var node = new Node<>(config, application, chosen, store, network, peers, address);
+        var node = new Node<>(config, application, chosen, store, network, peers, endpoint);
         if (store.waitsForDisk()) {
           node.awaitObjections();
         }

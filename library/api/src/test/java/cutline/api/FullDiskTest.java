@@ -9,8 +9,8 @@ import cutline.netty.ConnectionLimits;
 import cutline.runtime.Batch;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
+import cutline.runtime.node.Endpoint;
 import cutline.tcp.TcpNetwork;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ class FullDiskTest {
             disk,
             new TcpNetwork(1, ConnectionLimits.DEFAULT, null),
             Map.of(),
-            new InetSocketAddress("localhost", 0))) {
+            Endpoint.forPeers())) {
       node.run((counter, _) -> counter.add(1)).join();
       disk.isFull = true;
       try {

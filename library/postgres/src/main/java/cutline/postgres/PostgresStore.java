@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * A member's state in PostgreSQL. While the server is unavailable, commits and scans wait.
  *
  * <p>Each member has a row with its owner, a random number that each start replaces, and the number
- * of its last commit. Every commit and every page of a scan checks that row. This one rule stops a
- * process that has been replaced, makes it safe to repeat a commit, and notices a database that has
- * lost commits.
+ * of its last commit. Every commit, every page of a scan and {@link #checkOwner} checks that row.
+ * This one rule stops a process that has been replaced, makes it safe to repeat a commit, and
+ * notices a database that has lost commits.
  *
  * <p>An advisory lock keeps a second process from replacing the first by mistake. Safety doesn't
  * depend on it.
@@ -93,7 +93,7 @@ public final class PostgresStore implements Store {
       throw new StoreException(
           SqlErrors.LOCKED.equals(e.getSQLState())
               ? member
-                  + " is already in use by another process; if that process is gone, try again in a minute, with any synchronous standby running"
+                  + " is already in use by another process; if that process is gone, try again in a minute, with any synchronous standby running; behind a proxy, end its session with pg_terminate_backend"
               : SqlErrors.withRemedy(e),
           e);
     }
@@ -124,7 +124,7 @@ public final class PostgresStore implements Store {
     long stored = found.isEmpty() ? 0 : (Long) found.getFirst()[0];
     if (stored < commits) {
       throw new StoreException(
-          "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous standby; return to the server that has them all, or start anew from a saved snapshot"
+          "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous standby; return to the server that has them all, or see docs/use/machines.md#after-a-failover-has-lost-commits"
               .formatted(stored, commits));
     }
     if (!(Boolean) found.getFirst()[1] || stored > commits + 1) {
@@ -141,6 +141,16 @@ public final class PostgresStore implements Store {
       execute(statements.commit(commits + 1, batch));
       commits++;
     }
+  }
+
+  @Override
+  public boolean isRemote() {
+    return true;
+  }
+
+  @Override
+  public synchronized void checkOwner() throws StoreException {
+    execute(statements.checkOwner(commits));
   }
 
   @Override

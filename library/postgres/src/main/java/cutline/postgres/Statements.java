@@ -96,6 +96,23 @@ record Statements(String member, long owner) {
   }
 
   /**
+   * Checks the owner by writing its row, because a deposed primary still answers reads, but can't
+   * get a write confirmed by its synchronous standby. The number stays the same, so a failover that
+   * loses this write has lost no commit.
+   */
+  Sql checkOwner(long commits) {
+    return Sql.of(
+        """
+        WITH own AS (
+          UPDATE cutline_member SET commits = commits WHERE name = ? AND owner = ? AND commits = ? RETURNING 1)
+        SELECT 1 / count(*) FROM own\
+        """,
+        member,
+        owner,
+        commits);
+  }
+
+  /**
    * Makes a batch the commit with this number. If the answer is lost, send it again: applying a
    * batch twice changes nothing, and the second commit waits for the standby, too.
    */

@@ -153,6 +153,19 @@ class PostgresStoreIT extends StoreContract {
   }
 
   @Test
+  void aCheckOfTheOwnerRetakesTheLockButIsNoCommit() throws Exception {
+    String commits = "SELECT commits FROM %s.cutline_member".formatted(schema);
+    String before = sql(server, commits);
+    sql(server, END_CONNECTIONS);
+    store.checkOwner();
+    assertThat(sql(server, commits)).isEqualTo(before);
+    assertThat(sql(server, "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'"))
+        .isEqualTo("1");
+    changeMember("owner = 7");
+    assertThatThrownBy(store::checkOwner).hasMessageContaining("has replaced this one");
+  }
+
+  @Test
   void aSecondProcessIsRefusedUntilTheFirstLosesItsConnection() throws Exception {
     assertThatThrownBy(this::reopen).hasMessageStartingWith("A is already in use by another");
     store.commit(put("first"));

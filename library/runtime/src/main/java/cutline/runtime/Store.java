@@ -14,6 +14,21 @@ public interface Store extends AutoCloseable {
   void commit(Batch batch) throws StoreException;
 
   /**
+   * Returns whether the state is on a server. If so, another process can take it over while this
+   * one is running, and only a {@link #commit} or {@link #checkOwner} notices that.
+   */
+  default boolean isRemote() {
+    return false;
+  }
+
+  /**
+   * Returns once it is certain that this process still owned the state after the call began.
+   *
+   * @throws StoreException if it no longer does; the process must stop
+   */
+  default void checkOwner() throws StoreException {}
+
+  /**
    * Returns why a commit is waiting for a full disk or an absent server, in a sentence; {@code
    * null} if none is.
    */

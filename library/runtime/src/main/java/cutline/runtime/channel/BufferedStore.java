@@ -52,6 +52,14 @@ public final class BufferedStore {
     return store.waitsForDisk();
   }
 
+  public boolean isRemote() {
+    return store.isRemote();
+  }
+
+  public void checkOwner() throws Store.StoreException {
+    store.checkOwner();
+  }
+
   public int largeBatch() {
     return store.largeBatch();
   }

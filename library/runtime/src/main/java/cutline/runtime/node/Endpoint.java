@@ -49,14 +49,17 @@ public final class Endpoint implements Transport.Acceptor {
   }
 
   /**
-   * Returns an endpoint that connects other processes to this node, but accepts no control
-   * connections.
+   * Returns an endpoint that accepts no control connections, and peers only after {@link #attach}.
    */
+  public static Endpoint forPeers() {
+    return new Endpoint((control, message) -> {
+      throw new MalformedException("this process accepts no control connections");
+    });
+  }
+
+  /** Returns an endpoint {@link #forPeers} that is attached to this node. */
   public static Endpoint of(Node<?, ?> node) {
-    Endpoint endpoint =
-        new Endpoint((control, message) -> {
-          throw new MalformedException("this process accepts no control connections");
-        });
+    Endpoint endpoint = forPeers();
     endpoint.attach(node);
     return endpoint;
   }

@@ -62,6 +62,9 @@ final class NodeState<S, M> {
    */
   private static final long REST_TIME = 2 * Link.MAX_REDIAL_DELAY;
 
+  /** How long a process with a remote store may go without checking that it still owns it. */
+  private static final long OWNER_CHECK_INTERVAL = Duration.ofSeconds(3).toNanos();
+
   private final NodeContext<S, M> context;
   private final LocalProcess local;
   private final PeerSet peers;
@@ -81,6 +84,9 @@ final class NodeState<S, M> {
 
   /** Until then, no message is delivered, and no tick runs; see {@link #REST_TIME}. */
   private long restsUntil = Long.MIN_VALUE;
+
+  /** When to check that this process owns its store; {@code Long.MAX_VALUE} if it always does. */
+  private long ownerCheckAt = Long.MAX_VALUE;
 
   /**
    * {@code earlier} is the state before a restore; {@code null} if the process has just started.
@@ -163,13 +169,21 @@ final class NodeState<S, M> {
   void handle(Mail item, long now) {
     switch (item) {
       case Mail.Arrived arrived -> arrived(arrived, now);
-      case Mail.Task task -> run(task.action(), task.failed());
+      case Mail.Task task -> {
+        // A process that has been replaced must not answer from its old state.
+        checkOwnerAt(now);
+        run(task.action(), task.failed());
+      }
       case Mail.Connected(Session session, String peer) -> handshakes.connected(session, peer, now);
       case Mail.DialFailed failed -> handshakes.dialFailed(failed.peer(), failed.failure(), now);
       case Mail.Greeted greeted -> handshakes.greeted(greeted.session(), greeted.hello(), now);
       case Mail.Refused refused -> handshakes.refused(refused.session(), refused.refusal(), now);
       case Mail.Closed(Session session) -> handshakes.closed(session, now);
     }
+  }
+
+  private void checkOwnerAt(long time) {
+    ownerCheckAt = context.store().isRemote() ? time : Long.MAX_VALUE;
   }
 
   /** Runs an action as a call to the application, and returns whether it succeeded. */
@@ -217,6 +231,7 @@ final class NodeState<S, M> {
   long nextStep(long now) {
     long work = inboxes.hasWork() ? Math.max(now, restsUntil) : Long.MAX_VALUE;
     work = Math.min(work, Math.max(earliestTick(), timers.nextAction(now)));
+    work = Math.min(work, ownerCheckAt);
     return work == now ? now : Math.min(work, nextDeadline(now));
   }
 
@@ -232,10 +247,13 @@ final class NodeState<S, M> {
   /**
    * Commits all changes as one batch. If nothing depends on the commit yet, postpones it and
    * returns {@code false}, so that the markers of a snapshot don't each cause a separate commit.
+   *
+   * <p>A commit also proves that this process still owns its store. If that proof is due but
+   * nothing has changed, this method asks the store.
    */
   boolean commit(long now) throws Store.StoreException {
-    boolean applicationChanged = invoker.save();
-    if (!applicationChanged && !restores.isDecided() && peers.mayWait(now) && events.mayWait(now)) {
+    boolean isUrgent = invoker.save() || restores.isDecided() || ownerCheckAt <= now;
+    if (!isUrgent && peers.mayWait(now) && events.mayWait(now)) {
       return false;
     }
     BufferedStore store = context.store();
@@ -246,7 +264,12 @@ final class NodeState<S, M> {
       store.commit();
       peers.committed();
       keyed.committed();
+    } else if (ownerCheckAt <= now) {
+      store.checkOwner();
+    } else {
+      return true;
     }
+    checkOwnerAt(now + OWNER_CHECK_INTERVAL);
     return true;
   }
 

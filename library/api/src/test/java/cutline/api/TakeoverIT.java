@@ -1,0 +1,270 @@
+package cutline.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import cutline.api.RefusedException.Reason;
+import cutline.servers.Ports;
+import cutline.servers.PostgresCluster;
+import cutline.testing.Prerequisite;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Another process takes over a node's state, or a standby takes over from its server. */
+@Tag("long")
+@SuppressWarnings("NullAway.Init") // JUnit starts the server.
+class TakeoverIT {
+
+  private static final String END_CONNECTIONS =
+      "SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity WHERE usename = 'app'";
+
+  private static final class Wallet implements Application<Integer, Integer> {
+    int dollars = 100;
+    Runnable onDelivery = () -> {};
+
+    void pay(String to, int amount, Context<Integer> context) {
+      dollars -= amount;
+      context.send(to, amount);
+    }
+
+    @Override
+    public void deliver(String from, Integer amount, Context<Integer> context) {
+      onDelivery.run();
+      dollars += amount;
+    }
+
+    @Override
+    public Integer capture() {
+      return dollars;
+    }
+
+    @Override
+    public void restore(Integer state) {
+      dollars = state;
+    }
+  }
+
+  private final Map<String, Integer> ports = Map.of("A", Ports.free(), "B", Ports.free());
+  private final Deque<AutoCloseable> running = new ArrayDeque<>();
+  private PostgresCluster primary;
+
+  /** Where the nodes look for their database. The first server that is running wins. */
+  private PostgresCluster[] servers;
+
+  @BeforeEach
+  void startServer() throws Exception {
+    primary = new PostgresCluster("wal_retrieve_retry_interval = 100ms");
+    running.push(primary);
+    primary.create("bank");
+    servers = new PostgresCluster[] {primary};
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable each : running) {
+      each.close();
+    }
+  }
+
+  private PostgresCluster addStandby() throws IOException {
+    Prerequisite.require(PostgresCluster.isInstalled(), "postgresql");
+    PostgresCluster standby = primary.standby();
+    running.push(standby);
+    servers = new PostgresCluster[] {primary, standby};
+    return standby;
+  }
+
+  private Node<Integer, Integer, Wallet> start(String name) throws IOException {
+    return start(name, ports.getOrDefault(name, 0));
+  }
+
+  private Node<Integer, Integer, Wallet> start(String name, int port) throws IOException {
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(primary.jdbcUrl("bank", PostgresCluster.OWNER) + "&hostRecheckSeconds=0");
+    source.setServerNames(Stream.of(servers).map(_ -> "127.0.0.1").toArray(String[]::new));
+    source.setPortNumbers(Stream.of(servers).mapToInt(PostgresCluster::port).toArray());
+    var node =
+        Cutline.node(name, new Wallet())
+            .peers(Map.of("A", "localhost:" + ports.get("A"), "B", "localhost:" + ports.get("B")))
+            .listen(port)
+            .codec(Codec.json(Integer.class, Integer.class))
+            .store(source)
+            .start();
+    running.push(node);
+    return node;
+  }
+
+  /** Returns the first value of a query that the superuser runs. */
+  private static String sql(PostgresCluster server, String query) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(server.jdbcUrl("bank", "postgres"));
+        ResultSet result = connection.createStatement().executeQuery(query)) {
+      result.next();
+      return String.valueOf(result.getString(1));
+    }
+  }
+
+  private static void eventually(Callable<Boolean> condition) {
+    await().atMost(Duration.ofMinutes(2)).pollInSameThread().ignoreExceptions().until(condition);
+  }
+
+  private static void assertStops(Node<?, ?, ?> node, String reason) {
+    eventually(() -> node.ended().isDone());
+    assertThatThrownBy(node.ended()::join).hasMessageContaining(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read", "write", "idle"})
+  void aReplacedNodeConfirmsNothingAndFreesItsPeer(String activity) throws Exception {
+    var b = start("B");
+    var first = start("A");
+    first.awaitPeers(Nodes.TIMEOUT).join();
+    // The second start is refused whenever the first process has been quicker to reconnect.
+    var second =
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .pollInSameThread()
+            .ignoreException(IOException.class)
+            .until(
+                () -> {
+                  sql(primary, END_CONNECTIONS);
+                  return start("A", Ports.free());
+                },
+                Objects::nonNull);
+    second.run((wallet, context) -> wallet.pay("B", 30, context)).join();
+
+    if (activity.equals("read")) {
+      assertThatThrownBy(first.call((wallet, _) -> wallet.dollars)::join)
+          .isInstanceOf(CompletionException.class);
+    } else if (activity.equals("write")) {
+      assertThatThrownBy(first.run((wallet, _) -> wallet.dollars = 100)::join)
+          .isInstanceOf(CompletionException.class);
+    }
+    assertStops(first, "has replaced this one");
+    eventually(() -> b.call((wallet, _) -> wallet.dollars).join() == 130);
+  }
+
+  @Test
+  void aStartWithoutItsPortTakesNothingOverAndAnIdleNodeRetakesItsLock() throws Exception {
+    var first = start("A");
+    sql(primary, END_CONNECTIONS);
+    assertThatThrownBy(() -> start("A")).hasMessageEndingWith("is taken");
+    eventually(() ->
+        sql(primary, "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'").equals("1"));
+    assertThatThrownBy(() -> start("A", Ports.free())).hasMessageContaining("already in use");
+    first.run((wallet, _) -> wallet.dollars++).join();
+  }
+
+  @Test
+  void aDeposedPrimaryConfirmsNoRead() throws Exception {
+    PostgresCluster standby = addStandby();
+    primary.execute("ALTER SYSTEM SET synchronous_standby_names = '*'");
+    sql(primary, "SELECT pg_reload_conf()");
+    eventually(() -> sql(primary, "SELECT sync_state FROM pg_stat_replication").equals("sync"));
+    var first = start("A");
+    first.run((wallet, _) -> wallet.dollars = 1).join();
+
+    sql(standby, "SELECT pg_promote()");
+    servers = new PostgresCluster[] {standby};
+    start("A", Ports.free()).run((wallet, _) -> wallet.dollars = 2).join();
+    CompletableFuture<Integer> read = first.call((wallet, _) -> wallet.dollars);
+    eventually(() ->
+        !sql(primary, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+            .equals("0"));
+    primary.kill();
+    assertThatThrownBy(read::join).hasCauseInstanceOf(RuntimeException.class);
+    assertStops(first, "has replaced this one");
+  }
+
+  /** Stops the standby once it has everything, so that it lacks all later commits. */
+  private void fallBehind(PostgresCluster standby) throws Exception {
+    String position = sql(primary, "SELECT pg_current_wal_flush_lsn()");
+    eventually(() ->
+        sql(standby, "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position)).equals("t"));
+    standby.kill();
+  }
+
+  private void failOver(PostgresCluster standby) throws Exception {
+    primary.kill();
+    standby.start();
+    sql(standby, "SELECT pg_promote()");
+  }
+
+  @Test
+  void afterAnAsynchronousFailoverAllNodesRestartFromAConsistentEarlierState() throws Exception {
+    PostgresCluster standby = addStandby();
+    var a = start("A");
+    a.run((wallet, context) -> wallet.pay("B", 10, context)).join(); // In flight: B is down.
+    fallBehind(standby);
+    var b = start("B");
+    a.run((wallet, context) -> wallet.pay("B", 20, context)).join();
+    eventually(() -> b.call((wallet, _) -> wallet.dollars).join() == 130);
+
+    failOver(standby);
+    assertStops(a, "has lost confirmed commits");
+    assertStops(b, "has lost confirmed commits");
+    a.close();
+    b.close();
+    var again = start("A");
+    start("B");
+    assertThat(again.snapshot(Nodes.TIMEOUT).join().states()).isEqualTo(Map.of("A", 90, "B", 110));
+  }
+
+  @Test
+  void aMessageWhoseSendingAFailoverHasLostIsNeverCounted() throws Exception {
+    PostgresCluster standby = addStandby();
+    var a = start("A");
+    var b = start("B");
+    b.awaitPeers(Nodes.TIMEOUT).join();
+    CompletableFuture<Boolean> hasArrived = new CompletableFuture<>();
+    CompletableFuture<Boolean> mayCommit = new CompletableFuture<>();
+    running.push(() -> mayCommit.complete(true));
+    b.run((wallet, _) ->
+            wallet.onDelivery =
+                () -> {
+                  hasArrived.complete(true);
+                  mayCommit.join();
+                })
+        .join();
+    fallBehind(standby);
+    a.run((wallet, context) -> wallet.pay("B", 10, context)).join();
+    hasArrived.join();
+
+    failOver(standby);
+    assertStops(a, "has lost confirmed commits");
+    mayCommit.complete(true);
+    eventually(() -> b.call((wallet, _) -> wallet.dollars).join() == 110);
+    a.close();
+    b.close();
+
+    // A has $100 again, so a complete snapshot would count $210.
+    var receiver = start("B");
+    var sender = start("A");
+    eventually(() -> {
+      CutlineTest.assertRefused(
+          sender.run((_, _) -> {}), Reason.OUTDATED_STATE, "its latest state");
+      return true;
+    });
+    CutlineTest.assertRefused(
+        receiver.snapshot(Duration.ofSeconds(1)), Reason.TIMED_OUT, "no report from A");
+  }
+}
