@@ -9,6 +9,7 @@ import cutline.cli.command.ExitCode;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.ListenAddress;
 import cutline.cli.command.LogOptions;
+import cutline.cli.command.MemberPort;
 import cutline.cli.command.ShutdownLatch;
 import cutline.cli.command.StoreOptions;
 import cutline.cli.command.TlsOptions;
@@ -109,6 +110,7 @@ public final class BranchCommand implements Callable<Integer> {
     RunningBanks banks = new RunningBanks();
     try (AsyncLog log = AsyncLog.onStandardError();
         Network network = tls.open(protocol);
+        MemberPort listening = new MemberPort(network, address, port);
         Store store = storeOptions.open(name, log::line);
         MemberEventWriter eventLog = logOptions.open(log::line)) {
       DependencyLog.to(log::line);
@@ -132,12 +134,8 @@ public final class BranchCommand implements Callable<Integer> {
               !quiet,
               ledger);
       try (Branch branch = Branch.start(name, environment);
-          Network.Server server = ListenAddress.listen(network, address, port, branch.acceptor())) {
-        run(
-            branch,
-            protocol.at("" + server.address().getPort()) + reach(address),
-            log::line,
-            shutdown);
+          Network.Server _ = listening.serve(branch.acceptor())) {
+        run(branch, protocol.at("" + listening.number()) + reach(address), log::line, shutdown);
         return ExitCode.OK;
       }
     } catch (InterruptedException e) {

@@ -13,6 +13,7 @@ import cutline.cli.command.FileNames;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.ListenAddress;
 import cutline.cli.command.LogOptions;
+import cutline.cli.command.MemberPort;
 import cutline.cli.command.ShutdownLatch;
 import cutline.cli.command.StoreOptions;
 import cutline.cli.command.TlsOptions;
@@ -31,14 +32,12 @@ import cutline.operations.member.ClientLog;
 import cutline.runtime.Network;
 import cutline.runtime.Store;
 import cutline.runtime.Ticker;
-import cutline.runtime.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jline.reader.impl.completer.ArgumentCompleter;
 import org.jline.reader.impl.completer.StringsCompleter;
@@ -130,10 +129,11 @@ public final class ClientCommand implements Callable<Integer> {
     ShutdownLatch shutdown = new ShutdownLatch();
     try (ClientIo io = openIo(bank);
         MemberEventWriter eventLog = logOptions.open(io::log);
+        Network network = tls.open(protocol);
+        MemberPort listening = new MemberPort(network, address, self.port());
         Store store =
             storeOptions.open(
-                id, line -> io.log(line.startsWith(id + " ") ? "Client " + line : line));
-        Network network = tls.open(protocol)) {
+                id, line -> io.log(line.startsWith(id + " ") ? "Client " + line : line))) {
       DependencyLog.to(io::log);
       MemberEnvironment environment =
           new MemberEnvironment(
@@ -151,24 +151,17 @@ public final class ClientCommand implements Callable<Integer> {
       Client client = new Client(id, bank, environment);
       SnapshotArchiver archiver = archiveOptions.archiver(io::log);
       ClientPrompt prompt = new ClientPrompt(client, timeout, archiver, io);
-      CompletableFuture<Transport.Acceptor> acceptor = new CompletableFuture<>();
       try (BankPage _ =
-              BankPage.open(
-                  webOptions, tls, bank.address(), "clients", timeout, archiver, io::log);
-          Network.Server server =
-              ListenAddress.listen(
-                  network,
-                  address,
-                  self.port(),
-                  connection -> acceptor.join().accepted(connection))) {
-        String port = protocol.at("" + server.address().getPort());
+          BankPage.open(webOptions, tls, bank.address(), "clients", timeout, archiver, io::log)) {
+        String port = protocol.at("" + listening.number());
         String where =
             address.equals(ListenAddress.ALL) ? port + ", at all addresses" : address + ":" + port;
         io.log(
             "Client %s of %d listening on %s. Balance: $%,d"
                 .formatted(id, bank.members().size(), where, client.balance()));
-        acceptor.complete(client.start());
-        return runPrompt(client, prompt, io, shutdown, interrupts);
+        try (Network.Server _ = listening.serve(client.start())) {
+          return runPrompt(client, prompt, io, shutdown, interrupts);
+        }
       }
     } catch (Store.StoreException e) {
       throw storeOptions.unusable(e);

@@ -2,11 +2,7 @@ package cutline.cli.command;
 
 import cutline.bank.config.Member;
 import cutline.operations.TransportProtocol;
-import cutline.runtime.Network;
-import cutline.runtime.Transport;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -57,16 +53,6 @@ public final class ListenAddress {
       return bind;
     } catch (UnknownHostException e) {
       throw new ParameterException(spec.commandLine(), what + ": no such address", e);
-    }
-  }
-
-  public static Network.Server listen(
-      Network network, String address, int port, Transport.Acceptor acceptor)
-      throws CommandException {
-    try {
-      return network.listen(new InetSocketAddress(address, port), acceptor);
-    } catch (IOException e) {
-      throw new CommandException(ExitCode.NETWORK, String.valueOf(e.getMessage()));
     }
   }
 }

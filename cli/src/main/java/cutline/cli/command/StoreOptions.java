@@ -27,7 +27,7 @@ public final class StoreOptions {
       defaultValue = ROCKSDB,
       description =
           "Where to keep the state: in files that survive a crash, in memory, or in a database (default: ${DEFAULT-VALUE}).%n"
-              + "A URL: postgresql://HOST/DATABASE?user=NAME")
+              + "A URL: postgresql://USER@HOST/DATABASE")
   private String kind = ROCKSDB;
 
   @Option(
@@ -51,7 +51,7 @@ public final class StoreOptions {
     if (kind.equals(ROCKSDB)) {
       RocksDbStore.preload();
     } else if (!kind.equals(MEMORY)) {
-      database = PostgresUrl.parse(kind);
+      database = PostgresUrl.parse(kind, System.getenv("PGPASSWORD"));
     }
   }
 
@@ -63,7 +63,7 @@ public final class StoreOptions {
       }
       return kind.equals(MEMORY) ? new MemoryStore() : RocksDbStore.open(directory, report);
     } catch (Store.StoreException e) {
-      String where = database == null ? "" : database.withoutParameters() + ": ";
+      String where = database == null ? "" : database.address() + ": ";
       throw new CommandException(ExitCode.CONFIGURATION, where + e.getMessage());
     }
   }
@@ -95,8 +95,7 @@ public final class StoreOptions {
   public StoreLocation location() {
     if (database != null) {
       return new StoreLocation(
-          database.withoutParameters(),
-          "drop their tables (see docs/use/machines.md#starting-over)");
+          database.address(), "drop their tables (see docs/use/machines.md#starting-over)");
     }
     if (kind.equals(MEMORY)) {
       return new StoreLocation("its memory", "start them again");

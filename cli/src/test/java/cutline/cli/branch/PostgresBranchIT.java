@@ -9,6 +9,7 @@ import cutline.servers.PostgresCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,13 +22,22 @@ class PostgresBranchIT {
   void aBranchMovesToAnotherDirectoryAndPortWithItsMoney() throws Exception {
     try (PostgresCluster server = new PostgresCluster()) {
       server.create("bank");
-      try (Program a = branch("A", "one", server)) {
-        try (Program b = branch("B", "two", server)) {
+      setPassword(server, "first");
+      try (Program a = branch("A", 0, "one", server)) {
+        try (Program b = branch("B", 0, "two", server)) {
           assertExact(controller("4000", a, b));
           b.process().destroyForcibly().waitFor();
         }
-        try (Program b = branch("B", "three", server)) {
+        try (Program b = branch("B", 0, "three", server)) {
           b.awaitErr("B resumed .*");
+          // A second start by mistake finds the lock free, but must not replace A. To reconnect, A
+          // and B must read the new password.
+          setPassword(server, "second");
+          server.execute(
+              "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'");
+          try (Program mistake = branch("A", a.port(), "four", server)) {
+            mistake.awaitErr(".* is taken");
+          }
           assertExact(controller("4000", a, b));
           assertThat(directory.resolve("three/cutline-data")).doesNotExist();
           assertThat(controller("5000", a, b).err())
@@ -43,12 +53,19 @@ class PostgresBranchIT {
     }
   }
 
-  private Program branch(String name, String machine, PostgresCluster server) throws IOException {
-    String url = "postgresql://127.0.0.1:%d/bank?user=app".formatted(server.port());
+  private void setPassword(PostgresCluster server, String password) throws Exception {
+    server.execute("ALTER ROLE app PASSWORD '%s'".formatted(password));
+    Path file = Files.writeString(directory.resolve("pgpass"), "*:*:bank:app:" + password);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+  }
+
+  private Program branch(String name, int port, String machine, PostgresCluster server)
+      throws IOException {
+    String url = "postgres://app@127.0.0.1:%d/bank".formatted(server.port());
     return Program.start(
         Files.createDirectory(directory.resolve(machine)),
-        Map.of("PGPASSFILE", System.getProperty(PostgresCluster.PASSWORD_FILE, "")),
-        Program.command("branch", name, "0", "--quiet", "--store", url));
+        Map.of("PGPASSFILE", "" + directory.resolve("pgpass")),
+        Program.command("branch", name, "" + port, "--quiet", "--store", url));
   }
 
   private CommandResult controller(String total, Program a, Program b) throws IOException {
