@@ -77,7 +77,10 @@ record PostgresUrl(String address, DataSource source) {
       throw refused(
           "doesn't know sslrootcert=system; write sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory instead");
     } else if (PGProperty.forName(name) == null) {
-      throw refused("has no parameter '%s'; %s".formatted(name, advice(name)));
+      // Before an @, the name may be part of a password with a slash and a question mark.
+      throw text.contains("@")
+          ? invalid()
+          : refused("has no parameter '%s'; %s".formatted(name, advice(name)));
     }
   }
 

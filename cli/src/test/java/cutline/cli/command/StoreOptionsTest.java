@@ -51,7 +51,7 @@ class StoreOptionsTest {
       strings = {
         "--store=postgres://bank:secret@secret@localhost/bank",
         "--store=postgres://bank:secret/secret@localhost/bank",
-        "--store=postgres://bank:secret?secret=@localhost/bank",
+        "--store=postgres://bank:pa/ss?secret=@localhost/bank",
         "--store=postgres://bank:secret%@localhost/bank",
         "--store=postgres://bank:secret@localhost",
         "--store=jdbc:postgresql://localhost/bank?password=secret",

@@ -156,7 +156,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *
    * <p>Calls are linearizable, even those that only read. A call completes, with its result or its
    * own exception, only if this process still owned the node's state after the call began. With a
-   * {@linkplain NodeBuilder#store(javax.sql.DataSource) database}, that costs a write to it.
+   * {@linkplain NodeBuilder#store(javax.sql.DataSource) database}, that costs a write to it, and
+   * across a failover, it needs a synchronous standby.
    *
    * @param action may change the application and send messages, but must not block
    * @return a future with the action's result, which completes once all effects of the action are

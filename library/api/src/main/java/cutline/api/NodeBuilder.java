@@ -128,7 +128,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * RefusedException.Reason#STORE_UNAVAILABLE}.
    *
    * <p>While that connection lasts, no second process can start under this name. Once it has
-   * broken, one can. The first process then confirms nothing more, and stops within seconds.
+   * broken, one can. The first process then confirms nothing more, and stops within seconds once it
+   * can reach the primary.
    *
    * @param database connects to the primary server with PostgreSQL's JDBC driver, such as a {@code
    *     PGSimpleDataSource}. It must not lead through a transaction pooler

@@ -152,6 +152,7 @@ class TakeoverIT {
                 Objects::nonNull);
     second.run((wallet, context) -> wallet.pay("B", 30, context)).join();
 
+    // On a busy machine, the idle check may come first. OwnerCheckTest rules that out.
     if (activity.equals("read")) {
       assertThatThrownBy(first.call((wallet, _) -> wallet.dollars)::join)
           .isInstanceOf(CompletionException.class);

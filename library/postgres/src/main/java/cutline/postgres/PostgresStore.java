@@ -93,7 +93,7 @@ public final class PostgresStore implements Store {
       throw new StoreException(
           SqlErrors.LOCKED.equals(e.getSQLState())
               ? member
-                  + " is already in use by another process; if that process is gone, try again in a minute, with any synchronous standby running; behind a proxy, end its session with pg_terminate_backend"
+                  + " is already in use by another process. If that process is gone, try again in a minute, with any synchronous standby running. Behind a proxy, end its session with pg_terminate_backend"
               : SqlErrors.withRemedy(e),
           e);
     }
