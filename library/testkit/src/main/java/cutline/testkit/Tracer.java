@@ -71,7 +71,7 @@ final class Tracer<S, M> implements Application<S, M> {
     Call call = new Call(node.name + " " + event, context);
     try {
       T result = action.apply(call);
-      world.tally.callsAfterSetUp += world.chance == Chance.NONE ? 0 : 1;
+      world.tally.callsAfterSetUp += world.chance instanceof Faults ? 1 : 0;
       return result;
     } catch (RuntimeException | Error e) {
       call.effects.add("throws");
