@@ -102,13 +102,21 @@ public final class KeyedState {
    */
   public static String key(String name, String key) {
     String whole = requireName(name) + " " + key;
-    if (whole.length() > MAX_KEY_LENGTH
-        || key.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+    if (whole.length() > MAX_KEY_LENGTH || hasLoneSurrogate(key)) {
       throw new IllegalArgumentException(
           "a key of '%s' must be valid Unicode with at most %d characters"
               .formatted(name, MAX_KEY_LENGTH - name.length() - 1));
     }
     return whole;
+  }
+
+  private static boolean hasLoneSurrogate(String text) {
+    for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+      if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static String requireName(String name) {
