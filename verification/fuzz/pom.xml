@@ -12,7 +12,7 @@
   <artifactId>cutline-fuzz</artifactId>
 
   <name>Cutline: fuzzing</name>
-  <description>Fuzz tests of the bank's decoders and parsers</description>
+  <description>Fuzz tests of decoders and parsers</description>
 
   <properties>
     <!-- Without -Pfuzz, one JVM runs all fuzz tests on their seeds only. -->
@@ -63,6 +63,12 @@
     <dependency>
       <groupId>dev.cutline</groupId>
       <artifactId>cutline-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.cutline</groupId>
+      <artifactId>cutline-api</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // The test kit is compiled later.
 module cutline.api {
   requires com.fasterxml.jackson.annotation;
+  requires transitive com.google.protobuf;
   requires cutline.postgres;
   requires cutline.rocksdb;
   requires cutline.runtime;

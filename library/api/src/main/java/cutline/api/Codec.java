@@ -1,5 +1,6 @@
 package cutline.api;
 
+import com.google.protobuf.Message;
 import java.io.IOException;
 
 /**
@@ -31,6 +32,27 @@ public interface Codec<S, M> {
   static <S, M> Codec<S, M> json(Class<S> state, Class<M> message) {
     Dependencies.require();
     return new JsonCodec<>(state, message);
+  }
+
+  /**
+   * Returns a codec for message classes that {@code protoc} has generated. A keyed value can also
+   * be a string, a boxed number, a {@code BigInteger} or a {@code BigDecimal}. Any other type gets
+   * an {@link IllegalArgumentException} when a call first writes such a value.
+   *
+   * <p>Values keep the fields that their class doesn't know, as long as you change them with {@code
+   * toBuilder()}. Messages can be nested 100 levels deep. Only values of a type that could exceed
+   * this limit are decoded again after encoding.
+   *
+   * <p>This codec and {@link #json} refuse each other's bytes. To change from one to the other, see
+   * {@link GlobalSnapshot#convert}.
+   *
+   * @throws IllegalArgumentException if {@code state} or {@code message} isn't a generated class,
+   *     or its module doesn't export it to {@code cutline.api}
+   */
+  static <S extends Message, M extends Message> Codec<S, M> protobuf(
+      Class<S> state, Class<M> message) {
+    Dependencies.require();
+    return new ProtobufCodec<>(state, message);
   }
 
   /**

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Notices if the user's build has replaced a dependency with an older version, as Spring Boot 3
- * does.
+ * Notices if the user's build has excluded a dependency, or replaced it with an older version, as
+ * Spring Boot 3 does.
  */
 final class Dependencies {
 
@@ -27,6 +27,16 @@ final class Dependencies {
       throw new IllegalStateException(
           "Your build has chosen versions that are too old. Cutline needs "
               + String.join(", and ", needed));
+    }
+  }
+
+  /** Throws an {@link IllegalStateException} if RocksDB isn't on the class path. */
+  static void requireRocksDb() {
+    // Unlike RocksDB's main classes, this one doesn't load the native library.
+    if (!has("org.rocksdb.RocksDBException")) {
+      throw new IllegalStateException(
+          "A store in a directory needs org.rocksdb:rocksdbjni: remove its exclusion from your"
+              + " build, or keep the state in PostgreSQL with store(dataSource)");
     }
   }
 

@@ -82,8 +82,8 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
 
   /**
    * Returns a snapshot in a new format, with each state and message converted. Keyed state keeps
-   * its encoding. If its format changes too, read each map from this snapshot, and pass the
-   * converted values to the new snapshot's {@link #withKeyedState}.
+   * its encoding. If its format or the codec changes, read each map from this snapshot, and pass
+   * the converted values to the new snapshot's {@link #withKeyedState}.
    */
   <T, N> GlobalSnapshot<T, N> convert(
       Codec<T, N> newCodec, Function<S, T> newState, Function<M, N> newMessage);

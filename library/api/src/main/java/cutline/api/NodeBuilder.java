@@ -111,8 +111,11 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   /**
    * Sets the directory in which the node stores its state, so that the node can resume after a
    * restart. A store or {@link #inMemory} is required.
+   *
+   * @throws IllegalStateException if your build has excluded RocksDB
    */
   public NodeBuilder<S, M, A> store(Path directory) {
+    Dependencies.requireRocksDb();
     storeName = directory.toString();
     opener = report -> new WaitingStore(directory, report);
     return this;

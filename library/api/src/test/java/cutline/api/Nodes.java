@@ -49,14 +49,17 @@ final class Nodes implements AutoCloseable {
   <S, M, A extends Application<S, M>> Node<S, M, A> start(
       String name, A application, Codec<S, M> codec) throws IOException {
     Optional.ofNullable(running.remove(name)).ifPresent(Node::close);
-    var node =
-        Cutline.node(name, application)
-            .peers(Map.of("A", "localhost:" + ports.get(0), "B", "localhost:" + ports.get(1)))
-            .codec(codec)
-            .store(data.resolve(name))
-            .start();
+    var node = builder(name, application, codec).start();
     running.put(name, node);
     return node;
+  }
+
+  <S, M, A extends Application<S, M>> NodeBuilder<S, M, A> builder(
+      String name, A application, Codec<S, M> codec) {
+    return Cutline.node(name, application)
+        .peers(Map.of("A", "localhost:" + ports.get(0), "B", "localhost:" + ports.get(1)))
+        .codec(codec)
+        .store(data.resolve(name));
   }
 
   @Override

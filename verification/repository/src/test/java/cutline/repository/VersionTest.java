@@ -27,6 +27,7 @@ class VersionTest {
         "docs/use/test-kit.md",
         "examples/orders/pom.xml",
         "examples/paths/pom.xml",
+        "examples/scores/pom.xml",
         "examples/warehouse/pom.xml"
       })
   void examplesDependOnTheVersion(String file) throws IOException {

@@ -1,0 +1,224 @@
+package cutline.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The codec that {@link Codec#protobuf} returns. Protocol Buffers can parse foreign bytes without
+ * an error, so each value starts with a byte that no JSON starts with.
+ */
+final class ProtobufCodec<S, M> implements Codec<S, M> {
+
+  /** The first byte of a generated class. Its usual encoding follows. */
+  private static final byte MESSAGE = 1;
+
+  /** The first byte of a number or a string. Its text follows, in UTF-8. */
+  private static final byte TEXT = 2;
+
+  private static final int MAX_NESTING = 100;
+
+  private static final Map<Class<?>, Function<String, ?>> TEXT_PARSERS =
+      Map.of(
+          String.class, text -> text,
+          Byte.class, Byte::valueOf,
+          Short.class, Short::valueOf,
+          Integer.class, Integer::valueOf,
+          Long.class, Long::valueOf,
+          Float.class, Float::valueOf,
+          Double.class, Double::valueOf,
+          BigInteger.class, BigInteger::new,
+          BigDecimal.class, BigDecimal::new);
+
+  /** The encoding of one type. */
+  private interface Format {
+    byte[] write(Object value) throws IOException;
+
+    Object read(byte[] bytes) throws IOException;
+  }
+
+  private final Class<S> state;
+  private final Class<M> message;
+  private final boolean isProven;
+  private final Map<Class<?>, Format> formats = new ConcurrentHashMap<>();
+
+  ProtobufCodec(Class<S> state, Class<M> message) {
+    this.state = state;
+    this.message = message;
+    // With a proven codec, the node encodes its state only at the commit, too late to undo a call.
+    this.isProven = !Generated.of(state).canNestTooDeeply();
+    formats.put(message, Generated.of(message));
+  }
+
+  /** Returns whether the bytes start like those that this codec writes. */
+  static boolean hasWritten(byte[] bytes) {
+    return bytes.length > 0 && (bytes[0] == MESSAGE || bytes[0] == TEXT);
+  }
+
+  /** Returns the error for bytes that another codec has written. */
+  static IOException changedCodec(String finding) {
+    return new IOException(
+        finding
+            + "; to change the codec, start a new system from a saved snapshot, after"
+            + " GlobalSnapshot.convert, and withKeyedState for each map");
+  }
+
+  @Override
+  public boolean isProven() {
+    return isProven;
+  }
+
+  @Override
+  public byte[] encodeMessage(M value) {
+    return encodeValue(value, message);
+  }
+
+  @Override
+  public M decodeMessage(byte[] bytes) throws IOException {
+    return decodeValue(bytes, message);
+  }
+
+  @Override
+  public byte[] encodeState(S value) {
+    return encodeValue(value, state);
+  }
+
+  @Override
+  public S decodeState(byte[] bytes) throws IOException {
+    return decodeValue(bytes, state);
+  }
+
+  @Override
+  public <V> byte[] encodeValue(V value, Class<V> type) {
+    try {
+      return format(type).write(type.cast(value));
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "Codec.protobuf can't store this %s: %s".formatted(type.getSimpleName(), e.getMessage()),
+          e);
+    }
+  }
+
+  @Override
+  public <V> V decodeValue(byte[] bytes, Class<V> type) throws IOException {
+    Format format = format(type);
+    if (!hasWritten(bytes)) {
+      throw changedCodec("Codec.protobuf didn't write this " + type.getSimpleName());
+    }
+    try {
+      return type.cast(format.read(bytes));
+    } catch (IOException e) {
+      throw new IOException(
+          "not a valid %s: %s".formatted(type.getSimpleName(), e.getMessage()), e);
+    }
+  }
+
+  private Format format(Class<?> type) {
+    return formats.computeIfAbsent(
+        type,
+        each -> {
+          Function<String, ?> parser = TEXT_PARSERS.get(each);
+          return parser == null ? Generated.of(each) : new Text(parser);
+        });
+  }
+
+  private record Text(Function<String, ?> parser) implements Format {
+
+    @Override
+    public byte[] write(Object value) throws IOException {
+      String text = (char) TEXT + value.toString();
+      byte[] bytes = text.getBytes(UTF_8);
+      if (!new String(bytes, UTF_8).equals(text)) {
+        throw new IOException("it isn't valid Unicode");
+      }
+      return bytes;
+    }
+
+    @Override
+    public Object read(byte[] bytes) throws IOException {
+      if (bytes[0] != TEXT) {
+        throw new IOException("it is a generated class");
+      }
+      ByteBuffer text = ByteBuffer.wrap(bytes).position(1);
+      try {
+        return parser.apply(UTF_8.newDecoder().decode(text).toString());
+      } catch (NumberFormatException e) {
+        throw new IOException("it is a string, or another type of number", e);
+      }
+    }
+  }
+
+  private record Generated(Message prototype, boolean canNestTooDeeply) implements Format {
+
+    static Generated of(Class<?> type) {
+      String refusal = "Codec.protobuf can't store " + type.getSimpleName();
+      try {
+        if (type.getMethod("getDefaultInstance").invoke(null) instanceof Message prototype) {
+          return new Generated(prototype, canNestTooDeeply(prototype.getDescriptorForType()));
+        }
+      } catch (NoSuchMethodException e) {
+        // Refused below, like a class for the lite runtime.
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalArgumentException(refusal + ": " + e, e);
+      }
+      throw new IllegalArgumentException(
+          refusal
+              + ": use a message class that protoc has generated (not a lite one), or in keyed"
+              + " state, a number or a string");
+    }
+
+    /** In practice, only a type that contains itself can exceed the limit. */
+    private static boolean canNestTooDeeply(Descriptor type) {
+      Set<Descriptor> level = Set.of(type);
+      for (int depth = 0; depth <= MAX_NESTING && !level.isEmpty(); depth++) {
+        level =
+            level.stream()
+                .flatMap(each -> each.getFields().stream())
+                .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+                .map(FieldDescriptor::getMessageType)
+                .collect(Collectors.toSet());
+      }
+      return !level.isEmpty();
+    }
+
+    @Override
+    public byte[] write(Object value) throws IOException {
+      Message message = (Message) value;
+      if (!message.isInitialized()) {
+        throw new IOException("it lacks " + message.getInitializationErrorString());
+      }
+      byte[] bytes = new byte[1 + message.getSerializedSize()];
+      bytes[0] = MESSAGE;
+      message.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
+      if (canNestTooDeeply) {
+        read(bytes); // Otherwise, the node could store a value that it can't read.
+      }
+      return bytes;
+    }
+
+    @Override
+    public Object read(byte[] bytes) throws IOException {
+      if (bytes[0] != MESSAGE) {
+        throw new IOException("it is a number or a string");
+      }
+      CodedInputStream in = CodedInputStream.newInstance(bytes, 1, bytes.length - 1);
+      in.setRecursionLimit(MAX_NESTING);
+      Message message = prototype.getParserForType().parseFrom(in);
+      in.checkLastTagWas(0);
+      return message;
+    }
+  }
+}
