@@ -1,11 +1,11 @@
 package cutline.bench;
 
 import cutline.api.Application;
-import cutline.api.Codec;
 import cutline.api.Context;
 import cutline.api.Cutline;
 import cutline.api.GlobalSnapshot;
 import cutline.api.Node;
+import cutline.bench.Encoding.Ledger;
 import cutline.bench.KeyedBank.Deposit;
 import cutline.bench.KeyedBank.Totals;
 import java.io.IOException;
@@ -24,60 +24,68 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** A bank that uses only the library's public API, with the JSON codec and the default settings. */
-final class LibraryBank implements KeyedBank {
+/** A bank that uses only the library's public API, with the default settings. */
+final class LibraryBank<S, M, V> implements KeyedBank {
 
   private static final List<String> NAMES =
       IntStream.range(0, BRANCHES).mapToObj(i -> "branch" + i).toList();
-  private static final Codec<Ledger, Deposit> CODEC = Codec.json(Ledger.class, Deposit.class);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private final List<Node<Ledger, Deposit, Branch>> nodes = new ArrayList<>();
+  private final Encoding<S, M, V> encoding;
+  private final List<Node<S, M, Branch>> nodes = new ArrayList<>();
   private final Path file;
 
-  record Ledger(long dollarsSent) {}
-
-  private static final class Branch implements Application<Ledger, Deposit> {
+  private final class Branch implements Application<S, M> {
     private long dollarsSent;
 
     @Override
-    public void deliver(String from, Deposit deposit, Context<Deposit> context) {
+    public void deliver(String from, M message, Context<M> context) {
+      Deposit deposit = encoding.deposit().from().apply(message);
       if (deposit.dollars() > 0) {
-        Map<String, Account> accounts = context.keyedState("accounts", Account.class);
-        accounts.put(deposit.account(), deposit.addTo(accounts.get(deposit.account())));
+        Map<String, V> accounts = context.keyedState("accounts", encoding.account().type());
+        V stored = accounts.get(deposit.account());
+        Account before = stored == null ? null : encoding.account().from().apply(stored);
+        accounts.put(deposit.account(), encoding.account().to().apply(deposit.addTo(before)));
       }
       KeyedLoad.arrived(deposit);
       context.afterCommit(() -> KeyedLoad.committed(deposit));
     }
 
     @Override
-    public Ledger capture() {
-      return new Ledger(dollarsSent);
+    public S capture() {
+      return encoding.ledger().to().apply(new Ledger(dollarsSent));
     }
 
     @Override
-    public void restore(Ledger ledger) {
-      dollarsSent = ledger.dollarsSent();
+    public void restore(S state) {
+      dollarsSent = encoding.ledger().from().apply(state).dollarsSent();
     }
   }
 
-  private LibraryBank(Path directory, @Nullable DataSource database) throws IOException {
+  private LibraryBank(Encoding<S, M, V> encoding, Path directory, @Nullable DataSource database)
+      throws IOException {
+    this.encoding = encoding;
     file = directory.resolve("snapshot");
     Map<String, String> peers = freeAddresses();
     for (String name : NAMES) {
-      var node = Cutline.node(name, new Branch()).peers(peers).codec(CODEC);
+      var node = Cutline.node(name, new Branch()).peers(peers).codec(encoding.codec());
       nodes.add(
           (database == null ? node.store(directory.resolve(name)) : node.store(database)).start());
     }
     nodes.forEach(node -> node.awaitPeers(TIMEOUT).join());
   }
 
-  /** The arguments are the number of accounts, a working directory and, optionally, a JDBC URL. */
+  /**
+   * The arguments are the number of accounts, a working directory, a codec and, optionally, a JDBC
+   * URL.
+   */
   static void main(String[] arguments) throws Exception {
     Logger.getLogger("").setLevel(Level.SEVERE); // The first nodes would warn about the later ones.
-    LibraryBank bank =
-        new LibraryBank(
-            Path.of(arguments[1]), arguments.length > 2 ? database(arguments[2]) : null);
+    LibraryBank<?, ?, ?> bank =
+        new LibraryBank<>(
+            Encoding.named(arguments[2]),
+            Path.of(arguments[1]),
+            arguments.length > 3 ? database(arguments[3]) : null);
     try {
       new KeyedLoad(bank, Integer.parseInt(arguments[0])).serve();
     } finally {
@@ -116,7 +124,8 @@ final class LibraryBank implements KeyedBank {
         .run((branch, context) -> {
           for (Deposit deposit : deposits) {
             branch.dollarsSent += deposit.dollars();
-            context.send(NAMES.get(branchOf(deposit.account())), deposit);
+            context.send(
+                NAMES.get(branchOf(deposit.account())), encoding.deposit().to().apply(deposit));
           }
         })
         .join();
@@ -134,14 +143,23 @@ final class LibraryBank implements KeyedBank {
 
   @Override
   public Totals readSnapshot() throws IOException {
-    GlobalSnapshot<Ledger, Deposit> snapshot = GlobalSnapshot.load(file, CODEC);
+    GlobalSnapshot<S, M> snapshot = GlobalSnapshot.load(file, encoding.codec());
     var balances =
         NAMES.stream()
-            .flatMap(name -> snapshot.keyedState(name, "accounts", Account.class).values().stream())
+            .flatMap(name ->
+                snapshot.keyedState(name, "accounts", encoding.account().type()).values().stream())
+            .map(encoding.account().from())
             .mapToLong(Account::balance)
             .summaryStatistics();
-    long sent = snapshot.states().values().stream().mapToLong(Ledger::dollarsSent).sum();
-    long inFlight = snapshot.inFlight().stream().mapToLong(each -> each.message().dollars()).sum();
+    long sent =
+        snapshot.states().values().stream()
+            .map(encoding.ledger().from())
+            .mapToLong(Ledger::dollarsSent)
+            .sum();
+    long inFlight =
+        snapshot.inFlight().stream()
+            .mapToLong(each -> encoding.deposit().from().apply(each.message()).dollars())
+            .sum();
     if (sent != balances.getSum() + inFlight) {
       throw new IllegalStateException(
           "$%d was sent, but the snapshot has $%d in accounts and $%d in flight"

@@ -11,19 +11,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 
 /**
  * Measures a {@link LibraryBank}, beside the same bank in Flink and in Kafka Streams. Each side is
- * one JVM.
+ * one JVM. Cutline and Kafka Streams have a side for each codec.
  */
 final class LibraryComparison {
 
   private static final int ACCOUNTS = 1_000_000;
   private static final int WARM_UP_ROUNDS = 2;
 
+  private static final List<String> CODECS = List.of("json", "protobuf");
+
   private final Setting setting;
 
-  /** The running sides by name, with Cutline first. A peer is missing if it hasn't been built. */
+  /**
+   * The running sides by name, such as {@code cutline.json}. A peer is missing if it hasn't been
+   * built.
+   */
   private final Map<String, Child> banks = new LinkedHashMap<>();
 
   private LibraryComparison(Setting setting) {
@@ -45,13 +51,27 @@ final class LibraryComparison {
 
   private void compareAll() throws Exception {
     long seconds = setting.each().toSeconds();
-    start("cutline", "", LibraryBank.class.getName());
-    startPeer("flink", "cutline.peers.flink.FlinkKeyedBank");
+    for (String codec : CODECS) {
+      start("cutline." + codec, "", LibraryBank.class.getName(), codec);
+    }
+    Path flink = PeerJar.find("flink");
+    if (flink != null) {
+      start("flink", flink + File.pathSeparator, "cutline.peers.flink.FlinkKeyedBank", "");
+    }
     List<Child> withSnapshots = List.copyOf(banks.values());
     compareSnapshots();
     print("messages", rounds("messages", WARM_UP_ROUNDS, Math.ceilDiv(seconds, 2), 1), "1/s");
 
-    startPeer("streams", "cutline.peers.streams.StreamsBank");
+    Path streams = PeerJar.find("streams");
+    if (streams != null) {
+      for (String codec : CODECS) {
+        start(
+            "streams." + codec,
+            streams + File.pathSeparator,
+            "cutline.peers.streams.StreamsBank",
+            codec);
+      }
+    }
     print("updates", rounds("sustained", 1, Math.ceilDiv(seconds, 3), 1), "1/s");
     for (Child bank : withSnapshots) {
       var _ = bank.ask("check");
@@ -60,18 +80,16 @@ final class LibraryComparison {
     print("commit", rounds("commit", WARM_UP_ROUNDS, seconds, 1e3), "us");
   }
 
-  private void startPeer(String name, String main) throws Exception {
-    Path jar = PeerJar.find(name);
-    if (jar != null) {
-      start(name, jar + File.pathSeparator, main);
-    }
-  }
-
-  private void start(String name, String classPathPrefix, String main) throws Exception {
+  private void start(String name, String classPathPrefix, String main, String codec)
+      throws Exception {
     Path directory = Files.createTempDirectory(setting.directory(), name);
     Child bank =
         new Child(
-            classPathPrefix + System.getProperty("java.class.path"), main, ACCOUNTS, directory);
+            classPathPrefix + System.getProperty("java.class.path"),
+            main,
+            ACCOUNTS,
+            directory,
+            codec);
     banks.put(name, bank);
     var _ = bank.ask("open");
   }
@@ -111,19 +129,28 @@ final class LibraryComparison {
     return Rounds.alternate(count, sides);
   }
 
+  /** Prints each side's figure, and then each peer's divided by Cutline's, for each codec. */
   private void print(String what, List<Rounds> sides, String unit) {
+    String prefix = "library." + what + ".";
     List<String> names = List.copyOf(banks.keySet());
     for (int i = 0; i < sides.size(); i++) {
-      String figure = "library.%s.%s".formatted(what, names.get(i));
-      setting.figures().print(figure, sides.get(i), unit);
-      if (i > 0) {
-        setting
-            .figures()
-            .print(
-                figure.replace(".flink", "") + ".ratio",
-                sides.get(i).dividedBy(sides.getFirst()),
-                "ratio");
-      }
+      setting.figures().print(prefix + names.get(i), sides.get(i), unit);
+    }
+    for (String codec : CODECS) {
+      Rounds own = sides.get(names.indexOf("cutline." + codec));
+      BiConsumer<String, String> printRatio =
+          (peer, name) -> {
+            if (names.contains(peer)) {
+              setting
+                  .figures()
+                  .print(
+                      prefix + name + ".ratio",
+                      sides.get(names.indexOf(peer)).dividedBy(own),
+                      "ratio");
+            }
+          };
+      printRatio.accept("flink", "flink." + codec);
+      printRatio.accept("streams." + codec, "streams." + codec);
     }
   }
 }

@@ -38,7 +38,8 @@ final class StoreComparison implements AutoCloseable {
             new Child(
                 LibraryBank.class,
                 ACCOUNTS,
-                Files.createTempDirectory(setting.directory(), "rocksdb"))) {
+                Files.createTempDirectory(setting.directory(), "rocksdb"),
+                "json")) {
       var _ = postgres.ask("open");
       var _ = rocksdb.ask("open");
       comparison.compare("stores", postgres, rocksdb, setting.each().toSeconds());
@@ -71,7 +72,7 @@ final class StoreComparison implements AutoCloseable {
     server.create(name);
     String url =
         server.jdbcUrl(name, PostgresCluster.OWNER) + "&password=" + PostgresCluster.PASSWORD;
-    return new Child(LibraryBank.class, ACCOUNTS, setting.directory(), url);
+    return new Child(LibraryBank.class, ACCOUNTS, setting.directory(), "json", url);
   }
 
   private double megabytes(String database) throws SQLException {

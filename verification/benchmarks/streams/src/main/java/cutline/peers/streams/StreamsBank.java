@@ -1,6 +1,8 @@
 package cutline.peers.streams;
 
 import cutline.api.Codec;
+import cutline.bench.Encoding;
+import cutline.bench.Encoding.Mapping;
 import cutline.bench.KeyedBank;
 import cutline.bench.KeyedLoad;
 import java.io.IOException;
@@ -37,7 +39,6 @@ public final class StreamsBank implements KeyedBank {
 
   private static final String DEPOSITS = "deposits";
   private static final String ACCOUNTS = "accounts";
-  private static final Codec<Account, Deposit> JSON = Codec.json(Account.class, Deposit.class);
 
   /** The broker syncs each batch, so the default of 16 KiB would mean many more syncs. */
   private static final int BATCH_BYTES = 256 << 10;
@@ -48,16 +49,22 @@ public final class StreamsBank implements KeyedBank {
     this.producer = producer;
   }
 
-  /** The arguments are the number of accounts and a working directory. */
+  /** The arguments are the number of accounts, a working directory and a codec. */
   public static void main(String[] arguments) throws Exception {
     Logger.getLogger("").setLevel(Level.SEVERE);
     Path directory = Path.of(arguments[1]).toAbsolutePath();
+    Encoding<?, ?, ?> encoding = Encoding.named(arguments[2]);
+    Serde<Deposit> deposit = serde(encoding.codec(), encoding.deposit());
+    Serde<Account> account = serde(encoding.codec(), encoding.account());
     try (var broker = new SyncingBroker(directory);
         var producer =
             new KafkaProducer<>(
-                clientSettings(broker), new StringSerializer(), json(Deposit.class).serializer());
+                clientSettings(broker), new StringSerializer(), deposit.serializer());
         var streams =
-            new KafkaStreams(topology(), streamsSettings(broker, directory), new CommitWatcher())) {
+            new KafkaStreams(
+                topology(deposit, account),
+                streamsSettings(broker, directory),
+                new CommitWatcher())) {
       createTopic(broker);
       streams.start();
       new KeyedLoad(new StreamsBank(producer), Integer.parseInt(arguments[0])).serve();
@@ -94,22 +101,22 @@ public final class StreamsBank implements KeyedBank {
     return settings;
   }
 
-  private static Topology topology() {
+  private static Topology topology(Serde<Deposit> deposit, Serde<Account> account) {
     var accounts =
         Stores.keyValueStoreBuilder(
-            Stores.inMemoryKeyValueStore(ACCOUNTS), Serdes.String(), json(Account.class));
+            Stores.inMemoryKeyValueStore(ACCOUNTS), Serdes.String(), account);
     StreamsBuilder builder = new StreamsBuilder().addStateStore(accounts);
-    builder.stream(DEPOSITS, Consumed.with(Serdes.String(), json(Deposit.class)))
+    builder.stream(DEPOSITS, Consumed.with(Serdes.String(), deposit))
         .process(Branch::new, ACCOUNTS);
     return builder.build();
   }
 
-  private static <T> Serde<T> json(Class<T> type) {
+  private static <R, T> Serde<R> serde(Codec<?, ?> codec, Mapping<R, T> mapping) {
     return Serdes.serdeFrom(
-        (_, value) -> JSON.encodeValue(value, type),
+        (_, value) -> codec.encodeValue(mapping.to().apply(value), mapping.type()),
         (_, bytes) -> {
           try {
-            return JSON.decodeValue(bytes, type);
+            return mapping.from().apply(codec.decodeValue(bytes, mapping.type()));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
