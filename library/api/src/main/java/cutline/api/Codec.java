@@ -40,8 +40,8 @@ public interface Codec<S, M> {
    * an {@link IllegalArgumentException} when a call first writes such a value.
    *
    * <p>Values keep the fields that their class doesn't know, as long as you change them with {@code
-   * toBuilder()}. Messages can be nested 100 levels deep. Only values of a type that could exceed
-   * this limit are decoded again after encoding.
+   * toBuilder()}. Messages can be nested 100 levels deep, and states and keyed values 200. Values
+   * are decoded again after encoding only if their type, or that of the state, contains itself.
    *
    * <p>This codec and {@link #json} refuse each other's bytes. To change from one to the other, see
    * {@link GlobalSnapshot#convert}.

@@ -31,6 +31,12 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
 
   private static final int MAX_NESTING = 100;
 
+  /** A program may wrap a peer's message in a state or a keyed value, which must stay readable. */
+  private static final int MAX_STORED_NESTING = 2 * MAX_NESTING;
+
+  /** Parsing a number takes quadratic time. */
+  private static final int MAX_DIGITS = 1_000;
+
   private static final Map<Class<?>, Function<String, ?>> TEXT_PARSERS =
       Map.of(
           String.class, text -> text,
@@ -45,9 +51,9 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
 
   /** The encoding of one type. */
   private interface Format {
-    byte[] write(Object value) throws IOException;
+    byte[] write(Object value, int maxNesting) throws IOException;
 
-    Object read(byte[] bytes) throws IOException;
+    Object read(byte[] bytes, int maxNesting) throws IOException;
   }
 
   private final Class<S> state;
@@ -83,12 +89,12 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
 
   @Override
   public byte[] encodeMessage(M value) {
-    return encodeValue(value, message);
+    return encode(value, message, MAX_NESTING);
   }
 
   @Override
   public M decodeMessage(byte[] bytes) throws IOException {
-    return decodeValue(bytes, message);
+    return decode(bytes, message, MAX_NESTING);
   }
 
   @Override
@@ -103,8 +109,15 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
 
   @Override
   public <V> byte[] encodeValue(V value, Class<V> type) {
+    return encode(value, type, MAX_STORED_NESTING);
+  }
+
+  private <V> byte[] encode(V value, Class<V> type, int maxNesting) {
     try {
-      return format(type).write(type.cast(value));
+      return format(type).write(type.cast(value), maxNesting);
+    } catch (StackOverflowError e) {
+      throw new IllegalArgumentException(
+          "the nesting of this %s is too deep".formatted(type.getSimpleName()), e);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "Codec.protobuf can't store this %s: %s".formatted(type.getSimpleName(), e.getMessage()),
@@ -114,12 +127,16 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
 
   @Override
   public <V> V decodeValue(byte[] bytes, Class<V> type) throws IOException {
+    return decode(bytes, type, MAX_STORED_NESTING);
+  }
+
+  private <V> V decode(byte[] bytes, Class<V> type, int maxNesting) throws IOException {
     Format format = format(type);
     if (!hasWritten(bytes)) {
       throw changedCodec("Codec.protobuf didn't write this " + type.getSimpleName());
     }
     try {
-      return type.cast(format.read(bytes));
+      return type.cast(format.read(bytes, maxNesting));
     } catch (IOException e) {
       throw new IOException(
           "not a valid %s: %s".formatted(type.getSimpleName(), e.getMessage()), e);
@@ -131,27 +148,37 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
         type,
         each -> {
           Function<String, ?> parser = TEXT_PARSERS.get(each);
-          return parser == null ? Generated.of(each) : new Text(parser);
+          return parser == null
+              ? Generated.of(each)
+              : new Text(parser, each == String.class ? Integer.MAX_VALUE : MAX_DIGITS);
         });
   }
 
-  private record Text(Function<String, ?> parser) implements Format {
+  private record Text(Function<String, ?> parser, int maxLength) implements Format {
 
     @Override
-    public byte[] write(Object value) throws IOException {
+    public byte[] write(Object value, int maxNesting) throws IOException {
       String text = (char) TEXT + value.toString();
       byte[] bytes = text.getBytes(UTF_8);
       if (!new String(bytes, UTF_8).equals(text)) {
         throw new IOException("it isn't valid Unicode");
       }
+      requireLength(bytes);
       return bytes;
     }
 
+    private void requireLength(byte[] bytes) throws IOException {
+      if (bytes.length - 1 > maxLength) {
+        throw new IOException("it has more than %d digits".formatted(maxLength));
+      }
+    }
+
     @Override
-    public Object read(byte[] bytes) throws IOException {
+    public Object read(byte[] bytes, int maxNesting) throws IOException {
       if (bytes[0] != TEXT) {
         throw new IOException("it is a generated class");
       }
+      requireLength(bytes);
       ByteBuffer text = ByteBuffer.wrap(bytes).position(1);
       try {
         return parser.apply(UTF_8.newDecoder().decode(text).toString());
@@ -195,7 +222,7 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
     }
 
     @Override
-    public byte[] write(Object value) throws IOException {
+    public byte[] write(Object value, int maxNesting) throws IOException {
       Message message = (Message) value;
       if (!message.isInitialized()) {
         throw new IOException("it lacks " + message.getInitializationErrorString());
@@ -204,18 +231,18 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
       bytes[0] = MESSAGE;
       message.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
       if (canNestTooDeeply) {
-        read(bytes); // Otherwise, the node could store a value that it can't read.
+        read(bytes, maxNesting); // Otherwise, the node could store a value that it can't read.
       }
       return bytes;
     }
 
     @Override
-    public Object read(byte[] bytes) throws IOException {
+    public Object read(byte[] bytes, int maxNesting) throws IOException {
       if (bytes[0] != MESSAGE) {
         throw new IOException("it is a number or a string");
       }
       CodedInputStream in = CodedInputStream.newInstance(bytes, 1, bytes.length - 1);
-      in.setRecursionLimit(MAX_NESTING);
+      in.setRecursionLimit(maxNesting);
       Message message = prototype.getParserForType().parseFrom(in);
       in.checkLastTagWas(0);
       return message;

@@ -172,6 +172,25 @@ class ProtobufCodecTest {
   }
 
   @Test
+  void eachCodecRefusesTheOthersMessages() {
+    assertThatIOException()
+        .isThrownBy(() -> OLD.decodeMessage(JSON.encodeMessage(new Parcel(1))))
+        .withMessageContainingAll(WAY_OUT);
+    assertThatIOException()
+        .isThrownBy(() -> JSON.decodeMessage(OLD.encodeMessage(parcel(1))))
+        .withMessageContainingAll(WAY_OUT);
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // That is the mistake.
+  void aCallThatLeavesNoStateIsUndone() throws IOException {
+    var a = nodes.start("A", new Depot<>(parcel(1)), OLD);
+    assertThatThrownBy(a.run((depot, _) -> depot.last = null)::join)
+        .hasMessageContaining("a state can't be null");
+    assertThat(a.call((depot, _) -> depot.last).join()).isEqualTo(parcel(1));
+  }
+
+  @Test
   void numbersAndStringsComeBack() throws IOException {
     for (Object value :
         List.of(
@@ -213,6 +232,9 @@ class ProtobufCodecTest {
         .isThrownBy(() -> copy("\ud800", String.class))
         .withMessageContaining("Unicode");
     assertThatIllegalArgumentException()
+        .isThrownBy(() -> copy(BigInteger.TEN.pow(1_000), BigInteger.class))
+        .withMessageContaining("1000 digits");
+    assertThatIllegalArgumentException()
         .isThrownBy(() -> copy(Label.newBuilder().buildPartial(), Label.class))
         .withMessageContaining("lacks address");
     var put =
@@ -230,9 +252,22 @@ class ProtobufCodecTest {
 
   @Test
   void nestingIsLimitedInBothDirections() throws IOException {
-    assertThat(copy(nested(100), Box.class)).isEqualTo(nested(100));
-    assertThatIllegalArgumentException().isThrownBy(() -> copy(nested(101), Box.class));
-    byte[] boxes = ByteString.copyFromUtf8("\1").concat(nested(101).toByteString()).toByteArray();
+    var boxCodec = Codec.protobuf(Box.class, Box.class);
+    assertThat(boxCodec.decodeMessage(boxCodec.encodeMessage(nested(100)))).isEqualTo(nested(100));
+    assertThatIllegalArgumentException().isThrownBy(() -> boxCodec.encodeMessage(nested(101)));
+    assertThatIOException()
+        .isThrownBy(() -> boxCodec.decodeMessage(boxCodec.encodeState(nested(101))));
+    assertThat(copy(nested(200), Box.class))
+        .as("with room to wrap any message")
+        .isEqualTo(nested(200));
+    Box endless = Box.getDefaultInstance();
+    for (int level = 0; level < 100_000; level++) {
+      endless = Box.newBuilder().setInner(endless).buildPartial();
+    }
+    for (Box tooDeep : List.of(nested(201), endless)) {
+      assertThatIllegalArgumentException().isThrownBy(() -> copy(tooDeep, Box.class));
+    }
+    byte[] boxes = ByteString.copyFromUtf8("\1").concat(nested(201).toByteString()).toByteArray();
     byte[] unknownGroups = new byte[60_000];
     Arrays.fill(unknownGroups, 1, unknownGroups.length, (byte) 0x13);
     unknownGroups[0] = 1;
@@ -246,7 +281,7 @@ class ProtobufCodecTest {
   @Test
   void aCallThatNestsTheStateTooDeeplyIsUndone() throws IOException {
     var a = nodes.start("A", new Depot<>(nested(1)), Codec.protobuf(Box.class, Box.class));
-    assertThatThrownBy(a.run((depot, _) -> depot.last = nested(101))::join)
+    assertThatThrownBy(a.run((depot, _) -> depot.last = nested(201))::join)
         .hasMessageContaining("nesting");
     assertThat(a.call((depot, _) -> depot.last).join()).isEqualTo(nested(1));
     assertThat(OLD.isProven()).isTrue();

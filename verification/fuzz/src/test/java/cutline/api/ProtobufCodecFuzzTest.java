@@ -61,6 +61,9 @@ class ProtobufCodecFuzzTest {
       Texts.requireLine(e);
       return;
     }
-    assertThat(CODEC.decodeValue(CODEC.encodeValue(value, type), type)).isEqualTo(value);
+    // A decimal may get longer when it is written, as from .5 to 0.5, and then exceed its limit.
+    if (type != BigDecimal.class || bytes.length < 900) {
+      assertThat(CODEC.decodeValue(CODEC.encodeValue(value, type), type)).isEqualTo(value);
+    }
   }
 }

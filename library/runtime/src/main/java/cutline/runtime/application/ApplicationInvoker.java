@@ -157,8 +157,12 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
    * couldn't start again.
    */
   private void keep() {
-    byte[] current =
-        context.codec().isProven() ? encoded : context.codec().encodeState(application.capture());
+    // Even with a proven codec, capture may fail, and must do so while the call can be undone.
+    S captured = application.capture();
+    if (captured == null) {
+      throw new IllegalArgumentException("a state can't be null");
+    }
+    byte[] current = context.codec().isProven() ? encoded : context.codec().encodeState(captured);
     maps.apply();
     encoded = current;
   }
