@@ -41,13 +41,14 @@ public interface Codec<S, M> {
    *
    * <p>Values keep the fields that their class doesn't know, as long as you change them with {@code
    * toBuilder()}. Messages can be nested 100 levels deep, and states and keyed values 200. Values
-   * are decoded again after encoding only if their type, or that of the state, contains itself.
+   * are decoded again after encoding only if their type, or that of the state, contains itself or a
+   * required field.
    *
    * <p>This codec and {@link #json} refuse each other's bytes. To change from one to the other, see
    * {@link GlobalSnapshot#convert}.
    *
    * @throws IllegalArgumentException if {@code state} or {@code message} isn't a generated class,
-   *     or its module doesn't export it to {@code cutline.api}
+   *     allows extensions, or its module doesn't export it to {@code cutline.api}
    */
   static <S extends Message, M extends Message> Codec<S, M> protobuf(
       Class<S> state, Class<M> message) {

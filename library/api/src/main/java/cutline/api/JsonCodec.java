@@ -119,7 +119,7 @@ final class JsonCodec<S, M> implements Codec<S, M> {
 
   private <T> T read(byte[] bytes, Class<T> type) throws IOException {
     if (ProtobufCodec.hasWritten(bytes)) {
-      throw ProtobufCodec.changedCodec("Codec.protobuf wrote this " + type.getSimpleName());
+      throw ProtobufCodec.changedCodec("Codec.protobuf wrote these bytes");
     }
     try {
       T value =

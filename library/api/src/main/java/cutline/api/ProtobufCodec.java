@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,7 +66,7 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
     this.state = state;
     this.message = message;
     // With a proven codec, the node encodes its state only at the commit, too late to undo a call.
-    this.isProven = !Generated.of(state).canNestTooDeeply();
+    this.isProven = !Generated.of(state).canBeInvalid();
     formats.put(message, Generated.of(message));
   }
 
@@ -133,7 +134,7 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
   private <V> V decode(byte[] bytes, Class<V> type, int maxNesting) throws IOException {
     Format format = format(type);
     if (!hasWritten(bytes)) {
-      throw changedCodec("Codec.protobuf didn't write this " + type.getSimpleName());
+      throw changedCodec("Codec.protobuf didn't write these bytes");
     }
     try {
       return type.cast(format.read(bytes, maxNesting));
@@ -188,13 +189,13 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
     }
   }
 
-  private record Generated(Message prototype, boolean canNestTooDeeply) implements Format {
+  private record Generated(Message prototype, boolean canBeInvalid) implements Format {
 
     static Generated of(Class<?> type) {
       String refusal = "Codec.protobuf can't store " + type.getSimpleName();
       try {
         if (type.getMethod("getDefaultInstance").invoke(null) instanceof Message prototype) {
-          return new Generated(prototype, canNestTooDeeply(prototype.getDescriptorForType()));
+          return new Generated(prototype, canBeInvalid(prototype.getDescriptorForType()));
         }
       } catch (NoSuchMethodException e) {
         // Refused below, like a class for the lite runtime.
@@ -207,18 +208,34 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
               + " state, a number or a string");
     }
 
-    /** In practice, only a type that contains itself can exceed the limit. */
-    private static boolean canNestTooDeeply(Descriptor type) {
+    /**
+     * Returns whether a value of this type can lack a required field, or be nested too deeply. In
+     * practice, only a type that contains itself can exceed that limit.
+     */
+    private static boolean canBeInvalid(Descriptor type) {
+      boolean hasRequiredField = false;
       Set<Descriptor> level = Set.of(type);
       for (int depth = 0; depth <= MAX_NESTING && !level.isEmpty(); depth++) {
+        level.forEach(Generated::requireNoExtensions);
+        List<FieldDescriptor> fields =
+            level.stream().flatMap(each -> each.getFields().stream()).toList();
+        hasRequiredField |= fields.stream().anyMatch(FieldDescriptor::isRequired);
         level =
-            level.stream()
-                .flatMap(each -> each.getFields().stream())
+            fields.stream()
                 .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
                 .map(FieldDescriptor::getMessageType)
                 .collect(Collectors.toSet());
       }
-      return !level.isEmpty();
+      return hasRequiredField || !level.isEmpty();
+    }
+
+    /** Without a registry, an extension would be read back as if it weren't set. */
+    private static void requireNoExtensions(Descriptor type) {
+      if (type.isExtendable()) {
+        throw new IllegalArgumentException(
+            "Codec.protobuf can't store %s, which allows extensions: use ordinary fields"
+                .formatted(type.getName()));
+      }
     }
 
     @Override
@@ -230,7 +247,7 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
       byte[] bytes = new byte[1 + message.getSerializedSize()];
       bytes[0] = MESSAGE;
       message.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
-      if (canNestTooDeeply) {
+      if (canBeInvalid) {
         read(bytes, maxNesting); // Otherwise, the node could store a value that it can't read.
       }
       return bytes;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.FileOptions;
 import com.google.protobuf.Message;
 import cutline.api.Parcels.Box;
 import cutline.api.Parcels.Label;
@@ -229,6 +230,9 @@ class ProtobufCodecTest {
         .isThrownBy(() -> Codec.protobuf(OldParcel.class, Message.class))
         .withMessageContaining("can't store Message");
     assertThatIllegalArgumentException()
+        .isThrownBy(() -> Codec.protobuf(OldParcel.class, FileOptions.class))
+        .withMessageContaining("allows extensions");
+    assertThatIllegalArgumentException()
         .isThrownBy(() -> copy("\ud800", String.class))
         .withMessageContaining("Unicode");
     assertThatIllegalArgumentException()
@@ -276,6 +280,15 @@ class ProtobufCodecTest {
           .isThrownBy(() -> OLD.decodeValue(hostile, Box.class))
           .withMessageContaining("nesting");
     }
+  }
+
+  @Test
+  void aCallThatLeavesOutARequiredFieldOfTheStateIsUndone() throws IOException {
+    Label label = Label.newBuilder().setAddress("Basel").build();
+    var a = nodes.start("A", new Depot<>(label), Codec.protobuf(Label.class, Label.class));
+    assertThatThrownBy(a.run((depot, _) -> depot.last = Label.getDefaultInstance())::join)
+        .hasMessageContaining("lacks address");
+    assertThat(a.call((depot, _) -> depot.last).join()).isEqualTo(label);
   }
 
   @Test
