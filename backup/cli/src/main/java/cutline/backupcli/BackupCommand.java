@@ -120,7 +120,10 @@ final class BackupCommand implements Runnable {
     if (keep != null) {
       backup.keep(keep).forEach(old -> out.progress("Deleted " + old.directory()));
       int left = Backup.list(to).size();
-      if (left > keep) {
+      if (!backup.manifest().losses().isEmpty()) {
+        out.progress(
+            "--keep has deleted nothing, because only older backups can have the lost records. It resumes when each group named above has caught up, or is deleted or excluded (see docs/backup/kafka.md).");
+      } else if (left > keep) {
         out.progress(
             "%s still has %d backups: --keep deletes only signed ones that the new one replaces (see docs/backup/guide.md)."
                 .formatted(to, left));

@@ -116,7 +116,8 @@ public record Backup(Path directory) {
    * Deletes old backups beside this one that it replaces. They have the same databases, {@link
    * BackupMethod}, excluded tables and connectors. This one has all their topics, and has those
    * whole that they have whole. Ignores backups that were renamed, lack files, or aren't signed
-   * with the user's key.
+   * with the user's key. Deletes nothing if this one has {@link Manifest#losses}, because older
+   * backups may be all that is left of those records.
    *
    * @param count how many to keep, counting back from this one; at least 1
    * @return the deleted backups
@@ -127,6 +128,9 @@ public record Backup(Path directory) {
       throw new IllegalArgumentException("at least one backup must be kept, not " + count);
     }
     Manifest newest = manifest();
+    if (!newest.losses().isEmpty()) {
+      return List.of();
+    }
     List<Backup> old =
         list(directory.resolveSibling("")).stream()
             .filter(each -> each.isSupersededBy(newest))

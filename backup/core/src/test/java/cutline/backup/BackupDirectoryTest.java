@@ -78,7 +78,7 @@ class BackupDirectoryTest {
   }
 
   private static Map<String, Manifest.Topic> topic(String name, boolean isWhole, String group) {
-    var partition = new Manifest.Partition(0, 0, 0, Map.of(group, 0L), List.of());
+    var partition = new Manifest.Partition(0, 0, 0, Map.of(group, 0L), List.of(), Map.of());
     return Map.of(name, new Manifest.Topic("id", 1, isWhole, 0, Map.of(), List.of(partition)));
   }
 

@@ -54,6 +54,7 @@ class ConfigurationTest {
           {'databases': {'a': {'url': 'jdbc:x://u:secret@h/d'}}}   | "databases.a.url" must be like postgresql://
           {'databases': {'a': {'url': 'postgresql://h/d%'}}}       | must be like postgresql://
           {'databases': {'a': {'url': 'postgresql://h/d?x=y'}}}    | may only set
+          {'databases': {'a': {'url': 'postgresql://h/d?sslrootcert=system'}}} | sslmode=verify-full&sslrootcert=/
           {DB, 'exclude': {'tables': ['public.a']}}                | beside its "url"
           {'databases': {'a': {URL, 'accept': ['all']}}}           | "databases.a.accept[0]" must be one of
           {'databases': {'a': {URL, 'exclude': {'tables': ['*']}}}}| not a regular expression

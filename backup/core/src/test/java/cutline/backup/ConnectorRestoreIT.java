@@ -178,7 +178,11 @@ class ConnectorRestoreIT {
             servers.configuration(SUPERUSER, DATABASES, OutboxServers.PASSWORD_SETTING, PATIENT)));
     assertThat(byOutbox(servers.published())).isEqualTo(byOutbox(saved));
     assertThat(restore(backup, servers, OutboxServers.PASSWORD_SETTING))
-        .anyMatch(note -> note.contains("no offsets left for orders, payments"));
+        .anyMatch(note -> note.contains("no offsets left for orders, payments"))
+        .filteredOn(note -> note.contains("weren't compared"))
+        .singleElement()
+        .asString()
+        .containsSubsequence("database orders", "heartbeats");
     assertThat(byOutbox(servers.published())).isEqualTo(byOutbox(saved));
     assertThat(servers.connect.names()).hasSize(4);
     assertThat(servers.sql("shipping", "TABLE outbox UNION TABLE parcels UNION TABLE returns"))

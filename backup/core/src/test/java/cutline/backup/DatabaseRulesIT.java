@@ -207,19 +207,13 @@ class DatabaseRulesIT {
   }
 
   @Test
-  void aContinuedRestoreSkipsALoadedDatabaseAndSaysSo() throws Exception {
+  void aRestoreDoesNotContinueThatOfAnotherBackup() throws Exception {
     Backup backup = app.takeWith(() -> app.sql("INSERT INTO sale VALUES (2)"));
     Fixture.restoreUntil(
         "Restored and analyzed", backup, configuration(postgres().url(app.copy, SUPERUSER)));
     assertThat(app.sqlInCopy("TABLE sale; SELECT attname FROM pg_stats WHERE tablename = 'sale'"))
         .containsExactly("1", "id");
     assertThatThrownBy(() -> app.restore(app.take())).hasMessageContaining("is not empty");
-    app.sqlInCopy("UPDATE sale SET id = 3");
-    assertThat(
-            backup.restore(
-                configuration(postgres().url(app.copy, SUPERUSER)), Trust.SIGNED, _ -> {}))
-        .contains(TwoServers.UNCHECKED);
-    assertThat(app.sqlInCopy("TABLE sale")).containsExactly("3");
   }
 
   @Test

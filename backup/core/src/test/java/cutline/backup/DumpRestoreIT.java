@@ -69,7 +69,9 @@ class DumpRestoreIT {
     servers.inSource(SUPERUSER, "ALTER FUNCTION shop.in_usd SET search_path = shop");
     servers.createTarget("");
     servers.inTarget(SUPERUSER, "CREATE EXTENSION pg_stat_statements");
-    assertThat(servers.restore(servers.take(), SUPERUSER)).isEmpty();
+    Backup second = servers.take();
+    servers.restoreAlmost(second);
+    assertThat(servers.restore(second, SUPERUSER)).isEmpty();
     servers.assertSame();
   }
 
@@ -342,7 +344,6 @@ class DumpRestoreIT {
     servers.restoreAlmost(backup);
     servers.inTarget(SUPERUSER, "DROP STATISTICS inverse");
     assertThat(servers.restore(backup, SUPERUSER))
-        .containsExactly(
-            TwoServers.UNCHECKED, "database shop lacks statistics object public.inverse");
+        .containsExactly("database shop lacks statistics object public.inverse");
   }
 }

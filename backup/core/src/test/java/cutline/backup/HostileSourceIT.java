@@ -43,7 +43,7 @@ class HostileSourceIT {
 
   private static void assertHarmless(TwoServers servers, Backup backup) throws Exception {
     servers.restoreAlmost(backup);
-    assertThat(servers.restore(backup, SUPERUSER)).containsExactly(TwoServers.UNCHECKED);
+    assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
     servers.assertSame();
     servers.assertSameRoles();
     assertThat(

@@ -9,6 +9,7 @@ import static cutline.backup.Fixture.unread;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.Preflight;
@@ -23,6 +24,7 @@ import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
 import cutline.servers.KafkaCluster;
+import cutline.servers.Ports;
 import cutline.servers.PostgresCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -347,12 +349,44 @@ class KafkaRulesIT {
   }
 
   @Test
-  void failsIfNeededRecordsExpire() {
+  void aGroupThatHasLostRecordsIsNamedAndSparesOlderBackups() throws Exception {
     app.extra = ", 'wholeTopics': ['%s']".formatted(name);
-    assertThatThrownBy(() -> app.takeWith(() -> expireBefore(name, 2)))
-        .hasMessageContaining("no valid offset");
-    assertThat(app.directory).isEmptyDirectory();
+    app.take();
+    Backup backup = app.takeWith(() -> expireBefore(name, 2));
     assertThat(app.said).anyMatch(sentence -> sentence.contains("expired before they were read"));
+    String loss =
+        "records of topic %1$s expired before group %1$s read them (offsets 1 to 1 in partition 0)"
+            .formatted(name);
+    assertThat(backup.manifest().coverage()).contains("lost       " + loss);
+    assertThat(Check.of(app.source(), BackupMethod.DUMP).findings()).contains("warning: " + loss);
+    assertThat(backup.keep(1)).isEmpty();
+
+    expireBefore(name, 3);
+    assertThat(app.take().keep(1)).isEmpty();
+    commit(name, name, 0, 2); // As if the last offset were a transaction's marker.
+    assertThat(app.take().manifest().json()).doesNotContain("lost");
+
+    deleteTopics(name);
+    app.assertRestoreRefused(backup, name, "auto.offset.reset");
+    app.extra = ", 'groups': {'%s': {'auto.offset.reset': 'earliest'}}".formatted(name);
+    app.restore(backup);
+    assertThat(unread(name, name)).containsExactly("c");
+  }
+
+  @Test
+  void namesAnAdvertisedAddressThatDoesNotAnswer() throws Exception {
+    String advertised = "127.0.0.1:" + Ports.free();
+    try (var cluster = new KafkaCluster(1, "advertised.listeners=PLAINTEXT://" + advertised);
+        Kafka kafka =
+            new Kafka(
+                Configuration.parse(
+                    """
+                    {"databases": {"any": {"url": "postgresql://h/d"}}, "kafka": {"bootstrap.servers": "%s",
+                     "request.timeout.ms": "500", "default.api.timeout.ms": "500"}}
+                    """
+                        .formatted(cluster.address())))) {
+      Fixture.until(() -> catchThrowable(kafka::topicNames).getMessage().contains(advertised));
+    }
   }
 
   @Test
@@ -397,7 +431,8 @@ class KafkaRulesIT {
       try (Cut cut = new Cut(preflight, kafka, Spool.NOWHERE)) {
         cut.find(Fixture.TIMEOUT);
         assertThat(requireNonNull(cut.topics().get(topic)).partitions())
-            .containsExactly(new Manifest.Partition(1, 1, 2, Map.of(name, 1L), List.of()));
+            .containsExactly(
+                new Manifest.Partition(1, 1, 2, Map.of(name, 1L), List.of(), Map.of()));
       }
     }
   }

@@ -32,8 +32,6 @@ import tools.jackson.databind.node.ObjectNode;
 final class TwoServers implements AutoCloseable {
 
   static final String MASTER = "master";
-  static final String UNCHECKED =
-      "database shop was restored by an earlier run, so Cutline hasn't checked its rows";
   private static final Pattern ADVICE = Pattern.compile("add (\"\\w+\": .*?) beside its \"url\"");
 
   final PostgresCluster source = server();
@@ -140,8 +138,12 @@ final class TwoServers implements AutoCloseable {
 
   /** Loads the dump, but leaves the restore unfinished. */
   void restoreAlmost(Backup backup) throws Exception {
+    restoreAlmost(backup, SUPERUSER);
+  }
+
+  void restoreAlmost(Backup backup, String role) throws Exception {
     Fixture.restoreUntil(
-        "Restored and analyzed", backup, Configuration.parse(json(target.url(name, SUPERUSER))));
+        "Restored and analyzed", backup, Configuration.parse(json(target.url(name, role))));
   }
 
   /** Returns why a restore is refused, and asserts that it has changed nothing on the server. */

@@ -75,7 +75,8 @@ class WalPositionIT {
       Backup backup = take(server);
       Callable<?> restore =
           () -> {
-            backup.restore(both(server, SUPERUSER), Trust.SIGNED, _ -> {});
+            assertThat(backup.restore(both(server, SUPERUSER), Trust.SIGNED, _ -> {}))
+                .anyMatch(note -> note.contains("hasn't checked its rows"));
             return sql(server.url("a", OWNER), "TABLE sale");
           };
       assertThat(position(backup, "a")).isEqualTo(position(backup, "b"));

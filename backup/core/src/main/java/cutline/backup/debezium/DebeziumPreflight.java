@@ -154,7 +154,9 @@ public final class DebeziumPreflight {
       throws BackupException, InterruptedException {
     SlotName slot = new SlotName(candidates.getFirst(), connector.slot());
     List<Connector> twins =
-        deployed.stream().filter(other -> new Rivals(connector, other).areTwins()).toList();
+        deployed.stream()
+            .filter(other -> new Rivals(connector, other).areOriginalAndCopy())
+            .toList();
     if (twins.size() > 1) { // Skip the other checks, because they would advise "exclude".
       candidates.forEach(database -> explained.add(new SlotName(database, connector.slot())));
       if (connector.equals(twins.getFirst())) {

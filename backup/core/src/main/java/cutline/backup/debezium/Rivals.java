@@ -9,7 +9,7 @@ record Rivals(Connector first, Connector second) {
       "whichever starts first gets the slot, and the wrong one skips events";
 
   /** Returns whether one was restored in place of the other, and they certainly share the slot. */
-  boolean areTwins() {
+  boolean areOriginalAndCopy() {
     return haveSameOrigin() && first.sharesSlotWith(second);
   }
 

@@ -2,6 +2,7 @@ package cutline.backup.dump;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.postgres.DatabaseObject;
+import cutline.backup.postgres.Outcome;
 import cutline.backup.postgres.PostgresTool;
 import cutline.backup.postgres.Scope;
 import java.io.IOException;
@@ -9,25 +10,57 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Runs {@code pg_dump}.
  *
  * @param encoding the database's own, because a conversion could fail
  */
-record PgDump(PostgresTool tool, String encoding) {
+public record PgDump(PostgresTool tool, String encoding) {
+
+  /**
+   * Makes every server print a value in the same way, so that a restore can compare rows as text.
+   * {@code pg_dump} itself pins the formats of dates, intervals and floats.
+   */
+  private static final String OUTPUT_SETTINGS = "-c TimeZone=UTC -c bytea_output=hex";
+
+  public PgDump {
+    tool = new PostgresTool(tool.database().withFinalOptions(OUTPUT_SETTINGS), tool.version());
+  }
 
   void dump(String snapshot, Scope scope, int jobs, DumpDirectory to)
       throws BackupException, InterruptedException {
-    List<String> arguments = arguments(to.path());
+    List<String> arguments = arguments();
+    arguments.add("--file=" + to.path());
     arguments.addAll(List.of("--format=directory", "--jobs=" + jobs, "--snapshot=" + snapshot));
-    scope
-        .excludedSchemas()
-        .forEach(schema -> arguments.add("--exclude-schema=" + schema.identity()));
-    scope
-        .excludedRelations()
-        .forEach(table -> arguments.add("--exclude-table=" + table.identity()));
+    arguments.addAll(exclusions(scope));
     run(arguments);
+  }
+
+  /** Prints the rows as a script, apart from those of the {@code skipped} tables and sequences. */
+  public void printRows(
+      Scope scope, Set<DatabaseObject> skipped, boolean withLargeObjects, Outcome.Reader reader)
+      throws BackupException, InterruptedException {
+    List<String> arguments = arguments();
+    arguments.addAll(List.of("--data-only", "--no-acl", "--no-comments", "--no-security-labels"));
+    arguments.add(withLargeObjects ? "--blobs" : "--no-blobs");
+    arguments.addAll(exclusions(scope));
+    for (DatabaseObject each : skipped) {
+      // A table must not even be locked. A sequence that belongs to a table can't be left out
+      // whole.
+      arguments.add(
+          (each.is("sequence") ? "--exclude-table-data=" : "--exclude-table=") + each.identity());
+    }
+    tool.attempt("pg_dump", arguments, reader).outputOrThrow(tool.database());
+  }
+
+  private static List<String> exclusions(Scope scope) {
+    return Stream.concat(
+            scope.excludedSchemas().stream().map(each -> "--exclude-schema=" + each.identity()),
+            scope.excludedRelations().stream().map(each -> "--exclude-table=" + each.identity()))
+        .toList();
   }
 
   /**
@@ -40,8 +73,8 @@ record PgDump(PostgresTool tool, String encoding) {
     if (tables.isEmpty()) {
       return true;
     }
-    List<String> arguments = arguments(to);
-    arguments.addAll(List.of("--schema-only", "--strict-names"));
+    List<String> arguments = arguments();
+    arguments.addAll(List.of("--schema-only", "--strict-names", "--file=" + to));
     tables.forEach(table -> arguments.add("--table=" + table.identity()));
     try {
       run(arguments);
@@ -52,15 +85,14 @@ record PgDump(PostgresTool tool, String encoding) {
     }
   }
 
-  private List<String> arguments(Path to) {
+  private List<String> arguments() {
     return new ArrayList<>(
         List.of(
             PostgresTool.CONNECT + " tcp_user_timeout=60000",
             "--encoding=" + encoding,
             "--lock-wait-timeout=5000",
             "--quote-all-identifiers", // psql misreads everything after a function named begin.
-            "--no-sync", // The whole backup is synced at the end.
-            "--file=" + to));
+            "--no-sync")); // The whole backup is synced at the end.
   }
 
   private void run(List<String> arguments) throws BackupException, InterruptedException {

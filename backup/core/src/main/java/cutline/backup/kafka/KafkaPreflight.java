@@ -227,6 +227,9 @@ public final class KafkaPreflight {
                   readers(topic.name()));
       Manifest.Topic atCut = saved.get(topic.name());
       findings.add(atCut == null ? finding : finding + "; would save " + atCut.extent());
+      if (atCut != null) {
+        atCut.losses(topic.name()).forEach(loss -> findings.add("warning: " + loss));
+      }
       if (atCut != null && !atCut.unsettledGroups().isEmpty()) {
         findings.add(
             "warning: topic %s has no valid offset for %s, so a restore must be told where to start (see docs/backup/kafka.md)"

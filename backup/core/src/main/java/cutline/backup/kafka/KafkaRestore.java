@@ -208,7 +208,7 @@ public final class KafkaRestore implements AutoCloseable {
 
   private static BackupException notEmpty(String topic) {
     return BackupException.refused(
-        "topic %s is not empty, and may be the only trace of later work: save it and delete it. If the application has run since you restored a database, also rename or drop all restored databases (see \"If servers have survived\" in docs/backup/runbook.md)"
+        "topic %s is not empty, and may be the only trace of later work: save it and delete it (see \"If servers have survived\" in docs/backup/runbook.md)"
             .formatted(topic));
   }
 

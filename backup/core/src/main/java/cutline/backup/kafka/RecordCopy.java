@@ -107,7 +107,12 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
         ranges.set(
             partition.partition(),
             new Manifest.Partition(
-                range.start(), reader().from(), range.end(), range.groups(), range.unsettled()));
+                range.start(),
+                reader().from(),
+                range.end(),
+                range.groups(),
+                range.unsettled(),
+                range.lost()));
       }
     }
     return new Manifest.Topic(

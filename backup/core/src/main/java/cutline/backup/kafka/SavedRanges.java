@@ -1,6 +1,5 @@
 package cutline.backup.kafka;
 
-import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Manifest;
 import java.util.ArrayList;
@@ -22,7 +21,7 @@ public record SavedRanges(
     GroupOffsets groups) {
 
   /** The topics' numbers of records are upper bounds, because offsets have gaps. */
-  public SortedMap<String, Manifest.Topic> topics() throws BackupException {
+  public SortedMap<String, Manifest.Topic> topics() {
     SortedMap<String, Manifest.Topic> saved = new TreeMap<>();
     for (ListedTopic topic : preflight.topics()) {
       saved.put(topic.name(), topic(topic));
@@ -30,7 +29,7 @@ public record SavedRanges(
     return saved;
   }
 
-  private Manifest.Topic topic(ListedTopic topic) throws BackupException {
+  private Manifest.Topic topic(ListedTopic topic) {
     boolean isWhole = topic.isWhole();
     List<Manifest.Partition> partitions = new ArrayList<>();
     for (TopicPartition each : topic.partitions()) {
@@ -45,13 +44,13 @@ public record SavedRanges(
         partitions);
   }
 
-  private Manifest.Partition partition(TopicPartition partition, boolean isWhole)
-      throws BackupException {
+  private Manifest.Partition partition(TopicPartition partition, boolean isWhole) {
     long start = starts.getOrDefault(partition, preflight.start(partition));
     long end = ends.of(partition);
     long from = end;
     Map<String, Long> positions = new TreeMap<>();
     List<String> unsettled = new ArrayList<>();
+    Map<String, Long> lost = new TreeMap<>();
     for (var group : groups.offsets().entrySet()) {
       Long offset = group.getValue().get(partition);
       if (offset != null) {
@@ -60,27 +59,24 @@ public record SavedRanges(
         long reset = declared != null && declared.startsAtEnd() ? end : start;
         positions.put(group.getKey(), isValid ? offset : reset);
         if (!isValid && declared == null && start < end) {
-          if (0 <= offset && offset < start) {
-            throw expired(group.getKey(), partition);
-          }
           unsettled.add(group.getKey());
+        }
+        if (hasLostRecords(offset, start, end)) {
+          lost.put(group.getKey(), offset);
         }
         from = Math.min(from, isValid ? offset : start);
       }
     }
     // If no group reads a topic, none of its records is finished.
     return new Manifest.Partition(
-        start, positions.isEmpty() || isWhole ? start : from, end, positions, unsettled);
+        start, positions.isEmpty() || isWhole ? start : from, end, positions, unsettled, lost);
   }
 
-  /** The group has lost records, and a new backup could replace the last one that has them. */
-  private static BackupException expired(String group, TopicPartition partition) {
-    return BackupException.refused(
-        """
-        group %1$s has no valid offset for partition %2$s, because its records have expired: say where it starts, as in \
-        "groups": {"%1$s": {"auto.offset.reset": "earliest"}}, \
-        or list it in "exclude": {"groups": [...]} if it is abandoned\
-        """
-            .formatted(group, partition));
+  /**
+   * A group that has read everything may stay one offset short of the end, because a transaction's
+   * marker takes an offset, too. It has lost nothing when that whole partition expires.
+   */
+  private static boolean hasLostRecords(long offset, long start, long end) {
+    return offset != Kafka.NO_OFFSET && offset < Math.min(start, end - 1);
   }
 }

@@ -87,6 +87,9 @@ public record Database(
         settings.put(pair[0], decoded(pair[1]));
       }
     }
+    require(
+        !"system".equals(settings.get("sslrootcert")),
+        "can't use sslrootcert=system, which Java's driver doesn't know: name your system's file of certificates, as in sslmode=verify-full&sslrootcert=/etc/ssl/certs/ca-certificates.crt");
     List<String> hosts =
         Stream.of(parts.group("hosts").split(",", -1))
             .map(host -> host.matches(".*:\\d+") ? host : host + ":5432")
@@ -139,6 +142,17 @@ public record Database(
     new TreeMap<>(options).forEach((key, value) -> text.append("-c %s=%s ".formatted(key, value)));
     Map<String, String> changed = new HashMap<>(settings);
     changed.put("options", text + settings.getOrDefault("options", ""));
+    return new Database(name, hosts, dbname, changed);
+  }
+
+  /**
+   * {@return this database with settings that override all others, even the user's own}
+   *
+   * @param options as in {@code -c TimeZone=UTC}
+   */
+  public Database withFinalOptions(String options) {
+    Map<String, String> changed = new HashMap<>(settings);
+    changed.merge("options", options, "%s %s"::formatted);
     return new Database(name, hosts, dbname, changed);
   }
 

@@ -35,7 +35,9 @@ public record DumpOptions(
 
   /** Something that Cutline refuses unless the user accepts it. */
   public enum Risk {
-    /** The user loads the dump, or finishes a load that has failed. */
+    /**
+     * The user answers for the rows, having loaded the dump, finished its load, or checked them.
+     */
     LOADED_BY_HAND("loadedByHand"),
     /** The target has another locale or encoding. */
     LOCALE("locale"),

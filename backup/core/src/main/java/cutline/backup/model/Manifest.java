@@ -202,6 +202,29 @@ public record Manifest(
     }
 
     /**
+     * {@return a line for each group that has {@link Partition#lost} records}
+     *
+     * @param name this topic's name
+     */
+    public List<String> losses(String name) {
+      Map<String, List<String>> ranges = new TreeMap<>();
+      for (int i = 0; i < partitions.size(); i++) {
+        Partition partition = partitions.get(i);
+        for (var group : partition.lost().entrySet()) {
+          ranges
+              .computeIfAbsent(group.getKey(), _ -> new ArrayList<>())
+              .add(
+                  "%d to %d in partition %d".formatted(group.getValue(), partition.start() - 1, i));
+        }
+      }
+      return ranges.entrySet().stream()
+          .map(group ->
+              "records of topic %s expired before group %s read them (offsets %s)"
+                  .formatted(name, group.getKey(), Words.some(group.getValue())))
+          .toList();
+    }
+
+    /**
      * {@return this topic with another number of records}
      *
      * @param count the number of saved records
@@ -239,14 +262,22 @@ public record Manifest(
    * @param groups for each group, the offset of the next record that it has to read
    * @param unsettled the groups that had neither a valid offset nor a declared {@code
    *     auto.offset.reset}. They are saved at {@code start}, and a restore asks where they continue
+   * @param lost for each group whose offset retention had passed, that offset. The group has lost
+   *     the records from there up to {@code start}
    */
   public record Partition(
-      long start, long from, long end, Map<String, Long> groups, List<String> unsettled) {
+      long start,
+      long from,
+      long end,
+      Map<String, Long> groups,
+      List<String> unsettled,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> lost) {
 
     /** Copies the collections. */
     public Partition {
       groups = sorted(groups);
       unsettled = List.copyOf(Objects.requireNonNullElse(unsettled, List.of()));
+      lost = sorted(Objects.requireNonNullElse(lost, Map.of()));
     }
   }
 
@@ -310,6 +341,13 @@ public record Manifest(
         .toList();
   }
 
+  /** {@return a line for each group and topic in which the group has lost records} */
+  public List<String> losses() {
+    return topics.entrySet().stream()
+        .flatMap(topic -> topic.getValue().losses(topic.getKey()).stream())
+        .toList();
+  }
+
   /** {@return a few lines that tell people what the backup covers} */
   public List<String> coverage() {
     List<String> lines = new ArrayList<>();
@@ -327,6 +365,7 @@ public record Manifest(
           (name, topic) -> lines.add("topic      %s: %s".formatted(name, topic.extent())));
       lines.add("groups     " + names(groups()));
     }
+    losses().forEach(loss -> lines.add("lost       " + loss));
     if (!unsettledGroups().isEmpty()) {
       lines.add(
           "no offset  %s (the restore's configuration says where to start)"

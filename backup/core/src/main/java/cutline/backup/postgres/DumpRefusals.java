@@ -66,14 +66,7 @@ record DumpRefusals(Session session, Scope scope, String role) {
   /** Don't suggest {@code lo_compat_privileges}: it lets a role overwrite and delete them, too. */
   private Optional<String> unreadableLargeObjects() throws BackupException {
     String query =
-        """
-        SELECT lomowner::regrole FROM pg_largeobject_metadata
-        WHERE NOT current_setting('lo_compat_privileges')::boolean
-          AND NOT pg_has_role(lomowner, 'USAGE')
-          AND NOT EXISTS (SELECT FROM aclexplode(lomacl)
-            WHERE privilege_type = 'SELECT' AND (grantee = 0 OR pg_has_role(grantee, 'USAGE')))
-        LIMIT 1
-        """;
+        "SELECT lomowner::regrole FROM %s LIMIT 1".formatted(Sql.UNREADABLE_LARGE_OBJECTS);
     String reason =
         """
         doesn't let its role read large objects (for future ones, see docs/backup/databases.md): \

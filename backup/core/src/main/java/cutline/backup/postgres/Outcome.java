@@ -18,24 +18,34 @@ import java.util.concurrent.TimeUnit;
 /**
  * How a client program has ended.
  *
+ * @param output its standard output, without what a {@link Reader} has taken
  * @param errors its error output; never blank if it has failed
  */
 public record Outcome(boolean hasFailed, String output, String errors) {
+
+  /** Reads an output that may be too large for memory. */
+  public interface Reader {
+    void read(InputStream output) throws IOException;
+  }
 
   private static final int MAX_ERROR_BYTES = 8 << 20;
   private static final int MAX_REASON_LENGTH = 4_000;
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
   /** Waits for a program. An interrupt ends it, by closing its input. */
-  static Outcome of(String name, Process process) throws IOException, InterruptedException {
+  static Outcome of(String name, Process process, Reader reader)
+      throws IOException, InterruptedException {
     try (var _ = process.getOutputStream()) {
-      Future<byte[]> output = inBackground(process.getInputStream()::readAllBytes);
+      Future<String> output = inBackground(() -> readOutput(process.getInputStream(), reader));
       Future<String> errors = inBackground(() -> readErrors(process.getErrorStream()));
       int exitCode = process.waitFor();
+      if (exitCode == 0) {
+        return new Outcome(false, output.get(), errors.get().strip());
+      }
       return new Outcome(
-          exitCode != 0,
-          new String(output.get(), UTF_8).strip(),
-          exitCode != 0 && errors.get().isBlank()
+          true,
+          "",
+          errors.get().isBlank()
               ? "%s: failed with exit code %d".formatted(name, exitCode)
               : errors.get().strip());
     } catch (ExecutionException e) {
@@ -55,6 +65,13 @@ public record Outcome(boolean hasFailed, String output, String errors) {
           Kind.SERVER, database + ": " + Words.shortened(errors, MAX_REASON_LENGTH));
     }
     return output;
+  }
+
+  private static String readOutput(InputStream in, Reader reader) throws IOException {
+    try (in) { // If the reader fails, this ends the program.
+      reader.read(in);
+      return new String(in.readAllBytes(), UTF_8).strip();
+    }
   }
 
   /** Of a flood of messages, keeps the start and the end. */

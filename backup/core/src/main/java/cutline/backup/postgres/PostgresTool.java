@@ -47,12 +47,13 @@ public record PostgresTool(Database database, int version) {
 
   public String run(String program, List<String> arguments)
       throws BackupException, InterruptedException {
-    return attempt(program, arguments).outputOrThrow(database);
+    return attempt(program, arguments, _ -> {}).outputOrThrow(database);
   }
 
-  public Outcome attempt(String program, List<String> arguments)
+  public Outcome attempt(String program, List<String> arguments, Outcome.Reader reader)
       throws BackupException, InterruptedException {
-    return launch(program, List.of("sh", "-c", GUARD, path(program), "--no-password"), arguments);
+    return launch(
+        program, List.of("sh", "-c", GUARD, path(program), "--no-password"), arguments, reader);
   }
 
   /** Finds a program where Debian or Red Hat install it, or on the {@code PATH}. */
@@ -74,11 +75,13 @@ public record PostgresTool(Database database, int version) {
   }
 
   private boolean hasRightVersion(String file) throws BackupException, InterruptedException {
-    String output = launch(file, List.of(file), List.of("--version")).outputOrThrow(database);
+    String output =
+        launch(file, List.of(file), List.of("--version"), _ -> {}).outputOrThrow(database);
     return output.matches("\\D*%d(\\D.*)?".formatted(version));
   }
 
-  private Outcome launch(String name, List<String> command, List<String> arguments)
+  private Outcome launch(
+      String name, List<String> command, List<String> arguments, Outcome.Reader reader)
       throws BackupException, InterruptedException {
     ProcessBuilder builder =
         new ProcessBuilder(Stream.concat(command.stream(), arguments.stream()).toList());
@@ -92,7 +95,7 @@ public record PostgresTool(Database database, int version) {
       builder.environment().put("PGPASSFILE", passwords);
     }
     try {
-      return Outcome.of(name, builder.start());
+      return Outcome.of(name, builder.start(), reader);
     } catch (IOException e) {
       throw BackupException.ofFile(name + " can't be run", e);
     }

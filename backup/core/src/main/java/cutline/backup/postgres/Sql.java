@@ -19,6 +19,16 @@ public final class Sql {
             WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')) c
       """;
 
+  /** The rows of {@code pg_largeobject_metadata} whose objects the session's role can't read. */
+  public static final String UNREADABLE_LARGE_OBJECTS =
+      """
+      pg_largeobject_metadata
+      WHERE NOT current_setting('lo_compat_privileges')::boolean
+        AND NOT pg_has_role(lomowner, 'USAGE')
+        AND NOT EXISTS (SELECT FROM aclexplode(lomacl)
+          WHERE privilege_type = 'SELECT' AND (grantee = 0 OR pg_has_role(grantee, 'USAGE')))
+      """;
+
   private Sql() {}
 
   public static String identifier(String name) {

@@ -8,6 +8,7 @@ import cutline.backup.debezium.DebeziumRestore;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
+import cutline.backup.model.DumpOptions.Risk;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.Connections;
@@ -126,15 +127,19 @@ final class DatabaseRestore implements AutoCloseable {
 
   private void requireUnfinished() throws BackupException {
     if (isConnectedToTarget() && mark.isFinished(server)) {
-      List<String> all = job.target().databases().values().stream().map(Database::dbname).toList();
       throw database.refused(
-          "belongs to a restore of this backup that was completed, and may have changed since. To start over, stop the application, %s, and remove the restored topics and connectors (see \"If servers have survived\" in docs/backup/runbook.md)"
-              .formatted(
-                  saved.dump() == null
-                      ? "recover all servers again"
-                      : "rename or drop all restored databases (%s)"
-                          .formatted(String.join(", ", all))));
+          "belongs to a restore of this backup that was completed, and may have changed since. "
+              + howToStartOver());
     }
+  }
+
+  private String howToStartOver() {
+    List<String> all = job.target().databases().values().stream().map(Database::dbname).toList();
+    return "To start over, stop the application, %s, and remove the restored topics and connectors (see \"If servers have survived\" in docs/backup/runbook.md)"
+        .formatted(
+            saved.dump() == null
+                ? "recover all servers again"
+                : "rename or drop all restored databases (%s)".formatted(String.join(", ", all)));
   }
 
   private boolean isConnectedToTarget() {
@@ -186,7 +191,7 @@ final class DatabaseRestore implements AutoCloseable {
     }
   }
 
-  private void checkDatabase() throws BackupException, IOException {
+  private void checkDatabase() throws BackupException, IOException, InterruptedException {
     if (dump == null) {
       RecoveryCheck.run(
           server,
@@ -195,7 +200,14 @@ final class DatabaseRestore implements AutoCloseable {
           findings);
     } else {
       dump.check();
+      dump.findChanges().ifPresent(this::refuseToKeep);
     }
+  }
+
+  private void refuseToKeep(String why) {
+    findings.refuse(
+        "%s. %s. Only if this happens again after starting over, although nothing else has written, %s to keep it unchecked"
+            .formatted(why, howToStartOver(), Risk.LOADED_BY_HAND.advice()));
   }
 
   String server() throws BackupException {
@@ -220,10 +232,8 @@ final class DatabaseRestore implements AutoCloseable {
 
   void restore(int jobs) throws BackupException, IOException, InterruptedException {
     if (dump == null) {
-      job.progress()
-          .accept(
-              "The server of %s was recovered to the backup's position. Cutline hasn't checked its rows."
-                  .formatted(database));
+      findings.note(
+          "was recovered to the backup's WAL position, so Cutline hasn't checked its rows");
     } else {
       dump.restore(jobs);
     }
@@ -262,7 +272,6 @@ final class DatabaseRestore implements AutoCloseable {
 
   @Override
   public void close() {
-
     server.close();
   }
 }

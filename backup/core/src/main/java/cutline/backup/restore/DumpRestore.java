@@ -2,7 +2,9 @@ package cutline.backup.restore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import cutline.backup.debezium.ConnectorTables;
 import cutline.backup.dump.DumpDirectory;
+import cutline.backup.dump.PgDump;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
@@ -20,6 +22,7 @@ import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -113,6 +116,38 @@ final class DumpRestore {
   }
 
   /**
+   * Returns why the database can't be kept, in words that continue "database x ...". A mark says
+   * only that it was loaded. A service may have written to it since, and then it no longer fits the
+   * other databases and the topics. This only reads.
+   */
+  Optional<String> findChanges() throws IOException, InterruptedException {
+    if (state != State.MARKED) {
+      return Optional.empty();
+    }
+    if (findings.accepts(Risk.LOADED_BY_HAND)) {
+      findings.note(
+          "was loaded by an earlier run, and its rows weren't compared with the backup's");
+      return Optional.empty();
+    }
+    say("Comparing %s, which was already loaded, with the backup ...".formatted(target));
+    PgDump pgDump = new PgDump(pgRestore.tool(), saved.encoding());
+    try {
+      List<String> tables =
+          new RowComparison(server, selection, pgRestore, pgDump, findings)
+              .differences(excluded, ConnectorTables.heartbeats(job.manifest(), target));
+      return tables.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              "differs from the backup in %s, so the application seems to have run since it was loaded"
+                  .formatted(Words.some(tables)));
+    } catch (BackupException e) {
+      return Optional.of(
+          "can't be compared with the backup (%s). If that is temporary, restore again"
+              .formatted(e.getMessage()));
+    }
+  }
+
+  /**
    * Creates the roles and the database, and restores the properties that the load may depend on.
    *
    * @param newRoles the roles that this run has created on the server; this adds to them
@@ -154,8 +189,7 @@ final class DumpRestore {
       }
       switch (state) {
         case MISSING, EMPTY -> mark.writeLoaded(session, excluded);
-        case MARKED ->
-            findings.note("was restored by an earlier run, so Cutline hasn't checked its rows");
+        case MARKED -> {}
         case LOADED_BY_HAND ->
             findings.note(
                 "was loaded by hand, so Cutline hasn't checked its schema, privileges, rows, sequences or large objects (see \"Compare the schema\" in docs/backup/databases.md)");

@@ -20,7 +20,7 @@ record PgRestore(PostgresTool tool, DumpDirectory dump) {
    */
   List<String> load(Contents contents, int jobs, Findings findings)
       throws BackupException, IOException, InterruptedException {
-    Outcome outcome = run(contents, PostgresTool.CONNECT, "--jobs=" + jobs);
+    Outcome outcome = run(contents, _ -> {}, PostgresTool.CONNECT, "--jobs=" + jobs);
     List<String> messages =
         Stream.of(outcome.errors().split("(?m)^(?=pg_restore: )", -1))
             .filter(message -> !message.isBlank())
@@ -36,11 +36,17 @@ record PgRestore(PostgresTool tool, DumpDirectory dump) {
   /** Returns the script that creates the database itself. */
   String databaseScript(Contents contents)
       throws BackupException, IOException, InterruptedException {
-    return run(contents.ofDatabase(), "--create", "--no-comments", "--file=-")
+    return run(contents.ofDatabase(), _ -> {}, "--create", "--no-comments", "--file=-")
         .outputOrThrow(tool.database());
   }
 
-  private Outcome run(Contents contents, String... options)
+  /** Prints the script that would load these rows. */
+  void printRows(Contents rows, Outcome.Reader reader)
+      throws BackupException, IOException, InterruptedException {
+    run(rows, reader, "--data-only", "--file=-").outputOrThrow(tool.database());
+  }
+
+  private Outcome run(Contents contents, Outcome.Reader reader, String... options)
       throws BackupException, IOException, InterruptedException {
     Path list = Files.createTempFile("cutline", ".list");
     try {
@@ -48,7 +54,7 @@ record PgRestore(PostgresTool tool, DumpDirectory dump) {
       List<String> arguments = new ArrayList<>(List.of(options));
       arguments.add("--use-list=" + list);
       arguments.add(dump.path().toAbsolutePath().toString());
-      return tool.attempt("pg_restore", arguments);
+      return tool.attempt("pg_restore", arguments, reader);
     } finally {
       Files.delete(list);
     }

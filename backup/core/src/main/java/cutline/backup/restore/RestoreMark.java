@@ -8,8 +8,8 @@ import cutline.backup.postgres.Sql;
 
 /**
  * Says how far a restore has come. A database is first marked as loaded, so that a run that
- * continues the restore can skip it. Once the whole restore has succeeded, it is marked as
- * finished: the application may have run since, so no later run may keep it.
+ * continues the restore can keep it, if its rows are still the backup's. Once the whole restore has
+ * succeeded, it is marked as finished, and no later run may keep it.
  *
  * <p>The mark is a comment on the array type that PostgreSQL creates with each table. An ordinary
  * role can write it, and neither applications nor later dumps see it.

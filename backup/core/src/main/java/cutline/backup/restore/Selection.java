@@ -74,6 +74,27 @@ final class Selection {
     return tables;
   }
 
+  /** Returns those of the names that belong to tables whose rows are loaded. */
+  List<String> tablesAmong(Set<String> names) {
+    return contents.filter(Entry::isTableData).entries().stream()
+        .map(this::name)
+        .filter(names::contains)
+        .toList();
+  }
+
+  /** Returns the entries that load rows, except into the tables with these names. */
+  Contents rows(Set<String> skipped, boolean withLargeObjects) {
+    return contents.filter(entry ->
+        entry.isTableData()
+            ? !skipped.contains(name(entry))
+            : withLargeObjects && entry.is("BLOBS"));
+  }
+
+  private String name(Entry entry) {
+    DatabaseObject object = objects.get(entry.key());
+    return object == null ? entry.label() : object.name();
+  }
+
   /** Returns the names of the objects that the target already has. */
   List<String> kept() {
     return kept;

@@ -1,0 +1,108 @@
+package cutline.backup;
+
+import static cutline.servers.PostgresCluster.OWNER;
+import static cutline.servers.PostgresCluster.SUPERUSER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.backup.model.BackupMethod;
+import cutline.backup.model.Configuration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A run that continues a restore keeps a database only if its rows are still the backup's. */
+@Tag("long")
+class ContinuedRestoreIT {
+
+  @AutoClose private TwoServers servers;
+
+  @BeforeEach
+  void start() throws Exception {
+    servers = new TwoServers();
+  }
+
+  @Test
+  void refusesADatabaseThatHasChangedUnlessTheUserAcceptsIt() throws Exception {
+    servers.inSource(
+        OWNER,
+        """
+        CREATE TABLE account (id, balance) AS VALUES (1, 100), (2, 50);
+        CREATE TABLE outbox AS SELECT 1 AS id; CREATE TABLE inbox (id integer);
+        CREATE TABLE dropped (); CREATE TABLE untouched AS SELECT 1 AS id;
+        SELECT lo_from_bytea(7, 'a'); GRANT SELECT ON LARGE OBJECT 7 TO backup
+        """);
+    Backup backup = servers.take();
+    servers.restoreAlmost(backup);
+    servers.inTarget(
+        OWNER,
+        """
+        UPDATE account SET balance = 150 - balance; DELETE FROM outbox; INSERT INTO inbox VALUES (1);
+        DROP TABLE dropped; SELECT lo_unlink(7), lo_from_bytea(8, 'a')
+        """);
+    String reason = servers.refusals(backup, SUPERUSER).getFirst();
+    assertThat(reason)
+        .contains("public.account", "public.outbox", "public.inbox", "public.dropped")
+        .contains("the large objects", "drop all restored databases (shop)")
+        .doesNotContain("untouched", " more");
+
+    servers.follow(reason);
+    assertThat(servers.restore(backup, SUPERUSER))
+        .anyMatch(note -> note.contains("its rows weren't compared"));
+  }
+
+  @Test
+  void keepsADatabaseThatOnlyPrintsOrOrdersItsRowsDifferently() throws Exception {
+    servers.source.execute("DROP DATABASE shop");
+    servers.source.execute(
+        "CREATE DATABASE shop OWNER app TEMPLATE template0 ENCODING LATIN1 LOCALE 'C'");
+    servers.source.execute("ALTER ROLE backup SET timezone = 'Asia/Tokyo'");
+    servers.inSource(
+        OWNER,
+        """
+        CREATE TABLE sale (at timestamptz); CREATE TABLE gift (note text) INHERITS (sale);
+        ALTER TABLE sale ADD receipt bytea;
+        INSERT INTO gift VALUES (now(), 'für dich', 'a'), (now(), 'b', 'b');
+        CREATE TYPE size AS ENUM ('s', 'm', 'l'); CREATE TABLE box (size size) PARTITION BY HASH (size);
+        CREATE TABLE box0 PARTITION OF box FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+        CREATE TABLE box1 PARTITION OF box FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+        INSERT INTO box VALUES ('s'), ('m'), ('l');
+        SELECT lo_from_bytea(7, repeat('a', 100000)::bytea); GRANT SELECT ON LARGE OBJECT 7 TO backup
+        """);
+    Backup backup = servers.take();
+    servers.target.execute("ALTER ROLE postgres SET bytea_output = escape");
+    servers.createTarget("ENCODING UTF8");
+    servers.set("\"accept\": [\"locale\"]");
+    servers.restoreAlmost(backup);
+    servers.inTarget(
+        OWNER, "UPDATE gift SET note = note WHERE note <> 'b'"); // Moves it to the end.
+    assertThat(servers.restore(backup, SUPERUSER)).noneMatch(note -> note.contains("compared"));
+  }
+
+  @Test
+  void namesWhatAnOrdinaryRoleCannotRead() throws Exception {
+    servers.inSource(
+        OWNER,
+        """
+        CREATE TABLE secret AS SELECT 1 AS id; ALTER TABLE secret ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+        CREATE TABLE sealed AS SELECT 1 AS id; REVOKE SELECT ON sealed FROM app;
+        CREATE TABLE sale (id serial); REVOKE SELECT ON sale_id_seq FROM app
+        """);
+    Backup backup =
+        Backup.take(
+            Configuration.parse(servers.json(servers.source.url("shop", SUPERUSER))),
+            servers.directory,
+            BackupMethod.DUMP,
+            _ -> {});
+    servers.createTarget("OWNER app");
+    servers.restoreAlmost(backup, OWNER);
+    servers.inTarget(OWNER, "INSERT INTO sale DEFAULT VALUES");
+    assertThat(servers.refusals(backup, OWNER).getFirst()).contains("in table public.sale, so");
+
+    servers.inTarget(OWNER, "DELETE FROM sale");
+    assertThat(servers.restore(backup, OWNER))
+        .singleElement()
+        .asString()
+        .contains("can't read", "table public.secret", "table public.sealed");
+  }
+}
