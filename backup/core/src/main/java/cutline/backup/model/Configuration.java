@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The databases and topics of one application, and how to reach them. {@code docs/backup/guide.md}
- * describes the JSON.
+ * The databases and topics of one application, and how to reach them. {@code
+ * docs/backup/reference.md} describes the JSON.
  *
  * @param entries what the file says about each database, by name
  * @param kafka the settings of Kafka's clients; empty without Kafka
