@@ -12,14 +12,16 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the Java code in docs/use/library.md. */
+/** Checks the Java code in the library's pages in docs/use. */
 class GuideTest {
 
-  private static final Path GUIDE = Path.of("../../docs/use/library.md");
+  private static final Path TUTORIAL = Path.of("../../docs/use/library.md");
+  private static final Path OPERATIONS = TUTORIAL.resolveSibling("library-operations.md");
+  private static final Path REFERENCE = TUTORIAL.resolveSibling("library-reference.md");
 
   @Test
   void theFirstProgramPrintsWhatTheGuideSays(@TempDir Path directory) throws Exception {
-    String guide = Files.readString(GUIDE);
+    String guide = Files.readString(TUTORIAL);
     Matcher blocks = Pattern.compile("(?s)```java\n(.*?)```.*?```\n(.*?)\n```").matcher(guide);
     assertThat(blocks.find()).isTrue();
     assertThat(blocks.group(1).lines()).hasSizeLessThanOrEqualTo(40);
@@ -46,18 +48,20 @@ class GuideTest {
 
   @Test
   void allSnippetsCompile(@TempDir Path directory) throws Exception {
+    String pages =
+        Files.readString(TUTORIAL) + Files.readString(OPERATIONS) + Files.readString(REFERENCE);
     List<String> blocks =
         Pattern.compile("(?s)```java\n(.*?)```")
-            .matcher(Files.readString(GUIDE))
+            .matcher(pages)
             .results()
             .map(block -> block.group(1))
             .toList();
     assertThat(blocks).hasSizeGreaterThan(1);
     String source =
         blocks.getFirst()
-            + "class Snippets { void run(Node<?, ?, Wallet> ann, Codec<Long, Long> CODEC) throws Exception {"
-            + String.join("", blocks.subList(1, blocks.size()))
-            + "}}";
+            + "class Snippets { void run(Node<?, ?, Wallet> ann, Context<?> context, Codec<Long, Long> CODEC) throws Exception {{"
+            + String.join("}{", blocks.subList(1, blocks.size()))
+            + "}}}";
     Path file = Files.writeString(directory.resolve("Wallet.java"), source);
     var errors = new ByteArrayOutputStream();
     String classes = System.getProperty("java.class.path");
