@@ -125,7 +125,7 @@ final class BackupCommand implements Runnable {
             "--keep has deleted nothing, because only older backups can have the lost records. It resumes when each group named above has caught up, or is deleted or excluded (see docs/backup/kafka.md).");
       } else if (left > keep) {
         out.progress(
-            "%s still has %d backups: --keep deletes only signed ones that the new one replaces (see docs/backup/guide.md)."
+            "%s still has %d backups: --keep deletes only signed ones that the new one replaces (see docs/backup/reference.md)."
                 .formatted(to, left));
       }
     }

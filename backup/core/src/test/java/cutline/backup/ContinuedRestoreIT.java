@@ -52,6 +52,29 @@ class ContinuedRestoreIT {
   }
 
   @Test
+  void newTablesAndLargeObjectsAreChangesButAnExtensionMayHaveItsOwnRows() throws Exception {
+    servers.inSource(OWNER, "CREATE TABLE sale (day integer) PARTITION BY LIST (day)");
+    Backup backup = servers.take();
+    servers.createTarget("");
+    servers.inTarget(
+        SUPERUSER,
+        """
+        CREATE EXTENSION citext; CREATE TABLE job AS SELECT 1 AS id; ALTER EXTENSION citext ADD TABLE job;
+        UPDATE pg_extension SET extconfig = ARRAY['job'::regclass], extcondition = '{""}' WHERE extname = 'citext'
+        """);
+    servers.restoreAlmost(backup);
+    servers.inTarget(
+        SUPERUSER,
+        "CREATE TABLE today PARTITION OF sale DEFAULT; INSERT INTO sale VALUES (1); SELECT lo_create(7)");
+    assertThat(servers.refusals(backup, SUPERUSER).getFirst())
+        .contains("in table public.today, the large objects, so");
+
+    servers.inTarget(SUPERUSER, "DELETE FROM sale; SELECT lo_unlink(7)");
+    assertThat(servers.restore(backup, SUPERUSER))
+        .anyMatch(note -> note.matches(".*weren't compared.*: table public.job"));
+  }
+
+  @Test
   void keepsADatabaseThatOnlyPrintsOrOrdersItsRowsDifferently() throws Exception {
     servers.source.execute("DROP DATABASE shop");
     servers.source.execute(
@@ -99,10 +122,10 @@ class ContinuedRestoreIT {
     servers.inTarget(OWNER, "INSERT INTO sale DEFAULT VALUES");
     assertThat(servers.refusals(backup, OWNER).getFirst()).contains("in table public.sale, so");
 
-    servers.inTarget(OWNER, "DELETE FROM sale");
+    servers.inTarget(SUPERUSER, "DELETE FROM sale; SELECT lo_create(7)");
     assertThat(servers.restore(backup, OWNER))
-        .singleElement()
+        .allMatch(note -> note.contains("can't read"))
         .asString()
-        .contains("can't read", "table public.secret", "table public.sealed");
+        .contains("table public.secret", "table public.sealed", "the large objects");
   }
 }

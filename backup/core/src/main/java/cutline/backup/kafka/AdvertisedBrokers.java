@@ -38,7 +38,7 @@ final class AdvertisedBrokers {
           .filter(broker -> !isReachable(broker))
           .findFirst()
           .map(broker -> broker.host() + ":" + broker.port());
-    } catch (KafkaException e) {
+    } catch (KafkaException | LinkageError e) { // A library's user may have another version.
       return Optional.empty();
     }
   }

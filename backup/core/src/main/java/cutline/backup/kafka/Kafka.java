@@ -125,21 +125,22 @@ public final class Kafka implements AutoCloseable {
     String where = "Kafka at " + settings.get("bootstrap.servers");
     return switch (cause) {
       case TimeoutException _ ->
-          new BackupException(Kind.SERVER, where + " " + explain(cause), cause);
+          new BackupException(
+              Kind.SERVER,
+              "%s %s (%s)".formatted(where, explainTimeout(), cause.getMessage()),
+              cause);
       case InvalidConfigurationException _, ConfigException _ ->
           new BackupException(Kind.REFUSED, where + ": " + cause.getMessage(), cause);
       default -> new BackupException(Kind.SERVER, where + ": " + cause.getMessage(), cause);
     };
   }
 
-  private String explain(Throwable timeout) {
+  private String explainTimeout() {
     return AdvertisedBrokers.findUnreachable(settings(Map.of()))
         .map(
-            "answers, but advertises a broker at %s, which doesn't: correct that broker's advertised.listeners, or run Cutline where it can reach that address"
+            "answers, but advertises a broker at %s, which doesn't: if that broker is running, correct its advertised.listeners, or run Cutline where it can reach that address"
                 ::formatted)
-        .orElse(
-            "doesn't answer: check the brokers and the \"kafka\" settings (%s)"
-                .formatted(timeout.getMessage()));
+        .orElse("doesn't answer: check the brokers and the \"kafka\" settings");
   }
 
   private static Throwable rootCause(Throwable e) {

@@ -13,6 +13,7 @@ import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.Connections;
 import cutline.backup.postgres.Session;
+import cutline.backup.text.Words;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -200,14 +201,16 @@ final class DatabaseRestore implements AutoCloseable {
           findings);
     } else {
       dump.check();
-      dump.findChanges().ifPresent(this::refuseToKeep);
+      refuseChanges(dump.changedTables());
     }
   }
 
-  private void refuseToKeep(String why) {
-    findings.refuse(
-        "%s. %s. Only if this happens again after starting over, although nothing else has written, %s to keep it unchecked"
-            .formatted(why, howToStartOver(), Risk.LOADED_BY_HAND.advice()));
+  private void refuseChanges(List<String> tables) {
+    if (!tables.isEmpty()) {
+      findings.refuse(
+          "differs from the backup in %s, so the application seems to have run since it was loaded. %s. Only if this happens again after starting over, although nothing else has written, %s to keep it unchecked"
+              .formatted(Words.some(tables), howToStartOver(), Risk.LOADED_BY_HAND.advice()));
+    }
   }
 
   String server() throws BackupException {

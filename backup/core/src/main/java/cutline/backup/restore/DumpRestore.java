@@ -22,7 +22,6 @@ import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -116,34 +115,30 @@ final class DumpRestore {
   }
 
   /**
-   * Returns why the database can't be kept, in words that continue "database x ...". A mark says
-   * only that it was loaded. A service may have written to it since, and then it no longer fits the
-   * other databases and the topics. This only reads.
+   * Returns the tables that have changed since an earlier run loaded them. A mark says only that
+   * the database was loaded. If a service has written to it since, it no longer fits the other
+   * databases and the topics. This only reads.
    */
-  Optional<String> findChanges() throws IOException, InterruptedException {
+  List<String> changedTables() throws BackupException, IOException, InterruptedException {
     if (state != State.MARKED) {
-      return Optional.empty();
+      return List.of();
     }
     if (findings.accepts(Risk.LOADED_BY_HAND)) {
       findings.note(
           "was loaded by an earlier run, and its rows weren't compared with the backup's");
-      return Optional.empty();
+      return List.of();
     }
     say("Comparing %s, which was already loaded, with the backup ...".formatted(target));
     PgDump pgDump = new PgDump(pgRestore.tool(), saved.encoding());
     try {
-      List<String> tables =
-          new RowComparison(server, selection, pgRestore, pgDump, findings)
-              .differences(excluded, ConnectorTables.heartbeats(job.manifest(), target));
-      return tables.isEmpty()
-          ? Optional.empty()
-          : Optional.of(
-              "differs from the backup in %s, so the application seems to have run since it was loaded"
-                  .formatted(Words.some(tables)));
+      return new RowComparison(server, selection, pgRestore, pgDump, findings)
+          .differences(excluded, ConnectorTables.heartbeats(job.manifest(), target));
     } catch (BackupException e) {
-      return Optional.of(
-          "can't be compared with the backup (%s). If that is temporary, restore again"
-              .formatted(e.getMessage()));
+      throw new BackupException(
+          e.kind(),
+          "%s. So its rows can't be compared with the backup's: correct that, and restore again. If you can't, and are sure that nothing has written to it, %s to keep it unchecked"
+              .formatted(e.getMessage(), Risk.LOADED_BY_HAND.advice()),
+          e);
     }
   }
 

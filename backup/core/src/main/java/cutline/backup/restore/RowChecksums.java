@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A checksum for each table in a script from {@code pg_dump --data-only --quote-all-identifiers}.
@@ -23,7 +24,7 @@ import java.util.regex.Pattern;
  */
 final class RowChecksums {
 
-  private static final String LARGE_OBJECTS = "the large objects";
+  static final String LARGE_OBJECTS = "the large objects";
   private static final Pattern IDENTIFIER = Pattern.compile("(\"[^\"]*\")+");
 
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
@@ -35,10 +36,11 @@ final class RowChecksums {
   private int position;
   private int limit;
 
-  /** Returns the tables in this script that the other lacks, or has with other rows. */
+  /** Returns the names, without quotes, of the tables that have other rows there, or are gone. */
   List<String> differencesFrom(RowChecksums other) {
-    return sums.keySet().stream()
-        .filter(table -> !sums.get(table).equals(other.sums.get(table)))
+    return Stream.concat(sums.keySet().stream(), other.sums.keySet().stream())
+        .distinct()
+        .filter(table -> !sums.getOrDefault(table, 0L).equals(other.sums.get(table)))
         .map(table -> table.replace("\"", ""))
         .toList();
   }

@@ -11,10 +11,13 @@ import cutline.backup.postgres.Inventory;
 import cutline.backup.postgres.Scope;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
+import cutline.backup.text.Words;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Compares the rows that an earlier run has loaded with the backup's. PostgreSQL's own programs
@@ -31,23 +34,19 @@ record RowComparison(
           OR NOT (has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE')))
       """;
 
+  private static final int MAX_LENGTH = 20_000;
+
   /**
-   * Returns the names of the tables that differ.
+   * Returns the names of the tables that differ. A new table differs if it has rows, because the
+   * database had no tables before the load, apart from excluded ones and those of extensions.
    *
    * @param heartbeats the tables to which a connector writes as soon as the restore has started it
    */
   List<String> differences(Exclusions excluded, Exclusions heartbeats)
       throws BackupException, IOException, InterruptedException {
     Inventory present = Inventory.read(target);
-    Set<String> unreadable = new HashSet<>(target.texts(UNREADABLE));
-    Set<DatabaseObject> skipped = new HashSet<>();
-    skip(present.excluded(heartbeats), "a connector's heartbeats change", skipped);
-    skip(
-        present.objects().stream().filter(each -> unreadable.contains(each.key())).collect(toSet()),
-        "the restoring role can't read",
-        skipped);
-    boolean withLargeObjects = canCompareLargeObjects();
-
+    Set<DatabaseObject> skipped = skipped(present, heartbeats);
+    boolean withLargeObjects = canReadLargeObjects();
     RowChecksums saved = new RowChecksums();
     RowChecksums found = new RowChecksums();
     Parallel.each(
@@ -57,29 +56,53 @@ record RowComparison(
                 pgDump.printRows(
                     new Scope(present, excluded), skipped, withLargeObjects, found::read)),
         RestoreRun.Step::run);
-    return saved.differencesFrom(found);
+
+    List<String> tables = new ArrayList<>(saved.differencesFrom(found));
+    List<String> unfilled = unfilledByLoad(present).stream().filter(tables::contains).toList();
+    note(unfilled, "they belong to extensions, and the backup has no rows for them");
+    tables.removeAll(unfilled);
+    return tables;
   }
 
-  private void skip(Set<DatabaseObject> objects, String why, Set<DatabaseObject> skipped) {
-    List<String> tables = loaded.tablesAmong(names(objects));
-    if (!tables.isEmpty()) {
-      findings.note(
-          "has tables whose rows weren't compared with the backup's, because %s them: %s"
-              .formatted(why, String.join(", ", tables)));
-    }
-    objects.stream().filter(each -> each.relation() != null).forEach(skipped::add);
+  private Set<DatabaseObject> skipped(Inventory present, Exclusions heartbeats)
+      throws BackupException {
+    Set<String> keys = new HashSet<>(target.texts(UNREADABLE));
+    Set<DatabaseObject> unreadable =
+        present.objects().stream().filter(each -> keys.contains(each.key())).collect(toSet());
+    Set<DatabaseObject> written = present.excluded(heartbeats);
+    note(loaded.tablesAmong(names(unreadable)), "the restoring role can't read them");
+    note(loaded.tablesAmong(names(written)), "a connector's heartbeats change them");
+    return Stream.concat(unreadable.stream(), written.stream())
+        .filter(each -> each.is("table") || each.is("sequence"))
+        .collect(toSet());
   }
 
-  private boolean canCompareLargeObjects() throws BackupException {
-    boolean areSaved = loaded.contents().hasLargeObjects();
-    if (!areSaved && target.is("EXISTS (SELECT FROM pg_largeobject_metadata)")) {
-      findings.note("has large objects, unlike the backup"); // They may be a provider's.
-    } else if (target.is("EXISTS (SELECT FROM %s)".formatted(Sql.UNREADABLE_LARGE_OBJECTS))) {
-      findings.note(
-          "has large objects that weren't compared with the backup's, because the restoring role can't read them all");
+  /**
+   * Returns the extensions' tables that the load has left alone. A provider may have filled them.
+   */
+  private List<String> unfilledByLoad(Inventory present) {
+    Set<DatabaseObject> ofExtensions = present.withParts(each -> each.is("extension"));
+    Set<String> filled = new HashSet<>(loaded.tablesAmong(names(ofExtensions)));
+    return ofExtensions.stream()
+        .filter(each -> each.is("table") && !filled.contains(each.name()))
+        .map(each -> each.name().replace("\"", ""))
+        .toList();
+  }
+
+  private boolean canReadLargeObjects() throws BackupException {
+    if (target.is("EXISTS (SELECT FROM %s)".formatted(Sql.UNREADABLE_LARGE_OBJECTS))) {
+      note(List.of(RowChecksums.LARGE_OBJECTS), "the restoring role can't read them all");
       return false;
     }
-    return areSaved;
+    return true;
+  }
+
+  private void note(List<String> names, String why) {
+    if (!names.isEmpty()) {
+      findings.note(
+          "has rows that weren't compared with the backup's, because %s: %s"
+              .formatted(why, Words.shortened(String.join(", ", names), MAX_LENGTH)));
+    }
   }
 
   private static Set<String> names(Set<DatabaseObject> objects) {
