@@ -362,9 +362,14 @@ class KafkaRulesIT {
     assertThat(backup.keep(1)).isEmpty();
 
     expireBefore(name, 3);
+    commit(name, name, 0, 2); // For a running group, the last offset would be a marker's.
     assertThat(app.take().keep(1)).isEmpty();
-    commit(name, name, 0, 2); // As if the last offset were a transaction's marker.
-    assertThat(app.take().manifest().json()).doesNotContain("lost");
+    try (var member = Fixture.consumer(name)) {
+      member.subscribe(List.of(name));
+      Fixture.until(
+          () -> member.poll(Duration.ofMillis(50)).isEmpty() && !member.assignment().isEmpty());
+      assertThat(app.take().manifest().json()).doesNotContain("lost");
+    }
 
     deleteTopics(name);
     app.assertRestoreRefused(backup, name, "auto.offset.reset");

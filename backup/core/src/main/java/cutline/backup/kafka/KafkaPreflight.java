@@ -39,6 +39,7 @@ public final class KafkaPreflight {
   /** For each group, the listed topics that it reads. */
   private final Map<String, Set<String>> groups = new TreeMap<>();
 
+  private final Set<String> running = new TreeSet<>();
   private final Set<String> unlisted = new TreeSet<>();
   private final List<String> refusals = new ArrayList<>();
   private Map<TopicPartition, Long> starts = Map.of();
@@ -96,6 +97,9 @@ public final class KafkaPreflight {
       if (!Collections.disjoint(group.topics(), topics.keySet())) {
         checkGroup(group);
         subscribe(group.name(), group.topics());
+        if (group.hasMembers()) {
+          running.add(group.name());
+        }
       }
     }
     configuration
@@ -166,6 +170,10 @@ public final class KafkaPreflight {
 
   Collection<ListedTopic> topics() {
     return topics.values();
+  }
+
+  boolean isRunning(String group) {
+    return running.contains(group);
   }
 
   /** Returns the offset of the partition's oldest record at the time of the preflight. */

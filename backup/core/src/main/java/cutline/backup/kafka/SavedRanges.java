@@ -61,7 +61,7 @@ public record SavedRanges(
         if (!isValid && declared == null && start < end) {
           unsettled.add(group.getKey());
         }
-        if (hasLostRecords(offset, start, end)) {
+        if (hasLostRecords(group.getKey(), offset, start, end)) {
           lost.put(group.getKey(), offset);
         }
         from = Math.min(from, isValid ? offset : start);
@@ -73,10 +73,11 @@ public record SavedRanges(
   }
 
   /**
-   * A group that has read everything may stay one offset short of the end, because a transaction's
-   * marker takes an offset, too. It has lost nothing when that whole partition expires.
+   * A transaction's marker takes an offset, too, so a group that has read everything may stay one
+   * short of the end. If the group is running, that is the reason, or it would have read on.
    */
-  private static boolean hasLostRecords(long offset, long start, long end) {
-    return offset != Kafka.NO_OFFSET && offset < Math.min(start, end - 1);
+  private boolean hasLostRecords(String group, long offset, long start, long end) {
+    boolean hasCaughtUp = offset == end - 1 && preflight.isRunning(group);
+    return offset != Kafka.NO_OFFSET && offset < start && !hasCaughtUp;
   }
 }
