@@ -3,6 +3,8 @@ package cutline.simulation;
 import cutline.core.SnapshotId;
 import cutline.runtime.Batch;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
+import cutline.runtime.StoreKey.PartKey;
 import cutline.runtime.memory.MemoryStore;
 import cutline.simulation.plan.Operation;
 import java.nio.charset.StandardCharsets;
@@ -18,15 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedStore implements Store {
 
-  private static final String STATE = "state";
-
-  /** A commit that deletes all keys with this prefix starts a new epoch. */
-  private static final String LOGS = "peer ";
-
-  /** This key exists while a restore is changing the keyed state. */
-  private static final String ROLLBACK = "rollback";
-
-  private static final String OBSERVED = "observed";
   private static final int MAX_DECIDED = 16;
 
   /** No process in a simulated world has more keys than this for its part of a snapshot. */
@@ -87,9 +80,10 @@ final class SimulatedStore implements Store {
       throw new SimulatedCrash(where);
     }
     disk.commit(batch);
-    byte[] state = batch.changes().get(STATE);
+    byte[] state = batch.changes().get(StoreKey.STATE.key());
     if (state != null) {
-      boolean startsEpoch = batch.deletedPrefixes().contains(LOGS);
+      // Only a restore deletes what is known about all peers.
+      boolean startsEpoch = batch.deletedPrefixes().contains(StoreKey.PEER.key());
       oracle.committed(process, TracedCodec.tag(state), startsEpoch);
     }
     if (where != null) {
@@ -101,9 +95,12 @@ final class SimulatedStore implements Store {
   private boolean canStrike(Operation.CrashPoint where, Batch batch) {
     Set<String> changed = batch.changes().keySet();
     return switch (where) {
-      case WHILE_ROLLING_BACK -> changed.contains(ROLLBACK) || !keys(ROLLBACK).isEmpty();
+      case WHILE_ROLLING_BACK ->
+          changed.contains(StoreKey.ROLLBACK.key()) || !keys(StoreKey.ROLLBACK.key()).isEmpty();
       case WHILE_MERGING ->
-          changed.stream().allMatch(key -> key.startsWith("old ") || key.startsWith("cut "));
+          changed.stream()
+              .allMatch(key ->
+                  key.startsWith(StoreKey.OLD_VALUES.key()) || key.startsWith(StoreKey.CUT.key()));
       default -> true;
     };
   }
@@ -119,7 +116,7 @@ final class SimulatedStore implements Store {
     Batch half = new Batch();
     batch.deletedPrefixes().forEach(half::deletePrefix);
     List<String> keys = new ArrayList<>(batch.changes().keySet());
-    keys.remove(OBSERVED);
+    keys.remove(StoreKey.EVENT_COUNT.key());
     for (String key : keys.subList(0, (keys.size() + 1) / 2)) {
       byte[] value = batch.changes().get(key);
       if (value == null) {
@@ -137,35 +134,37 @@ final class SimulatedStore implements Store {
   }
 
   void requireForgotten(String name, int processes) {
-    if (!keys("recording ").isEmpty()) {
+    if (!keys(StoreKey.RECORDING.key()).isEmpty()) {
       throw Law.NO_RECORDING_LEFT.broken(
           "all snapshots are decided, but %s is still recording %s",
-          name, keys("recording ").getFirst().substring("recording ".length()));
+          name, StoreKey.RECORDING.rest(keys(StoreKey.RECORDING.key()).getFirst()));
     }
-    if (!keys("restore").isEmpty()) {
+    if (!keys(StoreKey.RESTORE.key()).isEmpty()) {
       throw Law.RESTORE_EXACT.broken(
           "everything has settled, but %s is still waiting for a restore", name);
     }
-    if (!keys("entries ").isEmpty()) {
+    if (!keys(StoreKey.OUTBOX.key()).isEmpty()) {
       throw Law.MEMORY_BOUNDED.broken(
-          "everything is acknowledged, but %s still keeps %s", name, keys("entries ").getFirst());
+          "everything is acknowledged, but %s still keeps %s",
+          name, keys(StoreKey.OUTBOX.key()).getFirst());
     }
-    if (keys("initiation ").size() > MAX_DECIDED
-        || keys("cut ").size() > MAX_CUTS
-        || keys("part ").size() > MAX_DECIDED * processes * MAX_KEYS_PER_PART) {
+    if (keys(StoreKey.INITIATION.key()).size() > MAX_DECIDED
+        || keys(StoreKey.CUT.key()).size() > MAX_CUTS
+        || keys(StoreKey.PART.key()).size() > MAX_DECIDED * processes * MAX_KEYS_PER_PART) {
       throw Law.MEMORY_BOUNDED.broken("%s keeps too much data about decided snapshots", name);
     }
   }
 
   /** Checks that the store has what a restore of this complete snapshot reads. */
   void requirePart(String name, SnapshotId id) {
-    if (keys("part " + id + " state").isEmpty()) {
+    if (keys(PartKey.STATE.key(id)).isEmpty()) {
       throw Law.SNAPSHOT_RESTORABLE.broken(
           "snapshot %s is complete, but %s has erased its part", id, name);
     }
     List<String> cuts = new ArrayList<>();
-    disk.scan("cut ", (_, label) -> cuts.add(new String(label, StandardCharsets.UTF_8)));
-    if (!keys("part " + id + " keyed").isEmpty() && !cuts.contains(id.toString())) {
+    disk.scan(
+        StoreKey.CUT.key(), (_, label) -> cuts.add(new String(label, StandardCharsets.UTF_8)));
+    if (!keys(PartKey.KEYED.key(id)).isEmpty() && !cuts.contains(id.toString())) {
       throw Law.SNAPSHOT_RESTORABLE.broken(
           "snapshot %s is complete, but %s has erased its cut of the keyed state", id, name);
     }

@@ -121,9 +121,9 @@ public class ExactlyOnceTimersTest {
       delimiter = '|',
       textBlock =
           """
-          timers.changed(entry, null, value); | ;
-          store.delete(ENTRY + key);          | ;
-          rollBack(entry.getKey(),            | if (!entry.getKey().contains("timers")) rollBack(entry.getKey(),
+          timers.changed(entry, null, value);    | ;
+          store.delete(StoreKey.KEYED.key(key)); | ;
+          rollBack(entry.getKey(),               | if (!entry.getKey().contains("timers")) rollBack(entry.getKey(),
           """)
   void aPlantedBugIsFound(String code, String bug, @TempDir Path directory) throws Exception {
     Path source = Path.of("../runtime/src/main/java/cutline/runtime/keyed/KeyedState.java");

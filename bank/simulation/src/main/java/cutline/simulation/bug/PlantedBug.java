@@ -8,6 +8,7 @@ import cutline.runtime.ArrivedMessage;
 import cutline.runtime.Batch;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
@@ -96,9 +97,12 @@ final class PlantedBug implements BugInjector {
           new ForgetfulStore(
               real,
               (key, value) ->
-                  value == null && key.startsWith("entries ") && !key.equals("entries "));
+                  value == null
+                      && key.startsWith(StoreKey.OUTBOX.key())
+                      && !key.equals(StoreKey.OUTBOX.key()));
       case REPLAY_NOT_FORGOTTEN ->
-          new ForgetfulStore(real, (key, value) -> value == null && key.equals("replay"));
+          new ForgetfulStore(
+              real, (key, value) -> value == null && key.equals(StoreKey.REPLAY.key()));
       case ID_REUSED ->
           new ForwardingStore(real) {
             @Override
@@ -107,7 +111,8 @@ final class PlantedBug implements BugInjector {
               real.scan(
                   prefix,
                   (key, value) ->
-                      visitor.accept(key, key.equals("process") ? withoutIds(value) : value));
+                      visitor.accept(
+                          key, key.equals(StoreKey.PROCESS.key()) ? withoutIds(value) : value));
             }
           };
       default -> real;
@@ -120,7 +125,7 @@ final class PlantedBug implements BugInjector {
       public void commit(Batch batch) throws StoreException {
         real.commit(batch);
         List<String> cuts = new ArrayList<>();
-        real.scan("cut ", (key, _) -> cuts.add(key));
+        real.scan(StoreKey.CUT.key(), (key, _) -> cuts.add(key));
         if (cuts.size() > KEPT_CUTS) {
           Batch oldest = new Batch();
           cuts.subList(0, cuts.size() - KEPT_CUTS).forEach(oldest::delete);

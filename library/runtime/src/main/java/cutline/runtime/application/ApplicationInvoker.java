@@ -11,6 +11,7 @@ import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
@@ -35,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  * undone.
  */
 public final class ApplicationInvoker<S, M> implements Sender<M> {
-
-  public static final String STATE = "state";
 
   private final NodeContext<S, M> context;
   private final BufferedStore store;
@@ -223,14 +222,14 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     boolean isChanged = !Arrays.equals(current, saved);
     if (isChanged) {
       saved = current;
-      store.put(STATE, current);
+      store.put(StoreKey.STATE.key(), current);
     }
     return keyed.save() || isChanged;
   }
 
   public void load() throws Store.StoreException {
     List<byte[]> stored = new ArrayList<>();
-    store.scan(STATE, (key, value) -> stored.add(value));
+    store.scan(StoreKey.STATE.key(), (key, value) -> stored.add(value));
     try {
       for (byte[] value : stored) {
         application.restore(context.codec().decodeState(value));

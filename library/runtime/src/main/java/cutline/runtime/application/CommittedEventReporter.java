@@ -5,6 +5,7 @@ import cutline.runtime.ArrivedMessage;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.ProcessObserver;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.NodeContext;
@@ -19,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * either of which may be missing. Only the events for the observer are numbered.
  */
 public final class CommittedEventReporter<S, M> {
-
-  private static final String EVENT_COUNT = "observed";
 
   /** How long an event may wait for a commit that is needed anyway, in nanoseconds. */
   private static final long MAX_DELAY = 20_000_000;
@@ -53,7 +52,7 @@ public final class CommittedEventReporter<S, M> {
     // If the previous incarnation had no observer, skip a number to show that events are missing.
     count = local.isResumed() ? 1 : 0;
     store.read(
-        EVENT_COUNT,
+        StoreKey.EVENT_COUNT.key(),
         SavedEventCount.parser(),
         (key, saved) -> {
           reportedEpoch = saved.getEpoch();
@@ -83,7 +82,7 @@ public final class CommittedEventReporter<S, M> {
     if (changed && context.observer() != null) {
       changed = false;
       store.put(
-          EVENT_COUNT,
+          StoreKey.EVENT_COUNT.key(),
           SavedEventCount.newBuilder()
               .setIncarnation(local.incarnation())
               .setEpoch(local.epoch())

@@ -10,6 +10,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
 import cutline.runtime.channel.BufferedStore;
@@ -37,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * undelivered messages as in flight, so none is lost.
  */
 public final class UndeliveredMessages<M> {
-
-  public static final String REPLAY = "replay";
 
   /**
    * Maximum length of {@link ArrivedMessage#inFlight}. Older snapshots are dropped from the list.
@@ -176,7 +175,7 @@ public final class UndeliveredMessages<M> {
 
   public void load() throws Store.StoreException {
     store.scan(
-        REPLAY,
+        StoreKey.REPLAY.key(),
         SavedInFlight.parser(),
         (key, all) -> {
           for (SavedMessage saved : all.getMessagesList()) {
@@ -203,7 +202,7 @@ public final class UndeliveredMessages<M> {
    */
   public void replay(BooleanSupplier isOutOfTime) {
     if (!loaded.isEmpty()) {
-      store.deletePrefix(REPLAY);
+      store.deletePrefix(StoreKey.REPLAY.key());
     }
     for (ArrivedMessage<M> arrival : loaded) {
       ArrivedMessage<M> decoded = decoded(arrival);
@@ -305,7 +304,7 @@ public final class UndeliveredMessages<M> {
   }
 
   private static String key(long place) {
-    return REPLAY + " " + BufferedStore.padded(place, 19);
+    return StoreKey.REPLAY.key(" " + BufferedStore.padded(place, 19));
   }
 
   /** Passes on every message, to be recorded as in flight in a snapshot. */

@@ -1,11 +1,14 @@
 package cutline.runtime.channel;
 
+import static cutline.runtime.Invariant.check;
+
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import cutline.runtime.Batch;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.Untrusted;
 
 /**
@@ -31,6 +34,7 @@ public final class BufferedStore {
   }
 
   public void put(String key, byte[] value) {
+    check(StoreKey.isListed(key), "every key is listed in StoreKey");
     batch.put(key, value);
     bytes += CHANGE_OVERHEAD + key.length() + value.length;
   }

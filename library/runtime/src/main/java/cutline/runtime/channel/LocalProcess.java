@@ -8,6 +8,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.OtherProcessException;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.saved.SavedTopology;
 import java.util.ArrayList;
@@ -16,12 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** This process's durable identity: its system, name, topology, incarnation and epoch. */
 public final class LocalProcess {
-
-  public static final String PROCESS = "process";
-  public static final String TOPOLOGY = "topology";
-
-  /** Marks a store that is being filled from a saved snapshot. */
-  public static final String UNFINISHED = "unfinished";
 
   private final NodeContext<?, ?> context;
   private final BufferedStore store;
@@ -39,18 +34,19 @@ public final class LocalProcess {
   public static LocalProcess load(NodeContext<?, ?> context) throws Store.StoreException {
     LocalProcess local = new LocalProcess(context);
     BufferedStore store = context.store();
-    store.read(PROCESS, SavedProcess.parser(), (key, saved) -> local.resume(saved));
+    store.read(StoreKey.PROCESS.key(), SavedProcess.parser(), (key, saved) -> local.resume(saved));
     if (local.isResumed()) {
       local.requireSameProcess();
-    } else if (store.contains(UNFINISHED)) {
+    } else if (store.contains(StoreKey.UNFINISHED.key())) {
       throw new Store.StoreException(
           "its start from a saved snapshot didn't finish: start it with startFrom again, or on a new store");
     }
     List<SavedTopology> topology = new ArrayList<>();
-    store.read(TOPOLOGY, SavedTopology.parser(), (key, saved) -> topology.add(saved));
+    store.read(
+        StoreKey.TOPOLOGY.key(), SavedTopology.parser(), (key, saved) -> topology.add(saved));
     SavedTopology now = topology(context);
     if (topology.isEmpty()) {
-      store.put(TOPOLOGY, now);
+      store.put(StoreKey.TOPOLOGY.key(), now);
     } else if (!topology.getFirst().equals(now)) {
       throw otherTopology(topology.getFirst(), context.topology());
     }
@@ -100,7 +96,7 @@ public final class LocalProcess {
 
   public void save(long lastSnapshot) {
     store.put(
-        PROCESS,
+        StoreKey.PROCESS.key(),
         before.toBuilder()
             .setIncarnation(incarnation())
             .setLastSnapshot(lastSnapshot)

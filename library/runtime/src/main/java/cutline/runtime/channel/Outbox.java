@@ -35,8 +35,6 @@ import java.util.stream.Stream;
  */
 public final class Outbox {
 
-  public static final String ENTRIES = "entries ";
-
   public enum Kind {
     MESSAGE,
     REPORT,

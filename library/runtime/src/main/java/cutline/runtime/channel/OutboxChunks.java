@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.saved.SavedEntries;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ final class OutboxChunks {
   private final int maxEntries;
 
   OutboxChunks(String peer, ChannelLimits limits) {
-    this.prefix = Outbox.ENTRIES + peer + " ";
+    this.prefix = StoreKey.OUTBOX.key(peer + " ");
     this.maxEntries = Math.min(MAX_ENTRIES, limits.inMemory());
   }
 

@@ -9,6 +9,7 @@ import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.Transport;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.wire.Acknowledgement;
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Another process, with the channels in both directions and the {@link Link} that carries them. */
 public final class Peer {
-
-  public static final String PEER = "peer ";
 
   /** How long the acknowledgement of a report or a decision may wait, in nanoseconds. */
   public static final long ACKNOWLEDGEMENT_DELAY = 5_000_000;
@@ -224,7 +223,7 @@ public final class Peer {
     if (incarnation != null) {
       saved.setIncarnation(incarnation.counter()).setNonce(incarnation.nonce());
     }
-    store.put(PEER + name, saved.build());
+    store.put(StoreKey.PEER.key(name), saved.build());
   }
 
   void committed() {
@@ -236,7 +235,7 @@ public final class Peer {
     BufferedStore store = context.store();
     SavedPeer.Builder found = SavedPeer.newBuilder();
     store.read(
-        PEER + name,
+        StoreKey.PEER.key(name),
         SavedPeer.parser(),
         (key, saved) -> {
           received = SequenceSet.of(saved.getReceived(), saved.getReceivedAbove());

@@ -5,6 +5,7 @@ import static cutline.runtime.Invariant.check;
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
@@ -51,8 +52,6 @@ public final class Cuts {
 
   private record Cut(String id, Use use) {}
 
-  private static final String CUT = "cut ";
-  private static final String OLD = "old ";
   private static final String NO_SNAPSHOT = "no snapshot ";
   private static final String RELEASED = "released ";
 
@@ -91,11 +90,11 @@ public final class Cuts {
     this.expired = expired;
     this.maxComplete = maxComplete;
     store.scan(
-        CUT,
+        StoreKey.CUT.key(),
         (key, value) -> {
           String label = new String(value, StandardCharsets.UTF_8);
           cuts.put(
-              Long.parseLong(key.substring(CUT.length())),
+              Long.parseLong(StoreKey.CUT.rest(key)),
               label.startsWith(RELEASED)
                   ? new Cut(label.substring(RELEASED.length()), Use.RELEASED)
                   : new Cut(label, label.startsWith(NO_SNAPSHOT) ? Use.DIVIDER : Use.UNDECIDED));
@@ -133,7 +132,7 @@ public final class Cuts {
   private void put(long number, Cut cut) {
     cuts.put(number, cut);
     String label = cut.use() == Use.RELEASED ? RELEASED + cut.id() : cut.id();
-    store.put(key(CUT, number), label.getBytes(StandardCharsets.UTF_8));
+    store.put(key(StoreKey.CUT, number), label.getBytes(StandardCharsets.UTF_8));
   }
 
   public boolean isEmpty() {
@@ -179,14 +178,16 @@ public final class Cuts {
   /** Passes on the old values of one cut. */
   void read(long cut, Consumer<KeyedEntry> reader) throws Store.StoreException {
     store.scan(
-        key(OLD, cut), KeyedEntries.parser(), (key, old) -> old.getEntriesList().forEach(reader));
+        key(StoreKey.OLD_VALUES, cut),
+        KeyedEntries.parser(),
+        (key, old) -> old.getEntriesList().forEach(reader));
     unsaved.getOrDefault(cut, KeyedEntries.newBuilder()).getEntriesList().forEach(reader);
   }
 
   /** Passes on the committed old values of one cut, a chunk at a time. */
   void forEachChunk(long cut, ChunkHandler handler) throws Store.StoreException {
     List<String> keys = new ArrayList<>();
-    store.scan(key(OLD, cut), (key, value) -> keys.add(key));
+    store.scan(key(StoreKey.OLD_VALUES, cut), (key, value) -> keys.add(key));
     for (String key : keys) {
       List<KeyedEntry> old = new ArrayList<>();
       store.read(key, KeyedEntries.parser(), (same, chunk) -> old.addAll(chunk.getEntriesList()));
@@ -201,7 +202,7 @@ public final class Cuts {
   }
 
   private void saveChunk(long cut, KeyedEntries old) {
-    store.put(key(OLD, cut) + " " + old.getEntries(0).getKey(), old);
+    store.put(key(StoreKey.OLD_VALUES, cut) + " " + old.getEntries(0).getKey(), old);
   }
 
   /** Adds a divider if one is due. {@code entries} is the current number of entries. */
@@ -245,8 +246,8 @@ public final class Cuts {
       if (dropped.use() == Use.COMPLETE && count(Use.COMPLETE) < maxComplete) {
         expired.accept(dropped.id());
       }
-      store.delete(key(CUT, oldest));
-      store.deletePrefix(key(OLD, oldest));
+      store.delete(key(StoreKey.CUT, oldest));
+      store.deletePrefix(key(StoreKey.OLD_VALUES, oldest));
       unsaved.remove(oldest);
     }
   }
@@ -311,10 +312,10 @@ public final class Cuts {
           store.commitIfLarge();
         });
     cuts.remove(released);
-    store.delete(key(CUT, released));
+    store.delete(key(StoreKey.CUT, released));
   }
 
-  private static String key(String prefix, long cut) {
-    return prefix + BufferedStore.padded(cut, 19);
+  private static String key(StoreKey kind, long cut) {
+    return kind.key(BufferedStore.padded(cut, 19));
   }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
@@ -31,11 +32,6 @@ import org.jspecify.annotations.Nullable;
  * earlier versions are only in the store, in {@link Cuts}.
  */
 public final class KeyedState {
-
-  private static final String ENTRY = "keyed ";
-
-  /** Names the snapshot to whose cut the entries must return; empty if it had no entries. */
-  private static final String ROLLBACK = "rollback";
 
   /** Maximum size of a value, and of a piece with several entries. A piece must fit in a frame. */
   static final int MAX_BYTES = 56 * 1024;
@@ -78,9 +74,9 @@ public final class KeyedState {
     this.store = store;
     this.cuts = cuts;
     store.scan(
-        ENTRY,
+        StoreKey.KEYED.key(),
         (key, value) -> {
-          String entry = key.substring(ENTRY.length());
+          String entry = StoreKey.KEYED.rest(key);
           put(entry, value.clone());
           timers.changed(entry, null, value);
         });
@@ -169,13 +165,13 @@ public final class KeyedState {
    */
   public static void replaceAll(BufferedStore store, ByteString entries)
       throws IOException, Store.StoreException {
-    store.deletePrefix(ENTRY);
+    store.deletePrefix(StoreKey.KEYED.key());
     CodedInputStream in = entries.newCodedInput();
     while (in.readTag() != 0) { // KeyedEntries has only one field.
       KeyedEntry entry = KeyedEntry.parseFrom(in.readByteArray());
       String[] parts = entry.getKey().split(" ", 2);
       String key = key(parts[0], parts.length == 2 ? parts[1] : "");
-      store.put(ENTRY + key, requireFit(key, entry.getValue().toByteArray()));
+      store.put(StoreKey.KEYED.key(key), requireFit(key, entry.getValue().toByteArray()));
       store.commitIfLarge();
     }
   }
@@ -305,7 +301,9 @@ public final class KeyedState {
     if (hadEntries && !Cuts.isStored(store, id)) {
       throw new Store.StoreException("the keyed state of snapshot " + id + " is no longer kept");
     }
-    store.put(ROLLBACK, (hadEntries ? id.toString() : "").getBytes(StandardCharsets.UTF_8));
+    store.put(
+        StoreKey.ROLLBACK.key(),
+        (hadEntries ? id.toString() : "").getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -314,7 +312,8 @@ public final class KeyedState {
    */
   public void finishRestore() throws Store.StoreException {
     List<String> wanted = new ArrayList<>();
-    store.scan(ROLLBACK, (key, id) -> wanted.add(new String(id, StandardCharsets.UTF_8)));
+    store.scan(
+        StoreKey.ROLLBACK.key(), (key, id) -> wanted.add(new String(id, StandardCharsets.UTF_8)));
     if (wanted.isEmpty()) {
       return;
     }
@@ -332,7 +331,7 @@ public final class KeyedState {
       undo(cut, true);
       undo(cut, false);
     }
-    store.delete(ROLLBACK);
+    store.delete(StoreKey.ROLLBACK.key());
     saveChanges();
     store.commit();
   }
@@ -378,9 +377,9 @@ public final class KeyedState {
     for (String key : changed) {
       byte[] value = get(key);
       if (value == null) {
-        store.delete(ENTRY + key);
+        store.delete(StoreKey.KEYED.key(key));
       } else {
-        store.put(ENTRY + key, value);
+        store.put(StoreKey.KEYED.key(key), value);
       }
     }
     changed = LinkedHashSet.newLinkedHashSet(changed.size()); // The next step is probably similar.

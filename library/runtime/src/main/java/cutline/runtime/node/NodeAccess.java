@@ -13,6 +13,7 @@ import cutline.runtime.PeerStatus;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
+import cutline.runtime.StoreKey;
 import cutline.runtime.TaggedId;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Peer;
@@ -217,7 +218,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * StoredProcess#storedValue} can read the value.
    */
   public void store(String key, byte[] value) {
-    state.get().store(StoredProcess.KEPT + key, value);
+    state.get().store(StoreKey.KEPT.key(key), value);
   }
 
   /** Returns the other processes, sorted by name. */

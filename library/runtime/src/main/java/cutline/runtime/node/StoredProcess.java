@@ -4,12 +4,10 @@ import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.runtime.Store;
-import cutline.runtime.application.ApplicationInvoker;
-import cutline.runtime.application.UndeliveredMessages;
+import cutline.runtime.StoreKey;
+import cutline.runtime.StoreKey.PartKey;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.Outbox;
-import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
@@ -19,10 +17,6 @@ import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.saved.SavedResult;
 import cutline.runtime.saved.SavedTopology;
-import cutline.runtime.snapshot.Initiator;
-import cutline.runtime.snapshot.PartRecorder;
-import cutline.runtime.snapshot.RestoreProtocol;
-import cutline.runtime.snapshot.SnapshotMachineStore;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.ProcessPart;
@@ -47,19 +41,8 @@ public record StoredProcess(
     List<String> processes,
     Map<String, Long> incarnations) {
 
-  static final String KEPT = "kept ";
-
   /** How many successful restore requests are remembered, so that they aren't carried out twice. */
   private static final int MAX_REQUESTS = 16;
-
-  private static final List<String> DELETED_BY_RESTORE =
-      List.of(
-          Peer.PEER,
-          Outbox.ENTRIES,
-          SnapshotMachineStore.RECORDING,
-          SnapshotMachineStore.DECISIONS,
-          UndeliveredMessages.REPLAY,
-          RestoreProtocol.RESTORE);
 
   /**
    * Returns a value that was stored with {@link NodeAccess#store}; empty if there is none. The
@@ -68,9 +51,9 @@ public record StoredProcess(
   public static Optional<byte[]> storedValue(Store store, String key) throws Store.StoreException {
     List<byte[]> found = new ArrayList<>();
     store.scan(
-        KEPT + key,
+        StoreKey.KEPT.key(key),
         (name, value) -> {
-          if (name.equals(KEPT + key)) {
+          if (name.equals(StoreKey.KEPT.key(key))) {
             found.add(value);
           }
         });
@@ -87,22 +70,22 @@ public record StoredProcess(
     SavedProcess process = process(buffered);
     List<String> processes = new ArrayList<>();
     buffered.read(
-        LocalProcess.TOPOLOGY,
+        StoreKey.TOPOLOGY.key(),
         SavedTopology.parser(),
         (key, saved) -> processes.addAll(saved.getProcessesList()));
     Map<String, Long> incarnations = new TreeMap<>();
     incarnations.put(process.getName(), process.getIncarnation());
     buffered.scan(
-        Peer.PEER,
+        StoreKey.PEER.key(),
         SavedPeer.parser(),
-        (key, peer) -> incarnations.put(key.substring(Peer.PEER.length()), peer.getIncarnation()));
+        (key, peer) -> incarnations.put(StoreKey.PEER.rest(key), peer.getIncarnation()));
     return new StoredProcess(
         process.getSystem(), process.getName(), process.getEpoch(), processes, incarnations);
   }
 
   private static SavedProcess process(BufferedStore buffered) throws Store.StoreException {
     List<SavedProcess> found = new ArrayList<>();
-    buffered.read(LocalProcess.PROCESS, SavedProcess.parser(), (key, saved) -> found.add(saved));
+    buffered.read(StoreKey.PROCESS.key(), SavedProcess.parser(), (key, saved) -> found.add(saved));
     if (found.isEmpty()) {
       throw new Store.StoreException("it doesn't contain the state of a process");
     }
@@ -112,19 +95,15 @@ public record StoredProcess(
   /** Returns whether a snapshot is COMPLETE and the store still contains this process's part. */
   public static boolean canRestore(Store store, SnapshotId snapshot) throws Store.StoreException {
     BufferedStore buffered = new BufferedStore(store);
-    return buffered.contains(PartRecorder.key(snapshot, PartRecorder.RESULT))
-        && (!buffered.contains(PartRecorder.key(snapshot, PartRecorder.KEYED))
-            || Cuts.isStored(buffered, snapshot));
+    return buffered.contains(PartKey.RESULT.key(snapshot))
+        && (!buffered.contains(PartKey.KEYED.key(snapshot)) || Cuts.isStored(buffered, snapshot));
   }
 
   /** Returns the tag of a snapshot that this store {@link #canRestore}. */
   public static int tag(Store store, SnapshotId snapshot) throws Store.StoreException {
     List<SavedResult> found = new ArrayList<>();
     new BufferedStore(store)
-        .read(
-            PartRecorder.key(snapshot, PartRecorder.RESULT),
-            SavedResult.parser(),
-            (key, saved) -> found.add(saved));
+        .read(PartKey.RESULT.key(snapshot), SavedResult.parser(), (key, saved) -> found.add(saved));
     return found.getFirst().getTag();
   }
 
@@ -142,7 +121,7 @@ public record StoredProcess(
   /** Returns the name of the system that a store belongs to; empty if the store is new. */
   public static Optional<String> systemOf(Store store) throws Store.StoreException {
     BufferedStore buffered = new BufferedStore(store);
-    return buffered.contains(LocalProcess.PROCESS)
+    return buffered.contains(StoreKey.PROCESS.key())
         ? Optional.of(process(buffered).getSystem())
         : Optional.empty();
   }
@@ -150,8 +129,8 @@ public record StoredProcess(
   /** If the store is new, keeps any process from using it until {@link #create} has filled it. */
   public static void reserve(Store store) throws Store.StoreException {
     BufferedStore buffered = new BufferedStore(store);
-    if (!buffered.contains(LocalProcess.PROCESS)) {
-      buffered.put(LocalProcess.UNFINISHED, new byte[0]);
+    if (!buffered.contains(StoreKey.PROCESS.key())) {
+      buffered.put(StoreKey.UNFINISHED.key(), new byte[0]);
       buffered.commit();
     }
   }
@@ -172,9 +151,9 @@ public record StoredProcess(
     } catch (IOException | IllegalArgumentException e) {
       throw new Store.StoreException("the snapshot's keyed state is invalid: " + e.getMessage(), e);
     }
-    buffered.delete(LocalProcess.UNFINISHED);
+    buffered.delete(StoreKey.UNFINISHED.key());
     buffered.put(
-        LocalProcess.PROCESS,
+        StoreKey.PROCESS.key(),
         SavedProcess.newBuilder()
             .setSystem(system)
             .setName(part.getProcess())
@@ -182,7 +161,7 @@ public record StoredProcess(
             .setNonFifo(order == ChannelOrder.NON_FIFO)
             .build());
     if (part.hasLocal()) {
-      buffered.put(ApplicationInvoker.STATE, part.getLocal().getState().toByteArray());
+      buffered.put(StoreKey.STATE.key(), part.getLocal().getState().toByteArray());
     }
     SavedInFlight.Builder inFlight = SavedInFlight.newBuilder();
     for (ChannelState channel : part.getLocal().getChannelsList()) {
@@ -192,7 +171,7 @@ public record StoredProcess(
       }
     }
     if (inFlight.getMessagesCount() > 0) {
-      buffered.put(UndeliveredMessages.REPLAY, inFlight.build());
+      buffered.put(StoreKey.REPLAY.key(), inFlight.build());
     }
     buffered.commit();
   }
@@ -225,27 +204,22 @@ public record StoredProcess(
       String request)
       throws Store.StoreException {
     SavedProcess process = process(buffered);
-    // Another initiator's snapshot may be COMPLETE although its decision hasn't arrived, so a
-    // finished part stays. All other undecided snapshots have failed.
-    List<SnapshotId> undecided = new ArrayList<>();
-    buffered.scan(
-        SnapshotMachineStore.RECORDING,
-        (key, value) ->
-            undecided.add(
-                SnapshotId.parse(key.substring(SnapshotMachineStore.RECORDING.length()))));
-    for (SnapshotId id : undecided) {
-      boolean mayBeComplete =
-          !id.initiator().equals(process.getName())
-              && buffered.contains(PartRecorder.key(id, PartRecorder.UNDECIDED));
-      if (!id.equals(snapshot) && !mayBeComplete) {
-        buffered.deletePrefix(PartRecorder.key(id, ""));
-        Initiator.delete(buffered, id);
+    List<SnapshotId> failed = failedByRestore(buffered, process.getName(), snapshot);
+    for (StoreKey kind : StoreKey.values()) {
+      switch (kind.onRestore()) {
+        case KEEP, REWRITE -> {}
+        case DELETE -> buffered.deletePrefix(kind.key());
+        case DELETE_IF_FAILED -> {
+          for (SnapshotId id : failed) {
+            buffered.delete(kind.key(id.toString()));
+            buffered.deletePrefix(kind.key(id + " "));
+          }
+        }
       }
     }
-    DELETED_BY_RESTORE.forEach(buffered::deletePrefix);
     // Keeps the newest incarnation of each peer, so that earlier incarnations can't connect again.
     buffered.scan(
-        Peer.PEER,
+        StoreKey.PEER.key(),
         SavedPeer.parser(),
         (key, known) ->
             buffered.put(
@@ -254,24 +228,25 @@ public record StoredProcess(
                     .setIncarnation(known.getIncarnation())
                     .setNonce(known.getNonce())
                     .build()));
-    String part = PartRecorder.key(snapshot, "");
+    String part = PartKey.prefix(snapshot);
     buffered.scan(
         part,
         (key, value) -> {
-          switch (key.substring(part.length())) {
-            case PartRecorder.STATE -> buffered.put(ApplicationInvoker.STATE, value);
-            case PartRecorder.UNDECIDED -> buffered.delete(key);
-            case PartRecorder.RESULT, PartRecorder.KEYED -> {}
-            case String chunk -> buffered.put(UndeliveredMessages.REPLAY + " " + chunk, value);
+          String rest = key.substring(part.length());
+          switch (PartKey.of(rest)) {
+            case STATE -> buffered.put(StoreKey.STATE.key(), value);
+            case UNDECIDED -> buffered.delete(key);
+            case RESULT, KEYED -> {}
+            case MESSAGES -> buffered.put(StoreKey.REPLAY.key(" " + rest), value);
           }
         });
-    KeyedState.beginRestore(buffered, snapshot, buffered.contains(part + PartRecorder.KEYED));
+    KeyedState.beginRestore(buffered, snapshot, buffered.contains(PartKey.KEYED.key(snapshot)));
     List<String> requests = new ArrayList<>(process.getRestoreRequestsList());
     if (!request.isEmpty()) {
       requests.add(LocalProcess.storedRequest(request, snapshot));
     }
     buffered.put(
-        LocalProcess.PROCESS,
+        StoreKey.PROCESS.key(),
         process.toBuilder()
             .setIncarnation(Math.max(incarnation, process.getIncarnation()))
             .clearLastSnapshot()
@@ -283,5 +258,26 @@ public record StoredProcess(
                 requests.subList(Math.max(0, requests.size() - MAX_REQUESTS), requests.size()))
             .build());
     buffered.commit();
+  }
+
+  /**
+   * Returns the undecided snapshots that a restore makes fail. Another initiator's snapshot may be
+   * COMPLETE although its decision hasn't arrived, so it doesn't count if its part is finished.
+   */
+  private static List<SnapshotId> failedByRestore(
+      BufferedStore buffered, String self, SnapshotId restored) throws Store.StoreException {
+    List<SnapshotId> undecided = new ArrayList<>();
+    buffered.scan(
+        StoreKey.RECORDING.key(),
+        (key, value) -> undecided.add(SnapshotId.parse(StoreKey.RECORDING.rest(key))));
+    List<SnapshotId> failed = new ArrayList<>();
+    for (SnapshotId id : undecided) {
+      boolean mayBeComplete =
+          !id.initiator().equals(self) && buffered.contains(PartKey.UNDECIDED.key(id));
+      if (!id.equals(restored) && !mayBeComplete) {
+        failed.add(id);
+      }
+    }
+    return failed;
   }
 }

@@ -14,6 +14,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.NodeContext;
@@ -41,9 +42,6 @@ import org.jspecify.annotations.Nullable;
  * once, and tells all members.
  */
 public final class Initiator<S, M> {
-
-  private static final String INITIATION = "initiation ";
-  private static final String REPORT = "report ";
 
   /**
    * Minimum interval for saving how long undecided snapshots have been running. If this duration
@@ -155,7 +153,7 @@ public final class Initiator<S, M> {
       long timeout = snapshot.timeout().toNanos();
       saveAt = Math.min(saveAt, now + Math.max(SAVE_INTERVAL, timeout / 256));
       store.put(
-          INITIATION + id,
+          StoreKey.INITIATION.key(id.toString()),
           SavedInitiation.newBuilder()
               .setSnapshot(WireMessages.id(id))
               .setRequest(snapshot.request())
@@ -199,7 +197,7 @@ public final class Initiator<S, M> {
     }
     Report<S, M> report = join(id, snapshot, member, fragment);
     store.put(
-        REPORT + id + " " + member + " " + fragment.getFragment(),
+        StoreKey.REPORT.key(id + " " + member + " " + fragment.getFragment()),
         SavedReport.newBuilder().setProcess(member).setFragment(fragment).build());
     SnapshotResult<S, M> result = report == null ? null : snapshot.assembly().report(report);
     if (result != null) {
@@ -335,20 +333,19 @@ public final class Initiator<S, M> {
             .setDecision(wired)
             .setTookNanos(decision.took().toNanos())
             .build();
-    store.put(INITIATION + id, saved);
+    store.put(StoreKey.INITIATION.key(id.toString()), saved);
     past.put(request, new Past<>(id, saved, decision));
     context.afterCommit(() -> past.replace(request, new Past<>(id, saved, null)));
     if (past.size() > limits.kept()) {
-      delete(store, past.pollFirstEntry().getValue().id());
+      delete(past.pollFirstEntry().getValue().id());
     }
     snapshots.decided(id, result.status(), wired);
     context.afterCommit(() -> context.listener().decided(request, decision));
   }
 
-  /** Deletes everything that an initiator has stored about one of its snapshots. */
-  public static void delete(BufferedStore store, SnapshotId id) {
-    store.delete(INITIATION + id);
-    store.deletePrefix(REPORT + id + " ");
+  private void delete(SnapshotId id) {
+    store.delete(StoreKey.INITIATION.key(id.toString()));
+    store.deletePrefix(StoreKey.REPORT.key(id + " "));
   }
 
   private void catchUp(Peer peer) {
@@ -374,7 +371,7 @@ public final class Initiator<S, M> {
     // Sorted by id, not by key, so that the oldest snapshot is forgotten first.
     SortedMap<SnapshotId, SavedInitiation> all = new TreeMap<>();
     store.scan(
-        INITIATION,
+        StoreKey.INITIATION.key(),
         SavedInitiation.parser(),
         (key, saved) -> {
           if (saved.hasDecision()) {
@@ -382,7 +379,8 @@ public final class Initiator<S, M> {
           }
           all.put(WireMessages.id(saved.getSnapshot()), saved);
         });
-    store.scan(REPORT, SavedReport.parser(), (key, saved) -> {}); // Finds damage at the start.
+    // Finds damage at the start.
+    store.scan(StoreKey.REPORT.key(), SavedReport.parser(), (key, saved) -> {});
     for (Map.Entry<SnapshotId, SavedInitiation> each : all.entrySet()) {
       SavedInitiation saved = each.getValue();
       if (saved.hasDecision()) {
@@ -400,7 +398,7 @@ public final class Initiator<S, M> {
     Undecided<S, M> snapshot =
         undecided(id, saved.getRequest(), timeout, now - saved.getWaitedNanos());
     store.scan(
-        REPORT + id + " ",
+        StoreKey.REPORT.key(id + " "),
         SavedReport.parser(),
         (key, stored) -> {
           Report<S, M> report = join(id, snapshot, stored.getProcess(), stored.getFragment());

@@ -12,11 +12,12 @@ import cutline.runtime.ArrivedMessage;
 import cutline.runtime.MalformedException;
 import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
+import cutline.runtime.StoreKey.PartKey;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.NodeContext;
 import cutline.runtime.keyed.Cuts;
-import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedResult;
@@ -40,16 +41,6 @@ import org.jspecify.annotations.Nullable;
  * finished and committed, its content is only in the store.
  */
 public final class PartRecorder<S, M> {
-
-  private static final String PART = "part ";
-  public static final String STATE = "state";
-  public static final String RESULT = "result";
-
-  /** Marks a part whose cut had entries in {@link KeyedState}. */
-  public static final String KEYED = "keyed";
-
-  /** Marks a finished part whose snapshot may be COMPLETE, so that a restore keeps it. */
-  public static final String UNDECIDED = "undecided";
 
   private final NodeContext<S, M> context;
   private final SnapshotLimits limits;
@@ -130,20 +121,16 @@ public final class PartRecorder<S, M> {
     this.store = context.store();
   }
 
-  public static String key(SnapshotId id, String what) {
-    return PART + id + " " + what;
-  }
-
   public void begin(SnapshotId id, S state, boolean hasEntries) {
     check(!id.equals(pinned), "a part is never replaced while it may be restored");
     byte[] encoded = context.codec().encodeState(state);
-    store.put(key(id, STATE), encoded);
+    store.put(PartKey.STATE.key(id), encoded);
     Part<S, M> part = part(id, context.codec().isProven() ? state : copy(encoded));
     part.encodedState = encoded.clone();
     parts.put(id, part);
     if (hasEntries) {
       part.hasEntries = true;
-      store.put(key(id, KEYED), new byte[0]);
+      store.put(PartKey.KEYED.key(id), new byte[0]);
     }
   }
 
@@ -207,7 +194,7 @@ public final class PartRecorder<S, M> {
   public Report finish(SnapshotId id) {
     Part<S, M> part = recording(id);
     part.state = PartState.FINISHED;
-    store.put(key(id, UNDECIDED), new byte[0]);
+    store.put(PartKey.UNDECIDED.key(id), new byte[0]);
     finished.add(part);
 
     cutline.runtime.wire.LocalSnapshot.Builder local =
@@ -237,7 +224,7 @@ public final class PartRecorder<S, M> {
     if (part.state == PartState.FAILED) {
       parts.putLast(id, part);
     }
-    store.delete(key(id, UNDECIDED));
+    store.delete(PartKey.UNDECIDED.key(id));
     dropOld(id.initiator());
   }
 
@@ -268,7 +255,7 @@ public final class PartRecorder<S, M> {
     check(!id.equals(pinned), "a part is kept while it may be restored");
     release(parts.remove(id));
     unsaved.remove(id);
-    store.deletePrefix(key(id, ""));
+    store.deletePrefix(PartKey.prefix(id));
   }
 
   void markComplete(SnapshotId id, int tag) {
@@ -276,7 +263,7 @@ public final class PartRecorder<S, M> {
     if (part != null && part.state.isFinished() && !part.state.isComplete()) {
       part.state = part.state.completed();
       part.tag = tag;
-      store.put(key(id, RESULT), SavedResult.newBuilder().setTag(tag).build());
+      store.put(PartKey.RESULT.key(id), SavedResult.newBuilder().setTag(tag).build());
     }
   }
 
@@ -347,7 +334,8 @@ public final class PartRecorder<S, M> {
   public void save() {
     unsaved.forEach((id, messages) -> {
       Part<S, M> part = Objects.requireNonNull(parts.get(id));
-      store.put(key(id, BufferedStore.padded(part.chunks++, 9)), messages.build());
+      store.put(
+          PartKey.MESSAGES.key(id) + BufferedStore.padded(part.chunks++, 9), messages.build());
     });
     unsaved.clear();
     finished.forEach(this::release);
@@ -358,9 +346,9 @@ public final class PartRecorder<S, M> {
   public void load(SnapshotMachine<?> machine) throws Store.StoreException {
     SortedSet<SnapshotId> ids = new TreeSet<>();
     store.scan(
-        PART,
+        StoreKey.PART.key(),
         (key, value) -> {
-          if (key.endsWith(" " + STATE)) {
+          if (PartKey.of(key.substring(key.lastIndexOf(' ') + 1)) == PartKey.STATE) {
             ids.add(id(key));
           }
         });
@@ -369,7 +357,7 @@ public final class PartRecorder<S, M> {
       boolean isRecording = machine.recording(id) != null;
       if (isRecording && !machine.isComplete(id)) {
         part.state = PartState.RECORDING;
-      } else if (!isRecording && !store.contains(key(id, UNDECIDED))) {
+      } else if (!isRecording && !store.contains(PartKey.UNDECIDED.key(id))) {
         part.state = part.state.decided();
       }
       messageBytes += part.messageBytes;
@@ -383,21 +371,21 @@ public final class PartRecorder<S, M> {
 
   private Part<S, M> read(SnapshotId id) throws Store.StoreException {
     List<byte[]> state = new ArrayList<>();
-    store.scan(key(id, STATE), (key, value) -> state.add(value));
+    store.scan(PartKey.STATE.key(id), (key, value) -> state.add(value));
     Part<S, M> part = stored(id, state.getFirst());
     part.state = PartState.FINISHED;
-    String prefix = key(id, "");
+    String prefix = PartKey.prefix(id);
     store.scan(
         prefix,
         (key, value) -> {
-          switch (key.substring(prefix.length())) {
+          switch (PartKey.of(key.substring(prefix.length()))) {
             case STATE, UNDECIDED -> {}
             case KEYED -> part.hasEntries = true;
             case RESULT -> {
               part.state = part.state.completed();
               part.tag = Untrusted.parse(SavedResult.parser(), value).getTag();
             }
-            default -> addChunk(part, Untrusted.parse(SavedInFlight.parser(), value));
+            case MESSAGES -> addChunk(part, Untrusted.parse(SavedInFlight.parser(), value));
           }
         });
     return part;
@@ -432,7 +420,7 @@ public final class PartRecorder<S, M> {
   }
 
   private static SnapshotId id(String key) {
-    return SnapshotId.parse(key.substring(PART.length(), key.lastIndexOf(' ')));
+    return SnapshotId.parse(key.substring(StoreKey.PART.key().length(), key.lastIndexOf(' ')));
   }
 
   void checkInvariants(SnapshotMachine<?> machine) {

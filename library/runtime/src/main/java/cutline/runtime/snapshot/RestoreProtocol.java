@@ -7,6 +7,7 @@ import cutline.runtime.MalformedException;
 import cutline.runtime.RefusedException;
 import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Handshakes;
@@ -49,8 +50,6 @@ import org.jspecify.annotations.Nullable;
  * Mohan, Lindsay and Obermarck 1986).
  */
 public final class RestoreProtocol implements Handshakes.Restores {
-
-  public static final String RESTORE = "restore";
 
   /** Maximum length of an attempt's id, not counting the coordinator's name. */
   private static final int MAX_ID_SUFFIX = 60;
@@ -130,10 +129,10 @@ public final class RestoreProtocol implements Handshakes.Restores {
     peers.restoring(snapshot);
     snapshots.pin(snapshot);
     if (after == null) {
-      store.delete(RESTORE);
+      store.delete(StoreKey.RESTORE.key());
     } else {
       store.put(
-          RESTORE,
+          StoreKey.RESTORE.key(),
           SavedRestore.newBuilder()
               .setAttempt(after.id())
               .setEpoch(after.epoch())
@@ -177,7 +176,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
 
   public void load() throws Store.StoreException {
     store.read(
-        RESTORE,
+        StoreKey.RESTORE.key(),
         SavedRestore.parser(),
         (key, saved) -> {
           SnapshotId snapshot = WireMessages.id(saved.getSnapshot());

@@ -7,6 +7,7 @@ import cutline.core.SnapshotMachine;
 import cutline.core.Topology;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.saved.SavedDecisions;
@@ -23,9 +24,6 @@ import java.util.Set;
  */
 public final class SnapshotMachineStore {
 
-  public static final String RECORDING = "recording ";
-  public static final String DECISIONS = "decisions ";
-
   private final BufferedStore store;
   private final Topology topology;
   private final Set<SnapshotId> changedRecordings = new LinkedHashSet<>();
@@ -41,16 +39,21 @@ public final class SnapshotMachineStore {
     List<MachineState.Decisions> decisions = new ArrayList<>();
     for (String name : topology.names()) {
       SavedPeer.Builder peer = SavedPeer.newBuilder();
-      store.read(Peer.PEER + name, SavedPeer.parser(), (key, saved) -> peer.mergeFrom(saved));
+      store.read(
+          StoreKey.PEER.key(name), SavedPeer.parser(), (key, saved) -> peer.mergeFrom(saved));
       counts.add(new MachineState.Counts(peer.getMessagesSent(), peer.getMessagesReceived()));
       SavedDecisions.Builder decided = SavedDecisions.newBuilder();
       store.read(
-          DECISIONS + name, SavedDecisions.parser(), (key, saved) -> decided.mergeFrom(saved));
+          StoreKey.DECISIONS.key(name),
+          SavedDecisions.parser(),
+          (key, saved) -> decided.mergeFrom(saved));
       decisions.add(new MachineState.Decisions(decided.getUpTo(), decided.getAboveList()));
     }
     List<RecordingState> recordings = new ArrayList<>();
     store.scan(
-        RECORDING, SavedRecording.parser(), (key, saved) -> recordings.add(recording(key, saved)));
+        StoreKey.RECORDING.key(),
+        SavedRecording.parser(),
+        (key, saved) -> recordings.add(recording(key, saved)));
     return new MachineState(lastNumber, counts, decisions, recordings);
   }
 
@@ -60,7 +63,7 @@ public final class SnapshotMachineStore {
       throw new MalformedException("a recording for a different number of processes");
     }
     return new RecordingState(
-        SnapshotId.parse(key.substring(RECORDING.length())),
+        SnapshotId.parse(StoreKey.RECORDING.rest(key)),
         saved.getAnnouncedList().stream().mapToLong(Long::longValue).toArray(),
         saved.getArrivedList().stream().mapToLong(Long::longValue).toArray(),
         saved.getRecorded(),
@@ -82,7 +85,7 @@ public final class SnapshotMachineStore {
     for (int initiator : changedDecisions) {
       MachineState.Decisions decided = machine.decisions(initiator);
       store.put(
-          DECISIONS + topology.name(initiator),
+          StoreKey.DECISIONS.key(topology.name(initiator)),
           SavedDecisions.newBuilder().setUpTo(decided.upTo()).addAllAbove(decided.above()).build());
     }
     changedDecisions.clear();
@@ -91,7 +94,7 @@ public final class SnapshotMachineStore {
   private void saveRecording(SnapshotMachine<?> machine, SnapshotId id) {
     RecordingState state = machine.recording(id);
     if (state == null) {
-      store.delete(RECORDING + id);
+      store.delete(StoreKey.RECORDING.key(id.toString()));
       return;
     }
     SavedRecording.Builder recording =
@@ -99,6 +102,6 @@ public final class SnapshotMachineStore {
     for (int from = 0; from < topology.size(); from++) {
       recording.addAnnounced(state.announced()[from]).addArrived(state.arrived()[from]);
     }
-    store.put(RECORDING + id, recording.build());
+    store.put(StoreKey.RECORDING.key(id.toString()), recording.build());
   }
 }
