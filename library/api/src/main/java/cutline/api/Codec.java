@@ -4,10 +4,11 @@ import com.google.protobuf.Message;
 import java.io.IOException;
 
 /**
- * Converts an application's messages and state to and from bytes. Unless {@link #isProven} returns
- * true, the node decodes every value right after encoding it. If the copy differs from the
- * original, the call to the application that produced the value is undone. The node compares
- * records, arrays and collections by their content, and anything else with {@code equals}.
+ * Converts an application's messages and state to and from bytes. Unless {@link
+ * #skipsRoundTripCheck} returns true, the node decodes every value right after encoding it. If the
+ * copy differs from the original, the call to the application that produced the value is undone.
+ * The node compares records, arrays and collections by their content, and anything else with {@code
+ * equals}.
  */
 public interface Codec<S, M> {
 
@@ -57,10 +58,10 @@ public interface Codec<S, M> {
   }
 
   /**
-   * Returns whether tests have shown that every value survives encoding and decoding. If so, the
-   * process skips its own check, which is slow for many messages or a large state.
+   * Returns whether to skip the check that each encoded value decodes to an equal one. The check is
+   * slow for many messages or a large state, but skip it only if tests cover all your values.
    */
-  default boolean isProven() {
+  default boolean skipsRoundTripCheck() {
     return false;
   }
 

@@ -59,14 +59,14 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
 
   private final Class<S> state;
   private final Class<M> message;
-  private final boolean isProven;
+  private final boolean skipsRoundTripCheck;
   private final Map<Class<?>, Format> formats = new ConcurrentHashMap<>();
 
   ProtobufCodec(Class<S> state, Class<M> message) {
     this.state = state;
     this.message = message;
-    // With a proven codec, the node encodes its state only at the commit, too late to undo a call.
-    this.isProven = !Generated.of(state).canBeInvalid();
+    // Without the check, the node encodes its state only at the commit, too late to undo a call.
+    this.skipsRoundTripCheck = !Generated.of(state).canBeInvalid();
     formats.put(message, Generated.of(message));
   }
 
@@ -84,8 +84,8 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
   }
 
   @Override
-  public boolean isProven() {
-    return isProven;
+  public boolean skipsRoundTripCheck() {
+    return skipsRoundTripCheck;
   }
 
   @Override

@@ -297,6 +297,6 @@ class ProtobufCodecTest {
     assertThatThrownBy(a.run((depot, _) -> depot.last = nested(201))::join)
         .hasMessageContaining("nesting");
     assertThat(a.call((depot, _) -> depot.last).join()).isEqualTo(nested(1));
-    assertThat(OLD.isProven()).isTrue();
+    assertThat(OLD.skipsRoundTripCheck()).isTrue();
   }
 }

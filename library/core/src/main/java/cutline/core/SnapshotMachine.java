@@ -378,8 +378,8 @@ public final class SnapshotMachine<M> {
     return recording == null ? 0 : incoming.length - recording.open();
   }
 
-  /** Returns whether this process has completed its part of a snapshot that is still undecided. */
-  public boolean isComplete(SnapshotId id) {
+  /** Returns whether this process has finished its part of a snapshot that is still undecided. */
+  public boolean isFinished(SnapshotId id) {
     Recording recording = find(id);
     return recording != null && recording.isFinal() && !recording.isFailed();
   }

@@ -582,7 +582,7 @@ class SnapshotMachineTest {
     ScriptedMachine b = machine("AB", FIFO, "B");
 
     assertThat(b.machine().recording(new SnapshotId("A", 1, 1))).isNull();
-    assertThat(b.machine().isComplete(new SnapshotId("A", 1, 1))).isFalse();
+    assertThat(b.machine().isFinished(new SnapshotId("A", 1, 1))).isFalse();
   }
 
   @Test
@@ -590,12 +590,12 @@ class SnapshotMachineTest {
     ScriptedMachine b = machine("AB", FIFO, "B");
     SnapshotId id = new SnapshotId("B", 1, 1);
     b.initiate();
-    assertThat(b.machine().isComplete(id)).isFalse();
+    assertThat(b.machine().isFinished(id)).isFalse();
     b.marker("A", "B.1.1", 0);
     b.restart();
-    assertThat(b.machine().isComplete(id)).isTrue();
+    assertThat(b.machine().isFinished(id)).isTrue();
     b.decided("B.1.1");
-    assertThat(b.machine().isComplete(id)).isFalse();
+    assertThat(b.machine().isFinished(id)).isFalse();
   }
 
   @Test
@@ -604,6 +604,6 @@ class SnapshotMachineTest {
     b.initiate();
     b.marker("A", "B.1.1", 7);
 
-    assertThat(b.machine().isComplete(new SnapshotId("B", 1, 1))).isFalse();
+    assertThat(b.machine().isFinished(new SnapshotId("B", 1, 1))).isFalse();
   }
 }

@@ -205,10 +205,10 @@ public final class PostgresStore implements Store {
 
   private void pauseAfter(SQLException e) throws StoreException {
     // After a failed check, reconnecting finds out the reason.
-    if (!SqlErrors.mayPass(e) && !Statements.CHECK_FAILED.equals(e.getSQLState())) {
+    if (!SqlErrors.isTransient(e) && !Statements.CHECK_FAILED.equals(e.getSQLState())) {
       throw new StoreException(SqlErrors.withRemedy(e), e);
     }
-    if (SqlErrors.mayPass(e) && waitReason == null && !hasGivenUp()) {
+    if (SqlErrors.isTransient(e) && waitReason == null && !hasGivenUp()) {
       String reason = "%s is waiting for its database: %s".formatted(member, SqlErrors.reason(e));
       waitReason = reason;
       report.accept(reason);

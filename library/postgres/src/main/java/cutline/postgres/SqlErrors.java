@@ -13,14 +13,14 @@ final class SqlErrors {
   static final String LOCKED = "55P03";
 
   /** The classes of lost connections, conflicts, exhausted resources, shutdowns and I/O errors. */
-  private static final List<String> PASSING =
+  private static final List<String> TRANSIENT =
       List.of("08", "40", "53", "57", "58", READ_ONLY, LOCKED);
 
   private SqlErrors() {}
 
-  static boolean mayPass(SQLException e) {
+  static boolean isTransient(SQLException e) {
     return e instanceof SQLTransientException
-        || PASSING.stream().anyMatch(String.valueOf(e.getSQLState())::startsWith);
+        || TRANSIENT.stream().anyMatch(String.valueOf(e.getSQLState())::startsWith);
   }
 
   /** Leaves out the server's details, which may quote stored data. */

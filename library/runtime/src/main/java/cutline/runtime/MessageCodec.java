@@ -1,17 +1,18 @@
 package cutline.runtime;
 
 /**
- * Converts an application's messages and state to and from bytes. Unless {@link #isProven} returns
- * true, the process decodes every value right after encoding it. If the decoded value differs from
- * the original, the call to the application that produced the value is undone.
+ * Converts an application's messages and state to and from bytes. Unless {@link
+ * #skipsRoundTripCheck} returns true, the process decodes every value right after encoding it. If
+ * the decoded value differs from the original, the call to the application that produced the value
+ * is undone.
  */
 public interface MessageCodec<S, M> {
 
   /**
-   * Returns whether tests have shown that every value survives encoding and decoding. If so, the
-   * process skips its own check, which is slow for many messages or a large state.
+   * Returns whether to skip the check that each encoded value decodes to an equal one. The check is
+   * slow for many messages or a large state, but skip it only if tests cover all your values.
    */
-  default boolean isProven() {
+  default boolean skipsRoundTripCheck() {
     return false;
   }
 

@@ -79,7 +79,7 @@ public final class Grader {
     for (Round round : settings.rounds()) {
       if (results.deservesSecondRun(round)) {
         progress.accept(round, results.grade());
-        results.add(run(round, results.needsCare(round)));
+        results.add(run(round, results.mustSeparateMessages(round)));
       }
     }
     return results;
@@ -89,7 +89,8 @@ public final class Grader {
    * A branch that ends before it listens gets another try, because another program may have taken
    * its port. If the branches have never started, they are also tried without the interval.
    */
-  private RoundResult run(Round round, boolean isCareful) throws IOException, InterruptedException {
+  private RoundResult run(Round round, boolean separatesMessages)
+      throws IOException, InterruptedException {
     List<Settings> attempts = new ArrayList<>(List.of(settings, settings));
     if (!hasStarted && settings.takesInterval()) {
       attempts.add(settings.withoutInterval());
@@ -97,7 +98,7 @@ public final class Grader {
     List<RoundResult> results = new ArrayList<>();
     for (Settings attempt : attempts) {
       try (RoundRun run = new RoundRun(round, attempt, sandbox)) {
-        results.add(run.run(fileEnd, minInterval, isCareful));
+        results.add(run.run(fileEnd, minInterval, separatesMessages));
         if (!run.isFalseStart()) {
           hasStarted = true;
           settings = attempt;

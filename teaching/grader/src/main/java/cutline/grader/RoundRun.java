@@ -53,11 +53,11 @@ final class RoundRun implements AutoCloseable {
    * Runs the bank until the round has its evidence, the bank stops, or the time is up.
    *
    * @param fileEnd what follows the last line of the controller's file
-   * @param isCareful whether to keep all messages apart, as in {@link Round#LATE}
+   * @param separatesMessages whether to keep all messages apart, as in {@link Round#LATE}
    */
-  RoundResult run(String fileEnd, int minInterval, boolean isCareful)
+  RoundResult run(String fileEnd, int minInterval, boolean separatesMessages)
       throws IOException, InterruptedException {
-    Round network = isCareful && !round.holdsMoney() ? Round.LATE : round;
+    Round network = separatesMessages && !round.holdsMoney() ? Round.LATE : round;
     for (int number = 1; number <= round.branches; number++) {
       String name = "branch" + number;
       BranchPort port = BranchPort.reserve();
@@ -96,7 +96,7 @@ final class RoundRun implements AutoCloseable {
         last = now;
       }
     }
-    proxy = new Proxy(network, connections, settings.takesInterval(), isCareful);
+    proxy = new Proxy(network, connections, settings.takesInterval(), separatesMessages);
     return control(proxy, fileEnd);
   }
 

@@ -26,7 +26,7 @@ public final class BankCodec implements MessageCodec<BranchState, Transfer> {
    * that a branch can produce.
    */
   @Override
-  public boolean isProven() {
+  public boolean skipsRoundTripCheck() {
     return true;
   }
 

@@ -64,8 +64,8 @@ public final class Adapters {
   public static <S, M> MessageCodec<S, M> toRuntime(Codec<S, M> codec) {
     return new MessageCodec<>() {
       @Override
-      public boolean isProven() {
-        return codec.isProven();
+      public boolean skipsRoundTripCheck() {
+        return codec.skipsRoundTripCheck();
       }
 
       @Override

@@ -61,8 +61,8 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private @Nullable S state;
 
   /**
-   * Used instead of {@link #state} unless the codec is proven, because the application may have
-   * changed the object that it captured.
+   * Used instead of {@link #state} unless the codec skips the round-trip check, because the
+   * application may have changed the object that it captured.
    */
   private byte[] encoded = {};
 
@@ -156,12 +156,13 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
    * couldn't start again.
    */
   private void keep() {
-    // Even with a proven codec, capture may fail, and must do so while the call can be undone.
+    // Even if nothing is encoded, capture may fail, and must do so while the call can be undone.
     S captured = application.capture();
     if (captured == null) {
       throw new IllegalArgumentException("a state can't be null");
     }
-    byte[] current = context.codec().isProven() ? encoded : context.codec().encodeState(captured);
+    byte[] current =
+        context.codec().skipsRoundTripCheck() ? encoded : context.codec().encodeState(captured);
     maps.apply();
     encoded = current;
   }
@@ -183,7 +184,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   }
 
   private void mark() {
-    if (context.codec().isProven()) {
+    if (context.codec().skipsRoundTripCheck()) {
       state = application.capture();
     }
     if (!sentTo.isEmpty()) {
@@ -202,7 +203,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     events.undo(reported);
     List<Runnable> asked = context.afterCommit();
     asked.subList(actions, asked.size()).clear();
-    S earlier = context.codec().isProven() ? state : decoded(encoded);
+    S earlier = context.codec().skipsRoundTripCheck() ? state : decoded(encoded);
     if (earlier != null) {
       application.restore(earlier);
     }

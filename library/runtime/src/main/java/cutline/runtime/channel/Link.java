@@ -126,7 +126,7 @@ public final class Link {
   }
 
   /** Resets the delay before the next attempt to connect, because this connection has worked. */
-  void achieved() {
+  void resetBackoff() {
     failures = 0;
   }
 

@@ -290,7 +290,7 @@ public final class Peer {
     received.add(number);
     receivedDigest += numbered.digest();
     changed = true;
-    link.achieved();
+    link.resetBackoff();
   }
 
   /**

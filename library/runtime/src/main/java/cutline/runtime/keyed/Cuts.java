@@ -59,8 +59,10 @@ public final class Cuts {
   private static final int MAX_RELEASED = 16;
 
   /**
-   * Keys that come and go leave old values without limit. So if a cut has this many more old values
-   * than there are entries, a divider follows it, which brings the oldest cut closer to its end.
+   * Every key that comes and goes leaves an old value, which stays until its cut is dropped. So
+   * once the newest cut has this many more old values than there are entries, a divider is added: a
+   * cut without a snapshot. It takes one of the {@link #maxComplete} places, so old cuts and their
+   * values are eventually deleted even if nobody takes a snapshot.
    */
   private static final int MAX_SURPLUS = 100_000;
 

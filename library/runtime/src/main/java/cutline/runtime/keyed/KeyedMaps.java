@@ -196,7 +196,7 @@ public final class KeyedMaps {
         if (Values.isImmutable(value)) {
           lastDecoded = new Value<>(value, type, bytes);
         } else {
-          byte[] asRead = codec.isProven() ? null : codec.encodeValue(value, type);
+          byte[] asRead = codec.skipsRoundTripCheck() ? null : codec.encodeValue(value, type);
           touched.put(key, new Value<>(value, type, asRead));
         }
         return value;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   private final MessageCodec<S, M> codec;
-  private final boolean isProven;
+  private final boolean skipsRoundTripCheck;
 
   /** The state that was encoded last, if it is immutable; otherwise {@code null}. */
   private @Nullable S lastState;
@@ -24,12 +24,12 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   CheckedCodec(MessageCodec<S, M> codec) {
     this.codec = codec;
-    isProven = codec.isProven();
+    skipsRoundTripCheck = codec.skipsRoundTripCheck();
   }
 
   @Override
-  public boolean isProven() {
-    return isProven;
+  public boolean skipsRoundTripCheck() {
+    return skipsRoundTripCheck;
   }
 
   @Override
@@ -44,7 +44,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   @Override
   public byte[] encodeState(S state) {
-    if (isProven) {
+    if (skipsRoundTripCheck) {
       return codec.encodeState(state);
     }
     if (lastState == null || !Values.isSame(lastState, state)) {
@@ -96,7 +96,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
     if (value == null) {
       throw new IllegalArgumentException(what + " can't be null");
     }
-    if (isProven) {
+    if (skipsRoundTripCheck) {
       return encoder.apply(value);
     }
     try {

@@ -43,9 +43,9 @@ final class Inboxes {
     this.handler = handler;
   }
 
-  void beginStep(boolean rests, boolean waitsForDisk, StepClock clock) {
+  void beginStep(boolean isPaused, boolean waitsForDisk, StepClock clock) {
     this.clock = clock;
-    budget = rests ? 0 : waitsForDisk ? Mailbox.BATCH : BATCH_IN_MEMORY;
+    budget = isPaused ? 0 : waitsForDisk ? Mailbox.BATCH : BATCH_IN_MEMORY;
   }
 
   void add(Peer peer, Session session, Mail.Numbered entry) {

@@ -226,8 +226,25 @@ public final class Node<S, M> {
   }
 
   /**
-   * Sends entries and runs postponed actions. Must be called only after a commit, because
-   * everything that leaves the process must be durable.
+   * Sends entries and acknowledgements, and runs the actions that were waiting for the commit.
+   *
+   * <p>All of these wait for the disk, because after a crash, this process resumes from its last
+   * commit, while others remember what it has told them. If they left any earlier:
+   *
+   * <ul>
+   *   <li>A message could count twice. The receiver gets $10, but the sender restarts with the $10
+   *       still in its balance, and gives the entry's number to another message.
+   *   <li>An acknowledgement could lose a message. The sender deletes its copy, and the receiver
+   *       restarts without having applied it.
+   *   <li>A marker could announce a cut that the crash erases. The process would record its state
+   *       again later, after sending messages that its peers count as sent after the cut.
+   *   <li>A vote for a restore, or an answer to a caller, could be a promise that the process has
+   *       forgotten.
+   * </ul>
+   *
+   * <p>A crash between the commit and this method does no harm to the channels: their entries are
+   * in the store and are sent after the restart, and receivers ignore numbers that they already
+   * have. The price is the latency of one commit, which everything in a step shares.
    */
   private void release() {
     check(context.store().isEmpty(), "nothing leaves a process before its commit");

@@ -57,10 +57,11 @@ import org.jspecify.annotations.Nullable;
 final class NodeState<S, M> {
 
   /**
-   * A handshake takes several steps, and times out if a slow handler fills each of them. So after a
-   * very slow step, the application rests for this many nanoseconds while a peer is disconnected.
+   * A handshake takes several steps, and times out if a slow handler fills each of them. So if a
+   * peer is disconnected after a very slow step, deliveries, ticks and timers pause for this many
+   * nanoseconds, which lets a handshake finish.
    */
-  private static final long REST_TIME = 2 * Link.MAX_REDIAL_DELAY;
+  private static final long PAUSE_TIME = 2 * Link.MAX_REDIAL_DELAY;
 
   /** How long a process with a remote store may go without checking that it still owns it. */
   private static final long OWNER_CHECK_INTERVAL = Duration.ofSeconds(3).toNanos();
@@ -82,8 +83,8 @@ final class NodeState<S, M> {
   private final Inboxes inboxes;
   private boolean begun;
 
-  /** Until then, no message is delivered, and no tick runs; see {@link #REST_TIME}. */
-  private long restsUntil = Long.MIN_VALUE;
+  /** Until then, no message is delivered, and no tick runs; see {@link #PAUSE_TIME}. */
+  private long pausedUntil = Long.MIN_VALUE;
 
   /** When to check that this process owns its store; {@code Long.MAX_VALUE} if it always does. */
   private long ownerCheckAt = Long.MAX_VALUE;
@@ -155,7 +156,7 @@ final class NodeState<S, M> {
   // The phases of a step, in their order.
 
   void begin(long now, StepClock clock) {
-    inboxes.beginStep(now < restsUntil, context.store().waitsForDisk(), clock);
+    inboxes.beginStep(now < pausedUntil, context.store().waitsForDisk(), clock);
     invoker.at(now);
     if (!begun) {
       begun = true;
@@ -208,7 +209,7 @@ final class NodeState<S, M> {
    * now.
    */
   long earliestTick() {
-    return peers.restoring() == null && handshakes.trustsState() ? restsUntil : Long.MAX_VALUE;
+    return peers.restoring() == null && handshakes.trustsState() ? pausedUntil : Long.MAX_VALUE;
   }
 
   void fireTimers(long now, StepClock clock) {
@@ -219,7 +220,7 @@ final class NodeState<S, M> {
 
   void end(long now, StepClock clock) {
     if (clock.isVerySlow() && !peers.list().stream().allMatch(Peer::isConnected)) {
-      restsUntil = now + clock.elapsed() + REST_TIME;
+      pausedUntil = now + clock.elapsed() + PAUSE_TIME;
     }
     initiator.expire(now);
     snapshots.expire(now);
@@ -229,7 +230,7 @@ final class NodeState<S, M> {
   }
 
   long nextStep(long now) {
-    long work = inboxes.hasWork() ? Math.max(now, restsUntil) : Long.MAX_VALUE;
+    long work = inboxes.hasWork() ? Math.max(now, pausedUntil) : Long.MAX_VALUE;
     work = Math.min(work, Math.max(earliestTick(), timers.nextAction(now)));
     work = Math.min(work, ownerCheckAt);
     return work == now ? now : Math.min(work, nextDeadline(now));

@@ -125,7 +125,7 @@ public final class PartRecorder<S, M> {
     check(!id.equals(pinned), "a part is never replaced while it may be restored");
     byte[] encoded = context.codec().encodeState(state);
     store.put(PartKey.STATE.key(id), encoded);
-    Part<S, M> part = part(id, context.codec().isProven() ? state : copy(encoded));
+    Part<S, M> part = part(id, context.codec().skipsRoundTripCheck() ? state : copy(encoded));
     part.encodedState = encoded.clone();
     parts.put(id, part);
     if (hasEntries) {
@@ -355,7 +355,7 @@ public final class PartRecorder<S, M> {
     for (SnapshotId id : ids) {
       Part<S, M> part = read(id);
       boolean isRecording = machine.recording(id) != null;
-      if (isRecording && !machine.isComplete(id)) {
+      if (isRecording && !machine.isFinished(id)) {
         part.state = PartState.RECORDING;
       } else if (!isRecording && !store.contains(PartKey.UNDECIDED.key(id))) {
         part.state = part.state.decided();
@@ -430,7 +430,7 @@ public final class PartRecorder<S, M> {
       check((part == null) == recording.failed(), "a recording has a part unless it has failed");
       if (part != null) {
         check(
-            part.state.isFinished() == machine.isComplete(id),
+            part.state.isFinished() == machine.isFinished(id),
             "a part is finished when its last channel closes");
         // The part also contains the messages that were undelivered at the cut.
         check(part.messages >= recording.recorded(), "a part contains every message in flight");

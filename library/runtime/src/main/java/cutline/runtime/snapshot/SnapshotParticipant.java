@@ -446,7 +446,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   public void load() throws Store.StoreException {
     machine.undecided().stream()
-        .filter(id -> !machine.isComplete(id))
+        .filter(id -> !machine.isFinished(id))
         .forEach(this::expectDecision);
     recorder.load(machine);
     cuts.update(recorder::useOfCut);
@@ -470,7 +470,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     for (SnapshotId id : machine.undecided()) {
       check(
           id.initiator().equals(context.name())
-              || machine.isComplete(id)
+              || machine.isFinished(id)
               || givesUpAt.containsKey(id),
           "every unfinished part has a deadline");
     }

@@ -57,13 +57,13 @@ class KeyedStateTest {
   static class Texts implements Application<String, String>, MessageCodec<String, String> {
     int encodings;
     int decodings;
-    boolean isProven;
+    boolean skipsRoundTripCheck;
     UnaryOperator<String> onRead = text -> text;
     String state = "state";
 
     @Override
-    public boolean isProven() {
-      return isProven;
+    public boolean skipsRoundTripCheck() {
+      return skipsRoundTripCheck;
     }
 
     @Override
@@ -215,9 +215,9 @@ class KeyedStateTest {
 
   @ParameterizedTest
   @CsvSource({"1, false", "2, true", "3, true"})
-  void behavesLikeAMapThroughFailuresCrashesAndRestores(long seed, boolean isProven)
+  void behavesLikeAMapThroughFailuresCrashesAndRestores(long seed, boolean skipsRoundTripCheck)
       throws Exception {
-    codec.isProven = isProven;
+    codec.skipsRoundTripCheck = skipsRoundTripCheck;
     Random random = new Random(seed);
     SortedMap<String, String> model = new TreeMap<>();
     Map<SnapshotId, SortedMap<String, String>> cuts = new LinkedHashMap<>();
@@ -343,8 +343,8 @@ class KeyedStateTest {
   }
 
   @Test
-  void aProvenCodecIsNotCheckedButFailedCallsAreStillUndone() {
-    codec.isProven = true;
+  void failedCallsAreUndoneEvenWithoutTheRoundTripCheck() {
+    codec.skipsRoundTripCheck = true;
     node = start();
     codec.decodings = 0;
     change(map -> {
@@ -441,8 +441,8 @@ class KeyedStateTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void duringARestoreOnlyReadsAreConfirmed(boolean isProven) {
-    codec.isProven = isProven;
+  void duringARestoreOnlyReadsAreConfirmed(boolean skipsRoundTripCheck) {
+    codec.skipsRoundTripCheck = skipsRoundTripCheck;
     node = start();
     change(map -> map.put("a", "1"));
     SnapshotId id = snapshot();

@@ -118,11 +118,11 @@ public final class Results {
         || (!round.isDisturbed()
             && result.mistakes().equals(Set.of(Mistake.NOT_RECORDED))
             && recordsChannels())
-        || needsCare(round);
+        || mustSeparateMessages(round);
   }
 
   /** Whether a round's second run must keep all messages apart. */
-  public boolean needsCare(Round round) {
+  public boolean mustSeparateMessages(Round round) {
     return round == Round.SEGMENTS
         || (!mayHaveStalled(round)
             && in(Round.SEGMENTS, each -> each.stop.isPresent() || each.shows(Mistake.MONEY_LOST)));

@@ -73,7 +73,7 @@ final class Flow {
       return;
     }
     int start =
-        schedule.isCareful && introduction == Role.NAME && route.isChannel()
+        schedule.separatesMessages && introduction == Role.NAME && route.isChannel()
             ? Math.max(0, found.getFirst().start())
             : 0;
     if (start > 0) {

@@ -114,7 +114,7 @@ final class Lane {
         schedule.releaseGreeting(recording.now);
       }
       if (round == Round.SEGMENTS
-          && !schedule.isCareful
+          && !schedule.separatesMessages
           && (piece.role() == Role.MESSAGE || piece.role() == Role.NAME)) {
         piece = joinAndSplit(piece);
       }

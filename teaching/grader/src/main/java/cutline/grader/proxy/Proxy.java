@@ -75,14 +75,18 @@ public final class Proxy implements AutoCloseable {
    * @param branches an unused connection to each branch. It becomes the controller's, because some
    *     branches expect the controller to connect first.
    * @param takesInterval whether the branches were told how often to send money
-   * @param isCareful whether to join and split nothing, and to keep a greeting apart from a message
-   *     even if they were read together
+   * @param separatesMessages whether to join and split nothing, and to keep a greeting apart from a
+   *     message even if they were read together
    */
   public Proxy(
-      Round round, Map<String, SocketChannel> branches, boolean takesInterval, boolean isCareful)
+      Round round,
+      Map<String, SocketChannel> branches,
+      boolean takesInterval,
+      boolean separatesMessages)
       throws IOException {
     this.branches = branches;
-    this.schedule = new Schedule(round, List.copyOf(branches.keySet()), takesInterval, isCareful);
+    this.schedule =
+        new Schedule(round, List.copyOf(branches.keySet()), takesInterval, separatesMessages);
     this.commands = new Lane(schedule, recording, false);
     for (String to : branches.keySet()) {
       for (String from : branches.keySet()) {

@@ -70,7 +70,7 @@ final class Schedule {
   }
 
   final Round round;
-  final boolean isCareful;
+  final boolean separatesMessages;
   private final List<String> branches;
   private final Map<Long, Snapshot> snapshots = new HashMap<>();
   private final Set<Message> inFlight = new HashSet<>();
@@ -85,8 +85,8 @@ final class Schedule {
   /** The snapshot for which channels open by rule 2. Snapshots that overlap it just follow. */
   private @Nullable Snapshot staged;
 
-  Schedule(Round round, List<String> branches, boolean takesInterval, boolean isCareful) {
-    this.isCareful = isCareful;
+  Schedule(Round round, List<String> branches, boolean takesInterval, boolean separatesMessages) {
+    this.separatesMessages = separatesMessages;
     this.round = round;
     this.branches = branches;
     this.hold = takesInterval ? SHORT_HOLD : LONG_HOLD;
