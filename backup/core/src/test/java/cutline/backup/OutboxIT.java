@@ -21,6 +21,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,24 +39,29 @@ class OutboxIT {
   private static final String TABLE = "\"Out'box\"\"; %s [x]: \\!\"";
 
   @AutoClose private static KafkaConnect connect;
-  @AutoClose private PostgresCluster server;
+  @AutoClose private static PostgresCluster server;
   private Fixture app;
   private Map<String, String> settings;
 
   @BeforeAll
-  static void startConnect(@TempDir Path directory) throws Exception {
+  static void startServers(@TempDir Path directory) throws Exception {
     OutboxServers.requireDecoderbufs();
     connect = new KafkaConnect(Fixture.kafka(), directory, KafkaConnect.Release.CURRENT);
+    // A transaction that sets synchronous_commit = on stays invisible after its commit is logged.
+    server =
+        new PostgresCluster(
+            "wal_level = logical\nsynchronous_commit = off\nwal_writer_delay = 1s\nsynchronous_standby_names = offline");
+  }
+
+  @AfterEach
+  void wipe() throws Exception {
+    server.wipe();
   }
 
   @BeforeEach
   void start() throws Exception {
     app = new Fixture();
     app.createTopic(app.name, 1, Map.of());
-    // A transaction that sets synchronous_commit = on stays invisible after its commit is logged.
-    server =
-        new PostgresCluster(
-            "wal_level = logical\nsynchronous_commit = off\nwal_writer_delay = 1s\nsynchronous_standby_names = offline");
     server.create("shop");
     server.execute("ALTER ROLE backup REPLICATION; ALTER ROLE app REPLICATION");
     shop(

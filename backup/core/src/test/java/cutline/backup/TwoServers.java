@@ -15,6 +15,7 @@ import cutline.servers.PostgresCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,14 +29,18 @@ import tools.jackson.databind.node.ObjectNode;
  * A server with the database {@code shop}, and a new one to restore it to. Both have a provider's
  * administrator, who is no superuser. {@code -Dcutline.postgresql=DIR} chooses other server
  * programs.
+ *
+ * <p>Creating a server takes seconds, so all tests use the same two, one test at a time.
  */
 final class TwoServers implements AutoCloseable {
 
   static final String MASTER = "master";
   private static final Pattern ADVICE = Pattern.compile("add (\"\\w+\": .*?) beside its \"url\"");
 
-  final PostgresCluster source = server();
-  final PostgresCluster target = server();
+  private static final List<PostgresCluster> SHARED = new ArrayList<>();
+
+  final PostgresCluster source = server(0);
+  final PostgresCluster target = server(1);
   final Path directory = Files.createTempDirectory(PostgresCluster.scratch(), "backups");
 
   /** The keys beside the URL. */
@@ -47,15 +52,18 @@ final class TwoServers implements AutoCloseable {
     source.execute("CREATE DATABASE shop OWNER app TEMPLATE template0");
   }
 
-  private static PostgresCluster server() throws Exception {
+  private static PostgresCluster server(int index) throws Exception {
     Fixture.requireClientPrograms();
     Path programs =
         Optional.ofNullable(System.getProperty("cutline.postgresql"))
             .map(Path::of)
             .or(PostgresCluster::installed)
             .orElseThrow();
-    PostgresCluster server =
-        new PostgresCluster(programs, "fsync = off\nautovacuum = off\nwal_level = logical");
+    if (index == SHARED.size()) {
+      SHARED.add(
+          new PostgresCluster(programs, "fsync = off\nautovacuum = off\nwal_level = logical"));
+    }
+    PostgresCluster server = SHARED.get(index);
     server.execute(
         "CREATE ROLE master LOGIN CREATEROLE CREATEDB PASSWORD '%s'"
             .formatted(PostgresCluster.PASSWORD));
@@ -191,7 +199,7 @@ final class TwoServers implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    source.close();
-    target.close();
+    source.wipe();
+    target.wipe();
   }
 }

@@ -199,6 +199,12 @@ public final class PostgresCluster implements Closeable {
     shell.run(KILL);
   }
 
+  /** Kills the server, and starts it again with the data and settings of its first start. */
+  public void wipe() throws IOException {
+    shell.run(KILL + " && rm -rf data && cp -R base data");
+    start();
+  }
+
   /**
    * Deletes the data, and recovers it with the settings in {@code target}. The server must use the
    * {@link #ARCHIVED} settings.
