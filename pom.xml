@@ -108,7 +108,7 @@
     <postgresql.processor>amd64</postgresql.processor>
     <postgresql.platform>${postgresql.system}-${postgresql.processor}</postgresql.platform>
 
-    <!-- Which tests run. Those with the tag `repeated` run in every profile, with more seeds in the longer ones. -->
+    <!-- Which tests run. Those with the tag `repeated` get more seeds in the profile `endurance`. -->
     <test.repeat>1</test.repeat>
     <test.groups />
     <test.excludedGroups>long,endurance</test.excludedGroups>
@@ -768,7 +768,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the tests with the tag `long`, more seeds, and the modules whose libraries only these tests need. -->
+      <!-- Adds the tests with the tag `long`, and the modules whose libraries only these tests need. -->
       <id>full</id>
       <modules>
         <module>verification/spec</module>
@@ -778,7 +778,6 @@
       <properties>
         <test.timeout>1h</test.timeout>
         <test.moduleTimeoutSeconds>21600</test.moduleTimeoutSeconds>
-        <test.repeat>5</test.repeat>
         <test.excludedGroups>endurance</test.excludedGroups>
         <test.compiler />
       </properties>

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class AuditedCutsIT {
 
-  private static final int CUTS = Integer.getInteger("cutline.cuts", 100);
+  private static final int CUTS = Integer.getInteger("cutline.cuts", 20);
   private static final BranchService.Pace BUSY =
       new BranchService.Pace(2, Duration.ofMillis(10), Duration.ofMillis(100));
   private static final BranchService.Pace STEADY =

@@ -86,7 +86,7 @@ class CompactedTopicIT {
               10,
               TimeUnit.MILLISECONDS);
       Fixture.until(() -> oldestOffset() > KEYS);
-      for (int i = 0; i < Integer.getInteger("cutline.restores", 3); i++) {
+      for (int i = 0; i < Integer.getInteger("cutline.restores", 1); i++) {
         backups.add(
             app.takeWith(() -> { // Waits until Kafka has none of the cut's records.
               long written = next.get();

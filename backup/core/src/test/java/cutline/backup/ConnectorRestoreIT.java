@@ -20,8 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Restores with a real Kafka Connect. Each backup has events that exist only in the WAL. */
@@ -45,9 +43,18 @@ class ConnectorRestoreIT {
     Prerequisite.program("jq", "jq");
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void everyEventArrivesOnSurvivingAndOnNewServers(KafkaConnect.Release release) throws Exception {
+  @Test
+  void everyEventArrivesOnSurvivingAndOnNewServers() throws Exception {
+    assertEveryEventArrives(KafkaConnect.Release.CURRENT);
+  }
+
+  @Test
+  @Tag("endurance")
+  void everyEventArrivesWithAnOldRelease() throws Exception {
+    assertEveryEventArrives(KafkaConnect.Release.OLD);
+  }
+
+  private void assertEveryEventArrives(KafkaConnect.Release release) throws Exception {
     Backup backup;
     List<String> saved;
     try (OutboxServers old = new OutboxServers(directory, release)) {

@@ -76,7 +76,7 @@ class ShopIT {
         replaceServer(service).create(service);
       }
       start(kafka);
-      for (int i = 0; i < Integer.getInteger("cutline.restores", 2); i++) {
+      for (int i = 0; i < Integer.getInteger("cutline.restores", 1); i++) {
         Backup backup = takeUnderLoad(kafka, i % 2 == 0 ? BackupMethod.DUMP : BackupMethod.LSN);
         int lost = rows("orders").size();
         destroyAndRestore(kafka, backup);

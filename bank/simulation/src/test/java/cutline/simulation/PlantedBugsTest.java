@@ -195,7 +195,7 @@ class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("long")
+  @Tag("endurance")
   void minimisedPlanHasNothingToLeaveOut(Bug bug) {
     Finding found = find(bug, ChannelMode.FIFO);
     Law law = found.broken().law();
@@ -222,19 +222,8 @@ class PlantedBugsTest {
   @Test
   @Tag("long")
   void mostLawsCatchABug() {
-    Set<Law> broken = EnumSet.noneOf(Law.class);
-    for (Bug bug : Bug.values()) {
-      for (long seed = 1; seed <= 200; seed++) {
-        @Nullable BrokenLaw violation =
-            SimulatedWorld.run(Planner.plan(seed, faults(bug), ChannelMode.FIFO), bug.plant(), null)
-                .broken();
-        if (violation != null) {
-          broken.add(violation.law());
-        }
-      }
-    }
-    assertThat(broken)
-        .contains(
+    Set<Law> unbroken =
+        EnumSet.of(
             Law.CUT_CONSISTENT,
             Law.CHANNEL_STATE_EXACT,
             Law.APPLIED_ONCE,
@@ -247,5 +236,16 @@ class PlantedBugsTest {
             Law.NO_FALSE_ALARM,
             Law.NO_RECORDING_LEFT,
             Law.MEMORY_BOUNDED);
+    for (long seed = 1; seed <= 200 && !unbroken.isEmpty(); seed++) {
+      for (Bug bug : Bug.values()) {
+        @Nullable BrokenLaw violation =
+            SimulatedWorld.run(Planner.plan(seed, faults(bug), ChannelMode.FIFO), bug.plant(), null)
+                .broken();
+        if (violation != null) {
+          unbroken.remove(violation.law());
+        }
+      }
+    }
+    assertThat(unbroken).as("laws that have caught no bug").isEmpty();
   }
 }

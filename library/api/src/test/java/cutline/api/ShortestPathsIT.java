@@ -68,18 +68,29 @@ class ShortestPathsIT {
   }
 
   @Test
+  void theAnswerIsRightAfterAKillOfEachProcess() throws Exception {
+    assertRightAnswerAfterKilling(NAMES);
+  }
+
+  @Test
+  @Tag("endurance")
   void theAnswerIsRightAfterTwentyKills() throws Exception {
+    assertRightAnswerAfterKilling(
+        new Random(1).ints(20, 0, NAMES.size()).mapToObj(NAMES::get).toList());
+  }
+
+  private void assertRightAnswerAfterKilling(List<String> victims) throws Exception {
     Random random = new Random(1);
-    for (int kills = 0; kills < 20; stop()) {
+    for (int kills = 0; kills < victims.size(); stop()) {
       Path run = Files.createTempDirectory(runs, "run");
       for (String name : NAMES) {
         start(run, name);
       }
       awaitOutput(run, "A", "is connected to");
-      while (kills < 20
+      while (kills < victims.size()
           && !requireNonNull(processes.get("A"))
               .waitFor(random.nextInt(500), TimeUnit.MILLISECONDS)) {
-        String victim = NAMES.get(random.nextInt(NAMES.size()));
+        String victim = victims.get(kills);
         kill(victim);
         kills++;
         start(run, victim);

@@ -60,7 +60,7 @@ class EveryScheduleTest {
     assertThat(sawMoneyInFlight).isEqualTo(messages > 0);
   }
 
-  @Tag("long")
+  @Tag("endurance")
   @ParameterizedTest
   @CsvSource({
     "AB, FIFO, 2, 2, 0, 0, 10292",

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class KillIT {
 
-  private static final int ROUNDS = Integer.getInteger("cutline.repeat", 1);
+  private static final int ROUNDS = Math.max(3, Integer.getInteger("cutline.repeat", 1));
 
   @TempDir Path temp;
 

@@ -110,7 +110,7 @@ class ExampleTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("endurance")
   void theExamplePasses2000Seeds() throws Exception {
     assertThat(example().explore(1, 2_000).seeds()).isEqualTo(2_000);
   }

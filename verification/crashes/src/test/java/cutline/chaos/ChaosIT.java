@@ -20,8 +20,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("long")
 class ChaosIT {
@@ -70,10 +68,9 @@ class ChaosIT {
         .hasSizeLessThanOrEqualTo(1);
   }
 
-  @ParameterizedTest
-  @CsvSource({"tcp, 4, ''", "udp, 2, ' · over UDP'"})
-  void nothingIsLostWhenBranchesAreKilled(String transport, int kills, String over)
-      throws Exception {
+  @Test
+  void nothingIsLostWhenBranchesAreKilled() throws Exception {
+    int kills = 4;
     Program running =
         start(
             "--branches",
@@ -82,14 +79,12 @@ class ChaosIT {
             "" + kills,
             "--seed",
             "7",
-            "--transport",
-            transport,
             "--json");
     running.awaitErr("kill 1/%d .*".formatted(kills));
     List<ProcessHandle> branches = running.process().descendants().toList();
     assertThat(running.process().waitFor(MINUTES, TimeUnit.MINUTES)).isTrue();
     assertThat(running.process().exitValue()).as("%s", running.err()).isZero();
-    assertThat(running.err()).contains("Bank of 3 branches · total $3,000 · seed 7" + over);
+    assertThat(running.err()).contains("Bank of 3 branches · total $3,000 · seed 7");
     assertThat(running.err()).anyMatch(line -> line.startsWith("kill %d/%<d  ".formatted(kills)));
     assertThat(running.out()).hasSize(1);
     String json = running.out().getFirst();

@@ -59,12 +59,29 @@ class SpecificationIT {
     assertObeysItsLaws(configuration, LONG);
   }
 
+  /** A model that allowed too little would obey its laws, too. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "mistakes/marker-overtakes-uncounted.cfg",
+        "goals/money-in-flight.cfg",
+        "backup/mistakes/databases-read-once.cfg",
+        "backup/goals/record-in-flight.cfg",
+        "compaction/mistakes/not-counted-again.cfg",
+        "compaction/goals/cleaned-while-copied.cfg"
+      })
+  void eachModelShowsAMistakeAndReachesAGoal(Path configuration) throws Exception {
+    assertBreaks(configuration);
+  }
+
+  @Tag("endurance")
   @ParameterizedTest
   @MethodSource("mistakes")
   void mistakeBreaksItsLaw(Path configuration) throws Exception {
     assertBreaks(configuration);
   }
 
+  @Tag("endurance")
   @ParameterizedTest
   @MethodSource("goals")
   void goalIsReachable(Path configuration) throws Exception {

@@ -2,8 +2,11 @@ package cutline.backup.debezium;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.model.ConnectOptions;
+import cutline.backup.model.Database;
 import cutline.backup.model.SavedConnector;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +66,28 @@ class ConnectorTest {
   void recognizesExactlyOnceDelivery() {
     assertThat(connector("exactly.once.support=required").isExactlyOnce()).isTrue();
     assertThat(connector("exactly.once.support=requested").isExactlyOnce()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2.5.4.Final, never", "2.6.0.Final, no_data", "3.7.1.Final, no_data"})
+  void aRestoredConnectorGetsASnapshotModeThatItsVersionKnows(String version, String mode)
+      throws Exception {
+    var saved =
+        new SavedConnector(
+            "shop",
+            "shop",
+            version,
+            "debezium",
+            "pgoutput",
+            List.of(OUTBOX),
+            List.of(),
+            Map.of(),
+            List.of(),
+            0);
+    var database = Database.parse("shop", "postgresql://app@localhost:5432/shop");
+    var options = new ConnectOptions("http://localhost:8083", false, Map.of(), Map.of(), Map.of());
+    assertThat(ConnectorPlan.of(saved, database, options, version).connector().snapshotMode())
+        .isEqualTo(mode);
   }
 
   @Test

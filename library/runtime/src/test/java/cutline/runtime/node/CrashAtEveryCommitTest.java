@@ -65,9 +65,15 @@ class CrashAtEveryCommitTest {
     nothingIsLost(Channels.FIFO, 1, "A");
   }
 
-  @ParameterizedTest
-  @CsvSource({"FIFO,2,B", "FIFO,3,C", "NON_FIFO,3,A", "NON_FIFO,1,B", "NON_FIFO,2,C"})
+  @Test
   @Tag("long")
+  void nothingIsLostIfAnotherProcessCrashesOnNonFifoChannels() throws MalformedException {
+    nothingIsLost(Channels.NON_FIFO, 2, "C");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FIFO,2,B", "FIFO,3,C", "NON_FIFO,3,A", "NON_FIFO,1,B"})
+  @Tag("endurance")
   void nothingIsLost(Channels kind, long seed, String victim) throws MalformedException {
     int commits = history(kind, seed, victim, _ -> {}).host(victim).store.commits();
     assertThat(commits).isGreaterThan(25);

@@ -109,18 +109,28 @@ class LessonsPageIT {
   }
 
   @Test
+  void theFirstLessonsOfAnExportedSiteCanBePlayedOnAPhone() throws IOException {
+    playSite(phone(), LESSONS.subList(0, 2));
+  }
+
+  @Tag("endurance")
+  @Test
   void everyLessonOfAnExportedSiteCanBePlayedOnAPhone() throws IOException {
-    playSite(browser.page(browser.context(390, 664, ColorScheme.LIGHT, ReducedMotion.REDUCE)));
+    playSite(phone(), LESSONS);
+  }
+
+  private Page phone() {
+    return browser.page(browser.context(390, 664, ColorScheme.LIGHT, ReducedMotion.REDUCE));
   }
 
   @Tag("endurance")
   @ParameterizedTest
   @CsvSource({"1366, 768", "390, 844"})
   void everyLessonOfAnExportedSiteCanBePlayedToItsEnd(int width, int height) throws IOException {
-    playSite(browser.slowPage(width, height));
+    playSite(browser.slowPage(width, height), LESSONS);
   }
 
-  private void playSite(Page page) throws IOException {
+  private void playSite(Page page, List<Lesson> lessons) throws IOException {
     StaticSiteExport.write(directory, "A recorded bank", Consoles.log());
     HttpServer server =
         SimpleFileServer.createFileServer(
@@ -138,8 +148,10 @@ class LessonsPageIT {
       assertThat(page.locator(".what-if").textContent()).doesNotContain("Click it");
       page.navigate(site);
       page.locator(".card").first().click();
-      play(page, LESSONS);
-      page.locator(".card").first().waitFor();
+      play(page, lessons);
+      if (lessons.equals(LESSONS)) {
+        page.locator(".card").first().waitFor();
+      }
     } finally {
       server.stop(0);
     }
