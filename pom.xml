@@ -48,8 +48,8 @@
     <module>verification/prerequisites</module>
     <module>cli</module>
     <module>verification/repository</module>
-    <module>verification/benchmarks/bank</module>
-    <module>verification/crashes</module>
+    <module>verification/bench-src/bank</module>
+    <module>verification/chaos-src</module>
     <module>library/bom</module>
   </modules>
 
@@ -1015,8 +1015,8 @@
       <!-- `verification/bench peers` compares Cutline with this module. Ordinary builds don't need it. -->
       <id>peers</id>
       <modules>
-        <module>verification/benchmarks/flink</module>
-        <module>verification/benchmarks/streams</module>
+        <module>verification/bench-src/flink</module>
+        <module>verification/bench-src/streams</module>
       </modules>
     </profile>
     <profile>

@@ -11,7 +11,7 @@
 
   <artifactId>cutline-prerequisites</artifactId>
 
-  <name>Cutline: testing</name>
+  <name>Cutline: prerequisites</name>
   <description>Skips and lists the tests that need a missing program</description>
 
   <dependencies>

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Measures the backups for {@code verification/benchmarks/report}, and appends the figures to the
+ * Measures the backups for {@code verification/bench-src/report}, and appends the figures to the
  * file that the property {@code cutline.figures} names.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Compares snapshots with the checkpoints of the same bank as an Apache Flink job ({@code
- * verification/benchmarks/flink}). Each side is one JVM, in which the caller runs, too.
+ * verification/bench-src/flink}). Each side is one JVM, in which the caller runs, too.
  */
 final class FlinkComparison {
 

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-crashes</artifactId>
+  <artifactId>cutline-chaos</artifactId>
 
   <name>Cutline: chaos</name>
   <description>Kills the processes of a real bank; verification/chaos runs it</description>

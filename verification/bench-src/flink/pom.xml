@@ -9,7 +9,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-benchmarks-flink</artifactId>
+  <artifactId>cutline-bench-flink</artifactId>
 
   <name>Cutline: Apache Flink comparison</name>
   <description>Apache Flink jobs that `verification/bench` measures; not part of the product</description>
@@ -34,7 +34,7 @@
     <dependency>
       <!-- For KeyedLoad. `verification/bench` puts it on the class path. -->
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-benchmarks-bank</artifactId>
+      <artifactId>cutline-bench-bank</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
       <exclusions>

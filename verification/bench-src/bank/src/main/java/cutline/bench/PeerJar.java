@@ -14,7 +14,7 @@ final class PeerJar {
 
   /** Returns a peer's jar. If it is missing, says how to build it, and returns {@code null}. */
   static @Nullable Path find(String peer) {
-    String module = "verification/benchmarks/" + peer;
+    String module = "verification/bench-src/" + peer;
     Path jar =
         ThisProgram.repository()
             .map(root -> root.resolve(module, "target", peer + ".jar"))

@@ -9,7 +9,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-benchmarks-bank</artifactId>
+  <artifactId>cutline-bench-bank</artifactId>
 
   <name>Cutline: bench</name>
   <description>Benchmarks of whole banks, which verification/bench runs</description>

@@ -9,7 +9,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>cutline-benchmarks-streams</artifactId>
+  <artifactId>cutline-bench-streams</artifactId>
 
   <name>Cutline: Kafka Streams comparison</name>
   <description>A Kafka Streams application that `verification/bench` measures; not part of the product</description>
@@ -39,7 +39,7 @@
     <dependency>
       <!-- For KeyedLoad. `verification/bench` puts it on the class path. -->
       <groupId>dev.cutline</groupId>
-      <artifactId>cutline-benchmarks-bank</artifactId>
+      <artifactId>cutline-bench-bank</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>

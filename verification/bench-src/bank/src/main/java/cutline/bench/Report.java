@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Writes {@code docs/benchmarks.md} and its plots, for {@code verification/benchmarks/report}. */
+/** Writes {@code docs/benchmarks.md} and its plots, for {@code verification/bench-src/report}. */
 final class Report {
 
-  static final Path TEMPLATE = Path.of("verification/benchmarks/page.template");
+  static final Path TEMPLATE = Path.of("verification/bench-src/page.template");
   static final Path PAGE = Path.of("docs/benchmarks.md");
 
   /** A figure's name in braces. With {@code ±}, the figure's spread is shown, too. */

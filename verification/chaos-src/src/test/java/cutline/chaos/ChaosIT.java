@@ -71,15 +71,7 @@ class ChaosIT {
   @Test
   void nothingIsLostWhenBranchesAreKilled() throws Exception {
     int kills = 4;
-    Program running =
-        start(
-            "--branches",
-            "3",
-            "--kills",
-            "" + kills,
-            "--seed",
-            "7",
-            "--json");
+    Program running = start("--branches", "3", "--kills", "" + kills, "--seed", "7", "--json");
     running.awaitErr("kill 1/%d .*".formatted(kills));
     List<ProcessHandle> branches = running.process().descendants().toList();
     assertThat(running.process().waitFor(MINUTES, TimeUnit.MINUTES)).isTrue();
