@@ -779,7 +779,6 @@
         <test.timeout>1h</test.timeout>
         <test.moduleTimeoutSeconds>21600</test.moduleTimeoutSeconds>
         <test.excludedGroups>endurance</test.excludedGroups>
-        <test.compiler />
       </properties>
     </profile>
     <profile>
