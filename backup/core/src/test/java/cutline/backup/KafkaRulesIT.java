@@ -390,7 +390,7 @@ class KafkaRulesIT {
                      "request.timeout.ms": "500", "default.api.timeout.ms": "500"}}
                     """
                         .formatted(cluster.address())))) {
-      Fixture.until(() -> catchThrowable(kafka::topicNames).getMessage().contains(advertised));
+      Fixture.until(() -> catchThrowable(kafka::topicNames).toString().contains(advertised));
     }
   }
 
