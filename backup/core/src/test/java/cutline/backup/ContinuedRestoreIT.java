@@ -122,10 +122,15 @@ class ContinuedRestoreIT {
     servers.inTarget(OWNER, "INSERT INTO sale DEFAULT VALUES");
     assertThat(servers.refusals(backup, OWNER).getFirst()).contains("in table public.sale, so");
 
-    servers.inTarget(SUPERUSER, "DELETE FROM sale; SELECT lo_create(7)");
+    servers.inTarget(
+        SUPERUSER, "DELETE FROM sale; SELECT lo_create(7); CREATE TABLE later AS SELECT 1");
     assertThat(servers.restore(backup, OWNER))
         .allMatch(note -> note.contains("can't read"))
         .asString()
-        .contains("table public.secret", "table public.sealed", "the large objects");
+        .contains(
+            "table public.secret",
+            "table public.sealed",
+            "table public.later",
+            "the large objects");
   }
 }

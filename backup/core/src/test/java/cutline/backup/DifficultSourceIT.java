@@ -185,6 +185,11 @@ class DifficultSourceIT {
         "sed -i '1i hostssl all backup all scram-sha-256 clientcert=verify-full' data/pg_hba.conf");
     servers.source.kill();
     servers.source.start();
+    String wrongAuthority =
+        servers.source.url("shop", BACKUP) + "?sslmode=verify-ca&sslrootcert=" + keys + "/trusted";
+    assertThat(Check.of(Fixture.configuration(wrongAuthority), BackupMethod.DUMP).failures())
+        .asString()
+        .contains("set sslrootcert");
     for (String key : List.of("rsa1", "rsa8", "ec1", "ec8")) {
       String url =
           servers.source.url("shop", BACKUP)

@@ -96,6 +96,13 @@ public final class Connections {
           " (Java reads fewer kinds of keys than psql). Convert it, and name the new file in sslkey: openssl pkcs8 -topk8 -nocrypt -outform DER -in %1$s -out %1$s.der";
       return new BackupException(Kind.REFUSED, message + remedy.formatted(key), e);
     }
+    if (message.contains("PKIX path building failed")) {
+      return new BackupException(
+          Kind.REFUSED,
+          database
+              + " has a certificate that isn't trusted: set sslrootcert to the file of the authority that has signed it",
+          e);
+    }
     return switch (String.valueOf(e.getSQLState())) {
       // A lock timeout, a deadlock or a missing table means that a migration is running.
       case "55P03", "40P01", "42P01" -> new BackupException(Kind.CHANGED, message, e);

@@ -218,7 +218,7 @@ final class DumpRestore {
     }
     if (!errors.isEmpty()) {
       errors.add(
-          "is only partly loaded. To continue, correct these errors in it, %s, and restore again. To start over, drop it. See docs/backup/databases.md"
+          "is only partly loaded. To continue, correct these errors in it, %s, and restore again. To load it again, drop the database. See docs/backup/databases.md"
               .formatted(Risk.LOADED_BY_HAND.advice()));
       BackupException.throwAll(
           errors.stream()

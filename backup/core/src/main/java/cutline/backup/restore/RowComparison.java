@@ -45,7 +45,7 @@ record RowComparison(
   List<String> differences(Exclusions excluded, Exclusions heartbeats)
       throws BackupException, IOException, InterruptedException {
     Inventory present = Inventory.read(target);
-    Set<DatabaseObject> skipped = skipped(present, heartbeats);
+    Set<DatabaseObject> skipped = skipped(present, excluded, heartbeats);
     boolean withLargeObjects = canReadLargeObjects();
     RowChecksums saved = new RowChecksums();
     RowChecksums found = new RowChecksums();
@@ -64,13 +64,20 @@ record RowComparison(
     return tables;
   }
 
-  private Set<DatabaseObject> skipped(Inventory present, Exclusions heartbeats)
+  private Set<DatabaseObject> skipped(Inventory present, Exclusions excluded, Exclusions heartbeats)
       throws BackupException {
     Set<String> keys = new HashSet<>(target.texts(UNREADABLE));
     Set<DatabaseObject> unreadable =
         present.objects().stream().filter(each -> keys.contains(each.key())).collect(toSet());
     Set<DatabaseObject> written = present.excluded(heartbeats);
-    note(loaded.tablesAmong(names(unreadable)), "the restoring role can't read them");
+    Set<DatabaseObject> leftOut = present.excluded(excluded);
+    note(
+        unreadable.stream()
+            .filter(each -> each.is("table") && !leftOut.contains(each))
+            .map(DatabaseObject::name)
+            .sorted()
+            .toList(),
+        "the restoring role can't read them");
     note(loaded.tablesAmong(names(written)), "a connector's heartbeats change them");
     return Stream.concat(unreadable.stream(), written.stream())
         .filter(each -> each.is("table") || each.is("sequence"))

@@ -77,7 +77,7 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
       throw target
           .database()
           .refused(
-              "is not empty (it has %s): if an interrupted restore has left it, drop it. Otherwise, rename it, or restore to another database. If these tables are your provider's, list them in \"exclude\". If you have finished loading this backup's dump yourself, %s"
+              "is not empty (it has %s): if an interrupted restore has left it partly loaded, drop the database. Otherwise, rename it, or restore to another database. If these tables are your provider's, list them in \"exclude\". If you have finished loading this backup's dump yourself, %s"
                   .formatted(Words.some(tables), BY_HAND));
     }
     // pg_restore would write into an existing large object that has the same oid.
@@ -171,7 +171,7 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
     }
     if (!lacking.isEmpty()) {
       findings.refuse(
-          "lacks %s: finish loading its dump, or list those tables in \"exclude\""
+          "lacks %s: finish loading its dump. Only if you can do without those tables, list them in \"exclude\""
               .formatted(Words.some(lacking)));
     }
     return true;
