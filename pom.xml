@@ -987,7 +987,7 @@
               <targetTests>${mutation.tests}</targetTests>
               <jvmArgs>${test.compiler},-Xmx2g</jvmArgs>
               <!-- A large test fills a limit of its real size. PIT would repeat that for hundreds of mutants. -->
-              <excludedGroups>long,large</excludedGroups>
+              <excludedGroups>long,large,endurance</excludedGroups>
               <!-- Correct code behaves the same without its assertions. InvariantsTest tests a selection. -->
               <avoidCallsTo>cutline.core.Invariant,cutline.runtime.Invariant</avoidCallsTo>
               <excludedMethods>checkInvariants,checkPositions,checkHeld,checkQueues,checkCanRestore,mayBecome</excludedMethods>

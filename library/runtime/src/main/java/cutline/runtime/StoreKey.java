@@ -37,7 +37,10 @@ public enum StoreKey {
   PEER("peer ", OnRestore.DELETE),
   /** The unacknowledged entries of the outgoing channels, by peer and number. */
   OUTBOX("entries ", OnRestore.DELETE),
-  /** Messages that await delivery, in order. A restore then adds those that were in flight. */
+  /**
+   * Messages that await delivery, in order: in this key, and in those that add a space and a
+   * number. A restore then adds those that were in flight.
+   */
   REPLAY("replay", OnRestore.DELETE),
 
   /** The algorithm's state for each undecided snapshot. */
@@ -113,15 +116,14 @@ public enum StoreKey {
     this.onRestore = onRestore;
   }
 
-  /** Returns whether a key's first word is that of a kind in this list. */
+  /** Returns whether a key is of a kind in this list. */
   public static boolean isListed(String key) {
-    int space = key.indexOf(' ');
     for (StoreKey each : ALL) {
-      if (key.startsWith(each.text) && (space < 0 ? key.length() : space) <= each.text.length()) {
+      if (each.text.endsWith(" ") ? key.startsWith(each.text) : key.equals(each.text)) {
         return true;
       }
     }
-    return false;
+    return key.startsWith(REPLAY.key(" "));
   }
 
   /** Returns the key, or the prefix if there are many keys of this kind. */

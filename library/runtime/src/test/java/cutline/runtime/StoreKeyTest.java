@@ -21,7 +21,7 @@ class StoreKeyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lease", "restored", "states A", "peer"})
+  @ValueSource(strings = {"lease", "restored", "state A", "peer"})
   void aProcessCannotWriteAKeyThatIsNotListed(String key) {
     BufferedStore store = new BufferedStore(new MemoryStore());
 

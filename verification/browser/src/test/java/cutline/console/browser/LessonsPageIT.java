@@ -94,8 +94,10 @@ class LessonsPageIT {
   }
 
   @Test
-  void aLessonCanBePlayedToItsEnd() {
-    play(open("&lesson=" + LESSONS.getFirst().id()), LESSONS.subList(0, 1));
+  void theLessonsOnACrashARestoreAndABugCanBePlayedToTheirEnds() {
+    List<Lesson> lessons =
+        LESSONS.stream().dropWhile(lesson -> !lesson.id().equals("crash")).limit(3).toList();
+    play(open("&lesson=" + lessons.getFirst().id()), lessons);
   }
 
   @Tag("endurance")
