@@ -665,9 +665,11 @@ class KafkaRulesIT {
   void anAbandonedGroupCanBeLeftOut() throws Exception {
     commit(name + "-old", name, 0, 0);
     expireBefore(name, 1);
-    app.assertRefused(name + "-old", "if it is abandoned");
+    assertThat(app.take().manifest().losses()).hasSize(1);
     app.extra = ", 'exclude': {'groups': ['.*-old']}";
-    assertThat(app.take().manifest().groups()).containsExactly(name);
+    Manifest without = app.take().manifest();
+    assertThat(without.groups()).containsExactly(name);
+    assertThat(without.losses()).isEmpty();
   }
 
   @Test
