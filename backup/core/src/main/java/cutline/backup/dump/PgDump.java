@@ -48,8 +48,7 @@ public record PgDump(PostgresTool tool, String encoding) {
     arguments.add(withLargeObjects ? "--blobs" : "--no-blobs");
     arguments.addAll(exclusions(scope));
     for (DatabaseObject each : skipped) {
-      // A table must not even be locked. A sequence that belongs to a table can't be left out
-      // whole.
+      // A table must not even be locked, but of a table's sequence, only the value can be left out.
       arguments.add(
           (each.is("sequence") ? "--exclude-table-data=" : "--exclude-table=") + each.identity());
     }

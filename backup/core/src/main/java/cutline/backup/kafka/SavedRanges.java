@@ -74,7 +74,7 @@ public record SavedRanges(
 
   /**
    * A transaction's marker takes an offset, too, so a group that has read everything may stay one
-   * short of the end. If the group is running, that is the reason, or it would have read on.
+   * short of the end. If the group is running, that is far more likely than that it is stuck.
    */
   private boolean hasLostRecords(String group, long offset, long start, long end) {
     boolean hasCaughtUp = offset == end - 1 && preflight.isRunning(group);
