@@ -109,6 +109,15 @@ class ClassGraderIT {
   @Test
   @Tag("root")
   void hostileSubmissionsChangeNoMarkAndNoFile() throws Exception {
+    gradeHostileClass(4, Round.LATE);
+  }
+
+  @Test
+  void everyRoundWorksInTheSandbox() throws Exception {
+    gradeHostileClass(10, Round.values());
+  }
+
+  private void gradeHostileClass(int fullScore, Round... rounds) throws Exception {
     Prerequisite.program("python3", "python3");
     assertThat(
             new ProcessBuilder("cp", "-R", RESOURCES + "/.", directory.toString())
@@ -116,14 +125,14 @@ class ClassGraderIT {
                 .waitFor())
         .isZero();
     Files.createSymbolicLink(directory.resolve("submissions/link"), Path.of("two-arguments"));
-    assertThat(grade(true, DEADLINE, List.of(directory.resolve("bank.py")), Round.values()))
+    assertThat(grade(true, DEADLINE, List.of(directory.resolve("bank.py")), rounds))
         .map(row -> String.join(" ", List.of(row.split(",", 4)).subList(0, 3)))
         .endsWith(
             "\"forge\" failed 0",
             "\"link\" not-judged ",
             "\"not-executable\" not-judged ",
             "\"tamper\" failed 0",
-            "\"two-arguments\" passed 10");
+            "\"two-arguments\" passed " + fullScore);
     assertThat(directory.resolve("canary.txt")).doesNotExist();
     assertThat(directory.resolve("submissions/not-executable/cutline-report.txt")).doesNotExist();
   }
