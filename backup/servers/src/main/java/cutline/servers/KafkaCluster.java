@@ -15,7 +15,13 @@ import java.util.stream.Stream;
 public final class KafkaCluster implements Closeable {
 
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
-  private static final String KILL = "kill -9 $server; wait $server; true";
+
+  /** Forgets the process id, because another process may get it. */
+  private static final String KILL =
+      "[ -z \"$server\" ] || { kill -9 $server; wait $server; server=; }";
+
+  private static final String CHECK_ALIVE =
+      "kill -0 $server || { wait $server; echo \"Kafka exited with code $?\"; server=; false; }";
 
   /** The user's JVM options are meant for Cutline, and may clash with these. */
   private static final String JAVA =
@@ -112,7 +118,7 @@ public final class KafkaCluster implements Closeable {
         close();
         throw new IOException("Kafka did not start in time");
       }
-      broker.shell.run("sleep 0.1; kill -0 $server"); // Fails if Kafka has exited.
+      broker.shell.run("sleep 0.1; " + CHECK_ALIVE);
     }
   }
 
