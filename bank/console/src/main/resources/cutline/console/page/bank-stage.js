@@ -161,7 +161,7 @@ export class BankStage extends HTMLElement {
     this.#nodeGroup.replaceChildren(...names.map((name) => this.#node(name)));
     this.#tokens = [];
     this.#tokenGroup.replaceChildren();
-    this.#changed = true;
+    this.#update(state);
   }
 
   /** @param {CutState} state @param {Layout} layout */

@@ -45,6 +45,8 @@ export class RunStrip extends HTMLElement {
   #svg = s("svg", { role: "img" });
   #arrowhead = arrowhead();
   #cursor = s("line", { class: "cursor" });
+  /** The cursor's time, which a redrawn picture keeps. */
+  #at = -Infinity;
   #legend = h("ul", { class: "legend" });
   /** @type {Stretch|null} */
   #stretch = null;
@@ -91,6 +93,7 @@ export class RunStrip extends HTMLElement {
 
   /** @param {number} at */
   cursor(at) {
+    this.#at = at;
     if (this.#stretch) {
       const seen = at >= this.#stretch.begin && at <= this.#stretch.end;
       this.#cursor.toggleAttribute("hidden", !seen);
@@ -195,6 +198,7 @@ export class RunStrip extends HTMLElement {
     describe(this.#legend, this.#svg);
     set(this.#cursor, { y1: 4, y2: height - 4 });
     this.#svg.append(this.#cursor);
+    this.cursor(this.#at);
   }
 }
 
