@@ -41,16 +41,24 @@ class LessonsPageIT {
 
   private static final List<Lesson> LESSONS = new Lessons().all();
 
-  /** Reads everything in one step, because each call to a busy browser takes a while. */
+  /**
+   * Reads everything at one moment, because the page may change between two calls. It opens a
+   * lesson before the lesson's diagram has arrived, and veils that diagram only in the next frame.
+   */
   private static final String SHOWN =
       """
       () => {
         const box = selector => document.querySelector(selector).getBoundingClientRect();
         const texts = selector => [...document.querySelectorAll(selector)].map(one => one.textContent);
+        const position = document.querySelector("timeline-bar > input").value;
+        const legend = [...document.querySelectorAll(".pictures :is(space-time, run-strip) .legend li")]
+          .filter(one => one.checkVisibility()).map(one => one.textContent);
         return {
-          position: document.querySelector("timeline-bar > input").value,
+          position,
           amounts: [...texts("learn-screen .node .amount"), ...texts("#in-flight")],
           events: texts("space-time .event:not(.ahead) title").map(text => parseInt(text)),
+          laterEvents: texts("space-time .event.ahead title").map(text => parseInt(text)),
+          givenAwayAtStart: position === "0" ? legend.filter(one => one !== "balance asked for") : [],
           areButtonsVisible:
             box(".lesson .stage").top >= 0 && box("button.next").bottom <= innerHeight,
         };
@@ -193,13 +201,6 @@ class LessonsPageIT {
       Browser.awaitText(page.locator(".lesson .place"), place);
       page.locator(".caption:not(.past) p").first().waitFor();
       assertShows(page, log, steps.get(step), where);
-      if (step == 0 && steps.getFirst() == 0) {
-        assertThat(
-                page.locator(".pictures :is(space-time, run-strip) .legend li:visible")
-                    .allTextContents())
-            .as("%s: nothing has happened, so the legend must give nothing away", where)
-            .isSubsetOf("balance asked for");
-      }
       if (next(page).equals("Show the answer")) {
         assertThat(page.evaluate(IS_VISIBLE, ".question")).as(where).isEqualTo(true);
         page.keyboard().press("1");
@@ -224,22 +225,26 @@ class LessonsPageIT {
     Map<String, Object> expected = new HashMap<>();
     expected.put("position", "" + seq);
     expected.put("amounts", amounts);
-    expected.put(
-        "events",
-        log.between(1, seq).stream()
-            .filter(event ->
-                !(event.details() instanceof EventDetails.ChannelClosed
-                    || event.details() instanceof EventDetails.Complete
-                    || event.details() instanceof EventDetails.Connect
-                    || event.details() instanceof EventDetails.Disconnect))
-            .map(event -> Math.toIntExact(event.seq()))
-            .toList());
+    expected.put("events", drawnEvents(log, 1, seq));
+    expected.put("laterEvents", drawnEvents(log, seq + 1, log.last()));
+    expected.put("givenAwayAtStart", List.of());
     expected.put("areButtonsVisible", true);
     try {
       page.waitForCondition(() -> expected.equals(page.evaluate(SHOWN)));
     } catch (TimeoutError e) {
       assertThat(page.evaluate(SHOWN)).as(where).isEqualTo(expected);
     }
+  }
+
+  private static List<Integer> drawnEvents(WatchedLog log, long first, long last) {
+    return log.between(first, last).stream()
+        .filter(event ->
+            !(event.details() instanceof EventDetails.ChannelClosed
+                || event.details() instanceof EventDetails.Complete
+                || event.details() instanceof EventDetails.Connect
+                || event.details() instanceof EventDetails.Disconnect))
+        .map(event -> Math.toIntExact(event.seq()))
+        .toList();
   }
 
   @Test
