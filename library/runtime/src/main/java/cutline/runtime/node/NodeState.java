@@ -119,11 +119,12 @@ final class NodeState<S, M> {
     events.load();
     peers.load(now);
     invoker.at(now);
+    // Loading the snapshots drops old cuts, so a prepared restore must pin its cut first.
+    restores.load();
     snapshots.load();
     undelivered.load();
     invoker.load();
     initiator.load(now);
-    restores.load();
     local.save(local.lastSnapshot());
   }
 

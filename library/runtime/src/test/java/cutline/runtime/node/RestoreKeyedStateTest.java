@@ -3,6 +3,7 @@ package cutline.runtime.node;
 import static cutline.runtime.node.PlayedPeer.decision;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.marker;
+import static cutline.runtime.node.PlayedPeer.prepare;
 import static cutline.runtime.node.PlayedPeer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -110,6 +111,20 @@ class RestoreKeyedStateTest extends RestoreScene {
 
     a.act(() -> assertThat(book()).containsEntry("key", "at the cut"));
     assertThat(a.told.failures).isEmpty();
+  }
+
+  @Test
+  void aMemberThatRestartsAfterItsVoteStillHasTheCut() {
+    b.says(prepare(0, OF_B, 1, WITH_ENTRY));
+    useUpCuts();
+    NodeUnderTest later = a.restarted(NodeUnderTest.config("A", 2));
+    b = PlayedPeer.accepts(later, "B");
+    b.says(helloOf(b, 1, OF_B));
+
+    assertThat(later.told.restored).containsExactly(WITH_ENTRY);
+    later.act(() ->
+        assertThat(later.access().keyedState("book", String.class))
+            .containsEntry("key", "at the cut"));
   }
 
   @Test
