@@ -126,7 +126,9 @@ class TranscriptTest {
   private String withPlaceholders(String text) {
     String replaced = text;
     for (Map.Entry<String, String> placeholder : placeholders.entrySet()) {
-      replaced = replaced.replace(placeholder.getValue(), placeholder.getKey());
+      // A port's digits may also occur within a longer number.
+      String whole = "(?<!\\d)" + Pattern.quote(placeholder.getValue()) + "(?!\\d)";
+      replaced = replaced.replaceAll(whole, Matcher.quoteReplacement(placeholder.getKey()));
     }
     return replaced.stripTrailing();
   }
