@@ -93,6 +93,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <axe.version>4.10.1</axe.version>
+    <guava.version>33.8.0-jre</guava.version>
     <jazzer.version>0.30.0</jazzer.version>
     <json-schema-validator.version>3.0.8</json-schema-validator.version>
     <junit.version>6.1.3</junit.version>

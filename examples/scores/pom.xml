@@ -11,6 +11,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <protoc.version>4.36.2</protoc.version>
   </properties>
 
   <dependencyManagement>
@@ -58,7 +59,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <version>5.1.8</version>
         <configuration>
-          <protoc>4.36.2</protoc>
+          <protoc>${protoc.version}</protoc>
         </configuration>
         <executions>
           <execution>

@@ -24,6 +24,10 @@
       <groupId>dev.cutline</groupId>
       <artifactId>cutline-runtime</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

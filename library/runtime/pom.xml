@@ -17,6 +17,8 @@
   <properties>
     <module.internal>false</module.internal>
     <maven.compiler.release>21</maven.compiler.release>
+    <!-- Generated classes run only on the version that they were compiled with, or a later one. So this is the oldest that we support. -->
+    <protobuf.version>3.25.8</protobuf.version>
     <mutation.tests>cutline.runtime.*</mutation.tests>
     <test.parallel>true</test.parallel>
   </properties>
@@ -27,8 +29,10 @@
       <artifactId>cutline-core</artifactId>
     </dependency>
     <dependency>
+      <!-- The modules that use this one bring the current version. -->
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 
@@ -65,6 +69,23 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Test dependencies, which users who only run Cutline need not download. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava-testlib</artifactId>
+          <version>${guava.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>mutation</id>
       <build>

@@ -31,14 +31,15 @@ public interface Codec<S, M> {
    *     type. The type of a keyed value is checked when a call first reads or writes such a value
    */
   static <S, M> Codec<S, M> json(Class<S> state, Class<M> message) {
-    Dependencies.require();
+    Dependencies.requireProtobuf();
+    Dependencies.requireJackson();
     return new JsonCodec<>(state, message);
   }
 
   /**
    * Returns a codec for message classes that {@code protoc} has generated. A keyed value can also
-   * be a string, a boxed number, a {@code BigInteger} or a {@code BigDecimal}. Any other type gets
-   * an {@link IllegalArgumentException} when a call first writes such a value.
+   * be a string, a {@code Boolean}, a boxed number, a {@code BigInteger} or a {@code BigDecimal}.
+   * Any other type gets an {@link IllegalArgumentException} when a call first writes such a value.
    *
    * <p>Values keep the fields that their class doesn't know, as long as you change them with {@code
    * toBuilder()}. Messages can be nested 100 levels deep, and states and keyed values 200. Values
@@ -53,7 +54,7 @@ public interface Codec<S, M> {
    */
   static <S extends Message, M extends Message> Codec<S, M> protobuf(
       Class<S> state, Class<M> message) {
-    Dependencies.require();
+    Dependencies.requireProtobuf();
     return new ProtobufCodec<>(state, message);
   }
 

@@ -12,7 +12,8 @@ public final class Cutline {
    */
   public static <S, M, A extends Application<S, M>> NodeBuilder<S, M, A> node(
       String name, A application) {
-    Dependencies.require();
+    Dependencies.requireProtobuf();
+    Dependencies.requireNetty();
     return new NodeBuilder<>(name, application);
   }
 }

@@ -1,36 +1,52 @@
 package cutline.api;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.io.IOException;
 
 /**
- * Notices if the user's build has excluded a dependency, or replaced it with an older version, as
- * Spring Boot 3 does.
+ * Notices if the user's build has excluded a dependency, or replaced it with a version that doesn't
+ * work, as Spring Boot 3 does. Each method then throws an {@link IllegalStateException}.
  */
 final class Dependencies {
 
+  private record Sample(int number) {}
+
+  private static volatile boolean jacksonWorks;
+
   private Dependencies() {}
 
-  /** Throws an {@link IllegalStateException} that names every version to change. */
-  static void require() {
-    List<String> needed = new ArrayList<>();
+  static void requireNetty() {
     if (!has("io.netty.channel.MultiThreadIoEventLoopGroup")) {
-      needed.add("Netty 4.2 (with Spring Boot, set netty.version to 4.2.21.Final)");
-    }
-    if (!has("com.fasterxml.jackson.annotation.JsonApplyView")) {
-      needed.add("com.fasterxml.jackson.core:jackson-annotations 2.22 (add it as a dependency)");
-    }
-    if (!has("cutline.runtime.wire.Frame")) {
-      needed.add("com.google.protobuf:protobuf-java 4.36.2 (add it as a dependency)");
-    }
-    if (!needed.isEmpty()) {
-      throw new IllegalStateException(
-          "Your build has chosen versions that are too old. Cutline needs "
-              + String.join(", and ", needed));
+      throw unsuitable("Netty 4.2 (with Spring Boot, set netty.version to 4.2.21.Final)");
     }
   }
 
-  /** Throws an {@link IllegalStateException} if RocksDB isn't on the class path. */
+  static void requireProtobuf() {
+    if (!has("cutline.runtime.wire.Frame")) {
+      throw unsuitable("com.google.protobuf:protobuf-java 3.25.8, or 4.28.2 or later");
+    }
+  }
+
+  /** Tries Jackson out, because each of its versions needs another version of the annotations. */
+  static void requireJackson() {
+    try {
+      if (!jacksonWorks) {
+        var codec = new JsonCodec<>(Sample.class, Sample.class);
+        codec.decodeState(codec.encodeState(new Sample(1)));
+        jacksonWorks = true;
+      }
+    } catch (LinkageError | IOException e) {
+      throw unsuitable(
+          "Jackson 3.1 or later, and matching annotations (add the dependency"
+              + " com.fasterxml.jackson.core:jackson-annotations 2.22)");
+    }
+  }
+
+  private static IllegalStateException unsuitable(String needed) {
+    return new IllegalStateException(
+        "Your build has chosen a version that doesn't work. Cutline needs %s. See docs/use/library-reference.md#dependencies"
+            .formatted(needed));
+  }
+
   static void requireRocksDb() {
     // Unlike RocksDB's main classes, this one doesn't load the native library.
     if (!has("org.rocksdb.RocksDBException")) {

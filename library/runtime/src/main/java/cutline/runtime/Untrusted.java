@@ -28,7 +28,7 @@ public final class Untrusted {
       T parsed = parser.parseFrom(in);
       in.checkLastTagWas(0);
       UnknownFieldSet unknown = parsed.getUnknownFields();
-      if (!unknown.isEmpty() // This check saves time, because asMap makes a copy.
+      if (unknown.getSerializedSize() > 0 // This check saves time, because asMap makes a copy.
           && unknown.asMap().values().stream().anyMatch(each -> !each.getGroupList().isEmpty())) {
         throw new MalformedException("an unknown group");
       }

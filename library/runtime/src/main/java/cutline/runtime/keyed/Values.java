@@ -1,6 +1,6 @@
 package cutline.runtime.keyed;
 
-import com.google.protobuf.GeneratedMessage;
+import com.google.protobuf.Message;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
@@ -68,7 +68,7 @@ public final class Values {
       case null -> true;
       case Object scalar when SCALARS.contains(scalar.getClass()) -> true;
       case Record record -> hasImmutableFields(record);
-      case GeneratedMessage unused -> true;
+      case Message unused -> true;
       case Collection<?> all ->
           FROZEN.contains(all.getClass()) && all.stream().allMatch(Values::isImmutable);
       case Map<?, ?> map ->
