@@ -12,9 +12,9 @@ import cutline.runtime.Sender;
 import cutline.simulation.plan.Operation;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -220,7 +220,7 @@ final class TracedBranch implements Application<TracedState, TracedTransfer> {
     }
 
     @Override
-    public <V> Map<String, V> keyedState(String name, Class<V> type) {
+    public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
       return real.keyedState(name, type);
     }
 

@@ -119,7 +119,7 @@ class LawsTest {
 
     @Override
     @SuppressWarnings("unchecked")
-    public <V> Map<String, V> keyedState(String name, Class<V> type) {
+    public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
       return (Map<String, V>) entries;
     }
 

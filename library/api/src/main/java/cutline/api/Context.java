@@ -1,11 +1,13 @@
 package cutline.api;
 
 import java.time.Instant;
-import java.util.Map;
+import java.util.SortedMap;
 
 /**
  * Lets an application send messages, use its keyed state and set timers. Use a context only during
- * the call that it was passed to, and only on the same thread.
+ * the call that it was passed to, and only on the same thread. Outside a call, for example in an
+ * {@link #afterCommit} action, its maps and all methods that change something throw an {@link
+ * IllegalStateException}.
  */
 public interface Context<M> {
 
@@ -36,10 +38,13 @@ public interface Context<M> {
    * rest of the call, and snapshots include the map.
    *
    * <p>Use the map and its values only during the current call. If you modify a value that you have
-   * read or put during this call, the modification is saved, too. The map iterates in the order of
-   * its keys, and can't hold {@code null}. The name and a key together can have up to 511
-   * characters, and an encoded value up to 56 KiB. Otherwise, the call fails with an {@link
-   * IllegalArgumentException}.
+   * read or put during this call, the modification is saved, too. The map can't hold {@code null}.
+   * The name and a key together can have up to 511 characters, and an encoded value up to 56 KiB.
+   * Otherwise, the call fails with an {@link IllegalArgumentException}.
+   *
+   * <p>The keys are in their natural order. A range, such as {@code subMap("a", "b")}, is a view
+   * that includes the call's own changes. Finding a key in it takes logarithmic time, but its
+   * {@code size()} counts its entries.
    *
    * <p>Reading a value that the codec can't decode throws an {@link IllegalStateException}. You can
    * still list, replace and remove such an entry. Then {@code put} and {@code remove} return {@code
@@ -49,7 +54,7 @@ public interface Context<M> {
    *     spaces, and not {@code cutline.timers}
    * @param type the class of the values, as passed to {@link Codec#decodeValue}
    */
-  <V> Map<String, V> keyedState(String name, Class<V> type);
+  <V> SortedMap<String, V> keyedState(String name, Class<V> type);
 
   /**
    * Sets a timer, so that the node calls {@link Application#onTimer} once {@link #now} has reached
@@ -74,7 +79,8 @@ public interface Context<M> {
 
   /**
    * Runs an action, such as sending a response, once everything that the application has done so
-   * far is durable.
+   * far is durable. The action runs on the node's thread, after the call. To change anything, it
+   * must let another thread call {@link Node#run}.
    */
   void afterCommit(Runnable action);
 }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
@@ -43,6 +44,13 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
    * @throws IllegalArgumentException if there is no such process, or a value isn't of this type
    */
   <V> SortedMap<String, V> keyedState(String process, String name, Class<V> type);
+
+  /**
+   * Returns the names of a process's maps, except those that are empty.
+   *
+   * @throws IllegalArgumentException if there is no such process
+   */
+  SortedSet<String> keyedStateNames(String process);
 
   /**
    * Returns a copy of a process's timers: for each key, when the timer is due.
@@ -82,8 +90,9 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
 
   /**
    * Returns a snapshot in a new format, with each state and message converted. Keyed state keeps
-   * its encoding. If its format or the codec changes, read each map from this snapshot, and pass
-   * the converted values to the new snapshot's {@link #withKeyedState}.
+   * its encoding. If its format or the codec changes, read {@linkplain #keyedStateNames each map}
+   * from this snapshot, and pass the converted values to the new snapshot's {@link
+   * #withKeyedState}.
    */
   <T, N> GlobalSnapshot<T, N> convert(
       Codec<T, N> newCodec, Function<S, T> newState, Function<M, N> newMessage);

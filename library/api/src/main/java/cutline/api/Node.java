@@ -151,8 +151,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /**
    * Runs an action on the application while the application isn't handling a message. During a
-   * {@link #restore}, an action that turns out to change nothing counts as a read of the old state,
-   * and any other is refused.
+   * {@link #restore}, every call is refused with {@link Reason#BUSY}.
    *
    * <p>Calls are linearizable, even those that only read. A call completes, with its result or its
    * own exception, only if this process still owned the node's state after the call began. With a
@@ -165,21 +164,14 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     with the same exception. If the node stops first, the future fails with an {@link
    *     OutcomeUnknownException}
    */
-  public <T> CompletableFuture<T> call(BiFunction<A, Context<M>, T> action) {
-    return requests.change(() ->
-        actions.call(access -> {
-          T result = action.apply(application, Adapters.toApi(access, CLOCK));
-          access.requireNoChangesInRestore();
-          return result;
-        }));
+  public <T extends @Nullable Object> CompletableFuture<T> call(
+      BiFunction<A, Context<M>, T> action) {
+    return actions.change(access -> action.apply(application, Adapters.toApi(access, CLOCK)));
   }
 
-  /** Like {@link #call}, for an action without a result. During a restore, it is always refused. */
+  /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
-    return actions.apply(access -> {
-      access.requireNoRestore();
-      action.accept(application, Adapters.toApi(access, CLOCK));
-    });
+    return actions.apply(access -> action.accept(application, Adapters.toApi(access, CLOCK)));
   }
 
   /**
@@ -267,9 +259,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /**
    * Restores all nodes to a snapshot, including the messages that were in flight. All nodes must be
-   * online. While the nodes are preparing for the restore, for at most 30 seconds, they refuse
-   * calls that change or send anything, with {@link Reason#BUSY}. If this node stops in the
-   * meantime, the other nodes wait until it is running again.
+   * online. While the nodes are preparing for the restore, for at most 30 seconds, they refuse all
+   * calls with {@link Reason#BUSY}. If this node stops in the meantime, the other nodes wait until
+   * it is running again.
    *
    * @param snapshot one of the ids that {@link #restorable} returns
    * @return a future that completes after the restore. If the snapshot can't be restored, nothing
@@ -293,10 +285,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     the delivery fails again
    */
   public CompletableFuture<@Nullable Void> retry(String id) {
-    return actions.apply(access -> {
-      access.requireNoRestore();
-      access.retry(id);
-    });
+    return actions.apply(access -> access.retry(id));
   }
 
   /**
@@ -307,10 +296,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @return a future that fails with a {@link RefusedException} if there is no such message
    */
   public CompletableFuture<@Nullable Void> drop(String id) {
-    return actions.apply(access -> {
-      access.requireNoRestore();
-      access.drop(id);
-    });
+    return actions.apply(access -> access.drop(id));
   }
 
   private boolean isNodeThread() {

@@ -27,7 +27,7 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
   /**
    * Every request passes through here, so none is confirmed by a node that can't keep its effects.
    */
-  <T> CompletableFuture<T> call(Function<NodeAccess<S, M>, T> action) {
+  <T extends @Nullable Object> CompletableFuture<T> call(Function<NodeAccess<S, M>, T> action) {
     Optional<RefusedException> full = storeRefusal();
     if (full.isPresent()) {
       return CompletableFuture.failedFuture(full.get());
@@ -49,16 +49,20 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
             .exceptionally(result::completeExceptionally);
   }
 
+  /** Runs an action that may change something, unless a restore is about to undo it. */
+  <T extends @Nullable Object> CompletableFuture<T> change(Function<NodeAccess<S, M>, T> action) {
+    return requests.change(() ->
+        call(access -> {
+          access.requireNoRestore();
+          return action.apply(access);
+        }));
+  }
+
+  /** Like {@link #change}, for an action without a result. */
   CompletableFuture<@Nullable Void> apply(Consumer<NodeAccess<S, M>> action) {
-    return requests.change(() -> {
-      CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-      start(
-          done,
-          access -> {
-            action.accept(access);
-            access.afterCommit(() -> done.complete(null));
-          });
-      return done;
+    return this.<@Nullable Void>change(access -> {
+      action.accept(access);
+      return null;
     });
   }
 

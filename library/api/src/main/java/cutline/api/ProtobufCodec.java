@@ -27,7 +27,7 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
   /** The first byte of a generated class. Its usual encoding follows. */
   private static final byte MESSAGE = 1;
 
-  /** The first byte of a number or a string. Its text follows, in UTF-8. */
+  /** The first byte of a number, a boolean or a string. Its text follows, in UTF-8. */
   private static final byte TEXT = 2;
 
   private static final int MAX_NESTING = 100;
@@ -41,6 +41,7 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
   private static final Map<Class<?>, Function<String, ?>> TEXT_PARSERS =
       Map.of(
           String.class, text -> text,
+          Boolean.class, ProtobufCodec::parseBoolean,
           Byte.class, Byte::valueOf,
           Short.class, Short::valueOf,
           Integer.class, Integer::valueOf,
@@ -145,14 +146,22 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
   }
 
   private Format format(Class<?> type) {
-    return formats.computeIfAbsent(
-        type,
-        each -> {
-          Function<String, ?> parser = TEXT_PARSERS.get(each);
-          return parser == null
-              ? Generated.of(each)
-              : new Text(parser, each == String.class ? Integer.MAX_VALUE : MAX_DIGITS);
-        });
+    Format format = formats.get(type); // Unlike computeIfAbsent, this never takes a lock.
+    if (format == null) {
+      Function<String, ?> parser = TEXT_PARSERS.get(type);
+      int maxLength = type == String.class ? Integer.MAX_VALUE : MAX_DIGITS;
+      format = parser == null ? Generated.of(type) : new Text(parser, maxLength);
+      formats.put(type, format);
+    }
+    return format;
+  }
+
+  /** {@link Boolean#valueOf} would read any other text as {@code false}. */
+  private static Boolean parseBoolean(String text) {
+    if (!text.equals("true") && !text.equals("false")) {
+      throw new IllegalArgumentException();
+    }
+    return Boolean.valueOf(text);
   }
 
   private record Text(Function<String, ?> parser, int maxLength) implements Format {
@@ -183,8 +192,8 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
       ByteBuffer text = ByteBuffer.wrap(bytes).position(1);
       try {
         return parser.apply(UTF_8.newDecoder().decode(text).toString());
-      } catch (NumberFormatException e) {
-        throw new IOException("it is a string, or another type of number", e);
+      } catch (IllegalArgumentException e) {
+        throw new IOException("it is a string, or another type of plain value", e);
       }
     }
   }
@@ -205,7 +214,7 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
       throw new IllegalArgumentException(
           refusal
               + ": use a message class that protoc has generated (not a lite one), or in keyed"
-              + " state, a number or a string");
+              + " state, a number, a Boolean or a string");
     }
 
     /**
@@ -256,7 +265,7 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
     @Override
     public Object read(byte[] bytes, int maxNesting) throws IOException {
       if (bytes[0] != MESSAGE) {
-        throw new IOException("it is a number or a string");
+        throw new IOException("it is a number, a Boolean or a string");
       }
       CodedInputStream in = CodedInputStream.newInstance(bytes, 1, bytes.length - 1);
       in.setRecursionLimit(maxNesting);

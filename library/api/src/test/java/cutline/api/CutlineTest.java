@@ -26,6 +26,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -303,6 +304,19 @@ class CutlineTest {
     try (var node = counter().start()) {
       Context<Integer> kept = node.call((_, context) -> context).join();
       assertThatThrownBy(() -> kept.send("B", 1)).hasMessageContaining("another thread");
+      List<Consumer<Context<Integer>>> changes =
+          List.of(
+              context -> context.send("B", 1),
+              context -> context.afterCommit(() -> {}),
+              context -> context.setTimer("t", Instant.MAX),
+              context -> context.cancelTimer("t"),
+              context -> context.keyedState("map", Long.class).tailMap("a").clear());
+      for (Consumer<Context<Integer>> change : changes) {
+        CompletableFuture<Context<Integer>> committed = new CompletableFuture<>();
+        CompletableFuture<?> changed = committed.thenAccept(change);
+        node.run((_, context) -> context.afterCommit(() -> committed.complete(context))).join();
+        assertThatThrownBy(changed::join).hasMessageContaining("only during the call");
+      }
       CompletableFuture<Object> within =
           node.call((_, _) -> node.call((counter, _) -> counter.add(1)).join());
       assertThatThrownBy(within::join)

@@ -291,7 +291,7 @@ class NewSystemTest {
   }
 
   @Test
-  void aNodeThatHasMissedTheOutcomeOfARestoreConfirmsNoChange() throws IOException {
+  void aNodeThatHasMissedTheOutcomeOfARestoreConfirmsNoCall() throws IOException {
     stop();
     b = start(fresh("B", "AB"));
     a = start(fresh("A", "AB"));
@@ -305,11 +305,10 @@ class NewSystemTest {
     List.of(
             b.run((till, _) -> till.cash++),
             b.call((till, _) -> till.cash++),
-            b.run((till, _) -> till.cash = 0),
+            b.call((till, _) -> till.cash),
             b.retry("1.1"),
             b.drop("1.1"))
         .forEach(change -> CutlineTest.assertRefused(change, Reason.BUSY, "a restore"));
-    assertThat(b.call((till, _) -> till.cash).join()).isZero();
 
     start(fresh("A", "AB"));
     b.awaitPeers(TIMEOUT).join();

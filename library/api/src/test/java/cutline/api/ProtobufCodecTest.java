@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,7 @@ class ProtobufCodecTest {
             (_, context) -> {
               context.keyedState("shelf", Parcel.class).put("tea", new Parcel(2));
               context.keyedState("counts", Long.class).put("tea", 3L);
+              context.setTimer("not in a map", Instant.MAX);
             })
         .join();
     assertThatIOException()
@@ -141,6 +143,7 @@ class ProtobufCodecTest {
     nodes.start("B", new Depot<>(new Parcel(0)), JSON);
     var before = nodes.start("A", new Depot<>(new Parcel(0)), JSON).snapshot(TIMEOUT).join();
     nodes.close();
+    assertThat(before.keyedStateNames("A")).containsExactly("counts", "shelf");
     var converted = before.convert(OLD, Parcel::converted, Parcel::converted);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> converted.keyedState("A", "counts", Long.class))
@@ -197,6 +200,8 @@ class ProtobufCodecTest {
         List.of(
             "",
             "Zürich 🚂",
+            true,
+            false,
             (byte) -1,
             (short) 2,
             3,
@@ -222,6 +227,8 @@ class ProtobufCodecTest {
         .isThrownBy(() -> OLD.decodeValue(OLD.encodeState(parcel(1)), String.class));
     assertThatIOException()
         .isThrownBy(() -> OLD.decodeValue(OLD.encodeValue(1.5, Double.class), Long.class));
+    assertThatIOException()
+        .isThrownBy(() -> OLD.decodeValue(OLD.encodeValue(1, Integer.class), Boolean.class));
   }
 
   @Test

@@ -1,6 +1,6 @@
 package cutline.runtime;
 
-import java.util.Map;
+import java.util.SortedMap;
 
 /**
  * Lets an application send messages and use its keyed state. Use a sender only during the call that
@@ -38,7 +38,7 @@ public interface Sender<M> {
   }
 
   /** Returns a durable map that is part of snapshots. The API's {@code Context} has the rules. */
-  <V> Map<String, V> keyedState(String name, Class<V> type);
+  <V> SortedMap<String, V> keyedState(String name, Class<V> type);
 
   /**
    * Runs an action, such as sending a response, once everything that the application has done so

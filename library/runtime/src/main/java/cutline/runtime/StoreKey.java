@@ -109,17 +109,19 @@ public enum StoreKey {
   private static final StoreKey[] ALL = values();
 
   private final String text;
+  private final boolean isPrefix;
   private final OnRestore onRestore;
 
   StoreKey(String text, OnRestore onRestore) {
     this.text = text;
+    this.isPrefix = text.endsWith(" ");
     this.onRestore = onRestore;
   }
 
   /** Returns whether a key is of a kind in this list. */
   public static boolean isListed(String key) {
     for (StoreKey each : ALL) {
-      if (each.text.endsWith(" ") ? key.startsWith(each.text) : key.equals(each.text)) {
+      if (each.isPrefix ? key.startsWith(each.text) : key.equals(each.text)) {
         return true;
       }
     }

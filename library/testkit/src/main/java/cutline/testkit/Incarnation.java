@@ -210,33 +210,21 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     return World.result(result);
   }
 
-  <T extends @Nullable Object> T call(BiFunction<A, Context<M>, T> action) {
+  <T extends @Nullable Object> T call(String event, BiFunction<A, Context<M>, T> action) {
     return request(access -> {
-      T result =
-          tracer.call(
-              "is called",
-              Adapters.toApi(access, world),
-              context -> action.apply(application, context));
-      access.requireNoChangesInRestore();
-      return result;
-    });
-  }
-
-  void run(BiConsumer<A, Context<M>> action) {
-    run("is called", action);
-  }
-
-  private void run(String event, BiConsumer<A, Context<M>> action) {
-    request(access -> {
       access.requireNoRestore();
       return tracer.call(
-          event,
-          Adapters.toApi(access, world),
-          context -> {
-            action.accept(application, context);
-            return true;
-          });
+          event, Adapters.toApi(access, world), context -> action.apply(application, context));
     });
+  }
+
+  void run(String event, BiConsumer<A, Context<M>> action) {
+    call(
+        event,
+        (application, context) -> {
+          action.accept(application, context);
+          return true;
+        });
   }
 
   void runLater(Duration delay, BiConsumer<A, Context<M>> action) {

@@ -56,12 +56,12 @@ public final class TestNode<S, M, A extends Application<S, M>> {
    * @throws OutcomeUnknownException if the node crashes during the call
    */
   public <T extends @Nullable Object> T call(BiFunction<A, Context<M>, T> action) {
-    return running().call(action);
+    return running().call("is called", action);
   }
 
   /** Like {@link #call}, for an action without a result. */
   public void run(BiConsumer<A, Context<M>> action) {
-    running().run(action);
+    running().run("is called", action);
   }
 
   /**

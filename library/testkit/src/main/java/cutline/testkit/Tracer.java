@@ -4,8 +4,8 @@ import cutline.api.Application;
 import cutline.api.Context;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -155,8 +155,8 @@ final class Tracer<S, M> implements Application<S, M> {
     }
 
     @Override
-    public <V> Map<String, V> keyedState(String name, Class<V> type) {
-      Map<String, V> map = context.keyedState(name, type);
+    public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
+      SortedMap<String, V> map = context.keyedState(name, type);
       node.maps.put(name, type);
       return map;
     }

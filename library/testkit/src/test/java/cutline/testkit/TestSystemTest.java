@@ -7,6 +7,7 @@ import cutline.api.Context;
 import cutline.api.GlobalSnapshot;
 import cutline.api.OutcomeUnknownException;
 import cutline.api.RefusedException;
+import cutline.api.RefusedException.Reason;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -188,6 +189,25 @@ class TestSystemTest {
         .isSameAs(planned);
     system.deliver();
     assertThat(b.state()).isEmpty();
+  }
+
+  @Test
+  void aContextThatIsUsedAfterItsCallFailsTheTest() {
+    assertThatThrownBy(
+            () -> a.run((_, context) -> context.afterCommit(() -> context.send("B", ""))))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("in the test kit, runLater");
+  }
+
+  @Test
+  void duringARestoreEvenAReadIsRefused() {
+    String id = a.snapshot().id();
+    List<String> reads = new ArrayList<>();
+    var _ = a.incarnation().restore(id);
+    assertThatThrownBy(() -> a.call((actor, _) -> reads.add(actor.capture())))
+        .isInstanceOfSatisfying(
+            RefusedException.class, e -> assertThat(e.reason()).isEqualTo(Reason.BUSY));
+    assertThat(reads).isEmpty();
   }
 
   private static void fail(String key, Context<String> context) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -32,7 +33,7 @@ final class RecordingSender implements Sender<Transfer> {
 
   @Override
   @SuppressWarnings("unchecked") // Each name is used with only one type.
-  public <V> Map<String, V> keyedState(String name, Class<V> type) {
+  public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
     return (Map<String, V>) keyed.computeIfAbsent(name, _ -> new TreeMap<>());
   }
 

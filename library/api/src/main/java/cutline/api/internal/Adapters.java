@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
@@ -135,7 +135,7 @@ public final class Adapters {
       }
 
       @Override
-      public <V> Map<String, V> keyedState(String name, Class<V> type) {
+      public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
         return sender.keyedState(name, type);
       }
 

@@ -26,8 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The only implementation of {@link GlobalSnapshot}. */
@@ -100,6 +103,14 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   }
 
   @Override
+  public SortedSet<String> keyedStateNames(String process) {
+    SortedSet<String> names = new TreeSet<>();
+    forEachEntry(process, entry -> names.add(entry.getKey().split(" ", 2)[0]));
+    names.remove(DueTime.MAP);
+    return names;
+  }
+
+  @Override
   public SortedMap<String, Instant> timers(String process) {
     SortedMap<String, Instant> timers = new TreeMap<>();
     String prefix = DueTime.MAP + " ";
@@ -116,20 +127,27 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
    * skips entries without the prefix, so that a small map needs little memory.
    */
   private SortedMap<String, ByteString> entriesOf(String process, String prefix) {
+    SortedMap<String, ByteString> values = new TreeMap<>();
+    forEachEntry(
+        process,
+        entry -> {
+          if (entry.getKey().startsWith(prefix)) {
+            values.put(entry.getKey(), entry.getValue());
+          }
+        });
+    return values;
+  }
+
+  private void forEachEntry(String process, Consumer<KeyedEntry> visitor) {
     ByteString encoded = entries.get(process);
     if (encoded == null) {
       throw new IllegalArgumentException(process + " is not one of " + states.keySet());
     }
     try {
-      SortedMap<String, ByteString> values = new TreeMap<>();
       CodedInputStream in = encoded.newCodedInput();
       while (in.readTag() != 0) { // KeyedEntries has only one field.
-        KeyedEntry entry = KeyedEntry.parseFrom(in.readByteArray());
-        if (entry.getKey().startsWith(prefix)) {
-          values.put(entry.getKey(), entry.getValue());
-        }
+        visitor.accept(KeyedEntry.parseFrom(in.readByteArray()));
       }
-      return values;
     } catch (IOException e) {
       throw new IllegalArgumentException("the keyed state of %s is invalid".formatted(process), e);
     }

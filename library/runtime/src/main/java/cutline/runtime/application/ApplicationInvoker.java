@@ -5,6 +5,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.Application;
 import cutline.runtime.ArrivedMessage;
+import cutline.runtime.CallGuard;
 import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.RefusedException;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private final Supplier<SnapshotMachine<?>> machine;
   private final CommittedEventReporter<S, M> events;
   private final KeyedState keyed;
+  private final CallGuard guard = new CallGuard();
   private final KeyedMaps maps;
   private final Map<String, Peer> receivers = new HashMap<>();
 
@@ -84,7 +87,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     this.machine = machine;
     this.events = events;
     this.keyed = keyed;
-    this.maps = new KeyedMaps(keyed, context.codec(), this::overwritten);
+    this.maps = new KeyedMaps(keyed, context.codec(), guard, this::overwritten);
     for (int receiver : context.topology().outgoing(context.self())) {
       receivers.put(context.topology().name(receiver), peers.get(receiver));
     }
@@ -138,7 +141,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   private @Nullable Exception attempt(Action action) {
     mark();
-    Thread outer = maps.admit(Thread.currentThread());
+    Thread outer = guard.admit(Thread.currentThread());
     try {
       action.run();
       keep();
@@ -147,7 +150,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
       undo();
       return e;
     } finally {
-      maps.admit(outer);
+      guard.admit(outer);
     }
   }
 
@@ -174,13 +177,6 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   public void settle() {
     keep();
     mark();
-  }
-
-  /** Returns whether the current call has changed the state or the keyed state. */
-  public boolean hasChanges() {
-    byte[] before = state == null ? encoded : context.codec().encodeState(state);
-    return maps.hasChanges()
-        || !Arrays.equals(before, context.codec().encodeState(application.capture()));
   }
 
   private void mark() {
@@ -246,6 +242,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   @Override
   public void send(String to, M message) {
+    guard.requireCall();
     Peer peer = receiver(to);
     // A reply is never refused, because the message that it answers has already been accepted.
     if (deliveringFrom == null) {
@@ -302,6 +299,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   @Override
   public void afterCommit(Runnable action) {
+    guard.requireCall();
     context.afterCommit(() -> {
       try {
         action.run();
@@ -322,7 +320,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   }
 
   @Override
-  public <V> Map<String, V> keyedState(String name, Class<V> type) {
+  public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
     return maps.map(name, type);
   }
 }

@@ -39,6 +39,8 @@ public final class KeyedState {
   private static final int MAX_NAME_LENGTH = 64;
   static final int MAX_KEY_LENGTH = 512;
 
+  private static final byte[] NO_VALUE_YET = {};
+
   private final BufferedStore store;
 
   /**
@@ -47,7 +49,10 @@ public final class KeyedState {
    */
   private final Map<String, byte[]> entries = new HashMap<>();
 
-  /** The same arrays in the order of their keys, so that reading a cut needs no lookups. */
+  /**
+   * The same arrays in the order of their keys, so that reading a cut needs no lookups. During a
+   * call, it already has the keys that the call has added, and lacks those that it has removed.
+   */
   private final NavigableMap<String, byte[]> sorted = new TreeMap<>();
 
   private final Map<String, Integer> sizes = new HashMap<>();
@@ -150,11 +155,17 @@ public final class KeyedState {
     return sizes.getOrDefault(name, 0);
   }
 
-  /** Returns the next higher key here or in {@code others}; {@code null} if there is none. */
-  @Nullable String keyAfter(String key, NavigableSet<String> others) {
-    String one = sorted.higherKey(key);
-    String other = others.higher(key);
-    return one == null || (other != null && other.compareTo(one) < 0) ? other : one;
+  NavigableSet<String> keys() {
+    return sorted.navigableKeySet();
+  }
+
+  /** Adds a key to the {@link #keys}, or removes it, until it is {@link #set} or listed again. */
+  void list(String key, boolean isPresent) {
+    if (isPresent) {
+      sorted.put(key, entries.getOrDefault(key, NO_VALUE_YET));
+    } else {
+      sorted.remove(key);
+    }
   }
 
   /**

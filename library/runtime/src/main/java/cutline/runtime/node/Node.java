@@ -3,6 +3,7 @@ package cutline.runtime.node;
 import static cutline.runtime.Invariant.check;
 
 import cutline.runtime.Application;
+import cutline.runtime.CallGuard;
 import cutline.runtime.HaltCause;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
@@ -98,7 +99,8 @@ public final class Node<S, M> {
    * depends on is durable. If {@code question} throws an exception, the future fails with the same
    * exception. If the node stops first, the future never completes.
    */
-  public <T> CompletableFuture<T> call(Function<NodeAccess<S, M>, T> question) {
+  public <T extends @Nullable Object> CompletableFuture<T> call(
+      Function<NodeAccess<S, M>, T> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     mailbox.post(
         new Mail.Task(
@@ -117,8 +119,7 @@ public final class Node<S, M> {
 
   private NodeState<S, M> currentState() {
     if (!isNodeThread()) {
-      throw new IllegalStateException(
-          "%s runs on another thread: pass your code to its method call".formatted(context.name()));
+      throw CallGuard.refusal();
     }
     return state;
   }

@@ -19,7 +19,6 @@ import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Peer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -186,17 +185,6 @@ public final class NodeAccess<S, M> implements Sender<M> {
     state.get().requireNoRestore();
   }
 
-  /**
-   * Like {@link #requireNoRestore}, but only if the current action has changed the application.
-   * Call this last in an action whose changes you confirm to a user: the restore may already have
-   * succeeded elsewhere, and would undo them.
-   */
-  public void requireNoChangesInRestore() {
-    if (restoring().isPresent() && state.get().hasChanges()) {
-      requireNoRestore();
-    }
-  }
-
   /** Returns the snapshots whose results this process doesn't know yet. */
   public List<OpenSnapshot> openSnapshots() {
     return state.get().openSnapshots();
@@ -284,7 +272,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   @Override
-  public <V> Map<String, V> keyedState(String name, Class<V> type) {
+  public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
     return sender().keyedState(name, type);
   }
 

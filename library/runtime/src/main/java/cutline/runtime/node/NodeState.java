@@ -486,10 +486,6 @@ final class NodeState<S, M> {
     peers.requireNoRestore();
   }
 
-  boolean hasChanges() {
-    return invoker.hasChanges();
-  }
-
   List<OpenSnapshot> openSnapshots() {
     return machine().undecided().stream()
         .map(id -> new OpenSnapshot(id, machine().closedChannels(id), initiator.reported(id)))

@@ -182,7 +182,7 @@ class ApplicationTest {
     NodeUnderTest a = NodeUnderTest.named("A");
     assertThatThrownBy(
             CompletableFuture.runAsync(() -> a.access().send("B", new Coins(1, 1, 0)))::join)
-        .hasRootCauseMessage("A runs on another thread: pass your code to its method call");
+        .hasMessageContaining("call node.run from another thread");
   }
 
   @Test

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyedStateTest {
 
@@ -437,37 +436,6 @@ class KeyedStateTest {
     call(access -> access.keyedState("book", Note.class).values().iterator().next());
     codec.onRead = text -> text;
     assertThat(entries()).containsEntry("a", "known, and unknown");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void duringARestoreOnlyReadsAreConfirmed(boolean skipsRoundTripCheck) {
-    codec.skipsRoundTripCheck = skipsRoundTripCheck;
-    node = start();
-    change(map -> map.put("a", "1"));
-    SnapshotId id = snapshot();
-    List<Consumer<Map<String, Note>>> actions =
-        List.of(
-            _ -> codec.state = "changed",
-            map -> map.values().forEach(note -> note.append("!")),
-            map -> map.put("a", new Note("1")),
-            map -> map.remove("absent"),
-            map -> assertThat(map.get("a")).hasToString("1"));
-    node.post(access -> access.restore("restore", id, TIMEOUT));
-    var results =
-        actions.stream()
-            .map(action ->
-                node.call(access -> {
-                  action.accept(access.keyedState("book", Note.class));
-                  access.requireNoChangesInRestore();
-                  return true;
-                }))
-            .toList();
-    node.step(0);
-
-    assertThat(results.subList(0, 4))
-        .allSatisfy(each -> assertThat(each.exceptionNow()).hasMessageEndingWith("is in progress"));
-    assertThat(results.getLast()).isCompleted();
   }
 
   /** A scan would fail at the unreadable entry. */

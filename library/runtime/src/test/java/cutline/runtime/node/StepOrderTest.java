@@ -220,14 +220,12 @@ class StepOrderTest {
   }
 
   @Test
-  void messagesSentAfterTheCommitWaitForTheNextOne() {
+  void anActionAfterTheCommitSendsNothing() {
     PlayedPeer b = PlayedPeer.connected(a, "B");
     a.act(() -> a.access().afterCommit(() -> a.purse.pay("B", 5, 0, a.access())));
-    assertThat(b.entries()).isEmpty();
-    watch(b);
     a.step();
-    assertThat(order).containsExactly("commit, said 0");
-    assertThat(b.numbers()).containsExactly(1L);
+    assertThat(b.entries()).isEmpty();
+    assertThat(a.told.failures).singleElement().asString().contains("only during the call");
   }
 
   @Test

@@ -74,7 +74,7 @@ final class World {
         }
 
         @Override
-        public <V> Map<String, V> keyedState(String name, Class<V> type) {
+        public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
           throw new AssertionError("there is no keyed state");
         }
 

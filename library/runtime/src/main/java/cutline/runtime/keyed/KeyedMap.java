@@ -1,0 +1,287 @@
+package cutline.runtime.keyed;
+
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** A view of one of the {@link KeyedMaps}, or of a range of its keys. */
+final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<String, V> {
+
+  private final KeyedMaps maps;
+  private final String name;
+  private final Class<V> type;
+
+  /** The lowest key in the range. */
+  private final String from;
+
+  /** The lowest key above the range; {@code null} if the range has no end. */
+  private final @Nullable String to;
+
+  KeyedMap(KeyedMaps maps, String name, Class<V> type, String from, @Nullable String to) {
+    this.maps = maps;
+    this.name = name;
+    this.type = type;
+    this.from = from;
+    this.to = to;
+  }
+
+  private String whole(Object key) {
+    return name + " " + key;
+  }
+
+  private boolean isInRange(@Nullable Object key) {
+    return key instanceof String text
+        && text.compareTo(from) >= 0
+        && (to == null || text.compareTo(to) < 0);
+  }
+
+  @Override
+  public boolean containsKey(Object key) {
+    return maps.contains(whole(key)) && isInRange(key);
+  }
+
+  @Override
+  public @Nullable V get(Object key) {
+    return isInRange(key) ? maps.get(whole(key), type) : null;
+  }
+
+  @Override
+  public @Nullable V put(String key, V value) {
+    Objects.requireNonNull(value, "keyed state can't hold null");
+    if (!isInRange(Objects.requireNonNull(key, "a key can't be null"))) {
+      throw outsideRange(key);
+    }
+    return maps.set(name, KeyedState.key(name, key), type, value);
+  }
+
+  @Override
+  public @Nullable V remove(Object key) {
+    return containsKey(key) ? maps.set(name, whole(key), type, null) : null;
+  }
+
+  @Override
+  public void clear() {
+    keySet().clear();
+  }
+
+  @Override
+  public int size() {
+    return from.isEmpty() && to == null
+        ? maps.size(name)
+        : maps.keys().subSet(whole(from), end()).size();
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return keyAfter(null) == null;
+  }
+
+  /** Returns the lowest whole key above the range. '!' is the character after the space. */
+  private String end() {
+    return to == null ? name + "!" : whole(to);
+  }
+
+  /** Returns the range's next key, or its first if {@code key} is {@code null}. */
+  private @Nullable String keyAfter(@Nullable String key) {
+    return own(key == null ? maps.keys().ceiling(whole(from)) : maps.keys().higher(whole(key)));
+  }
+
+  /** Removes the map's name from a whole key. Returns {@code null} if it is outside the range. */
+  private @Nullable String own(@Nullable String whole) {
+    return whole != null && whole.compareTo(whole(from)) >= 0 && whole.compareTo(end()) < 0
+        ? whole.substring(name.length() + 1)
+        : null;
+  }
+
+  @Override
+  public String firstKey() {
+    return present(keyAfter(null));
+  }
+
+  @Override
+  public String lastKey() {
+    return present(own(maps.keys().lower(end())));
+  }
+
+  private static String present(@Nullable String key) {
+    if (key == null) {
+      throw new NoSuchElementException();
+    }
+    return key;
+  }
+
+  @Override
+  public @Nullable Comparator<? super String> comparator() {
+    return null;
+  }
+
+  @Override
+  public SortedMap<String, V> subMap(String fromKey, String toKey) {
+    return tailMap(fromKey).headMap(toKey);
+  }
+
+  @Override
+  public SortedMap<String, V> headMap(String toKey) {
+    return new KeyedMap<>(maps, name, type, from, requireBound(toKey));
+  }
+
+  @Override
+  public SortedMap<String, V> tailMap(String fromKey) {
+    return new KeyedMap<>(maps, name, type, requireBound(fromKey), to);
+  }
+
+  private String requireBound(String key) {
+    if (!key.equals(to) && !isInRange(key)) {
+      throw outsideRange(key);
+    }
+    return key;
+  }
+
+  private IllegalArgumentException outsideRange(String key) {
+    return new IllegalArgumentException(
+        "the key '%s' is outside the range of '%s' from '%s'%s"
+            .formatted(key, name, from, to == null ? "" : " to '" + to + "'"));
+  }
+
+  /** Decodes no values, so that an application can list entries that can't be read. */
+  @Override
+  public Set<String> keySet() {
+    return each(key -> key, this::containsKey, key -> key);
+  }
+
+  @Override
+  public Set<Entry<String, V>> entrySet() {
+    return each(
+        key ->
+            new SimpleEntry<>(key, Objects.requireNonNull(get(key))) {
+              @Override
+              public V setValue(V value) {
+                put(getKey(), value);
+                return super.setValue(value);
+              }
+            },
+        wanted ->
+            wanted instanceof Entry<?, ?> entry
+                && Objects.equals(get(entry.getKey()), entry.getValue())
+                && containsKey(entry.getKey()),
+        entry -> ((Entry<?, ?>) entry).getKey());
+  }
+
+  @Override
+  public Collection<V> values() {
+    return new Elements<>(key -> Objects.requireNonNull(get(key)));
+  }
+
+  private <E> Set<E> each(
+      Function<String, E> forKey, Predicate<Object> contains, UnaryOperator<Object> keyOf) {
+    Elements<E> elements = new Elements<>(forKey);
+    return new AbstractSet<>() {
+
+      @Override
+      public boolean contains(Object element) {
+        return contains.test(element);
+      }
+
+      // The inherited remove and removeAll would scan the map or the argument for each element.
+      @Override
+      public boolean remove(Object element) {
+        boolean isPresent = contains(element);
+        if (isPresent) {
+          KeyedMap.this.remove(keyOf.apply(element));
+        }
+        return isPresent;
+      }
+
+      @Override
+      public boolean removeAll(Collection<?> others) {
+        int before = maps.size(name);
+        others.forEach(this::remove);
+        return maps.size(name) < before;
+      }
+
+      @Override
+      public Iterator<E> iterator() {
+        return elements.iterator();
+      }
+
+      @Override
+      public Spliterator<E> spliterator() {
+        return elements.spliterator();
+      }
+
+      @Override
+      public int size() {
+        return elements.size();
+      }
+
+      @Override
+      public boolean isEmpty() {
+        return elements.isEmpty();
+      }
+    };
+  }
+
+  /** One element for each key. Only {@link #size} counts the keys, because a range may be huge. */
+  private final class Elements<E> extends AbstractCollection<E> {
+    private final Function<String, E> forKey;
+
+    Elements(Function<String, E> forKey) {
+      this.forKey = forKey;
+    }
+
+    @Override
+    public int size() {
+      return KeyedMap.this.size();
+    }
+
+    @Override
+    public boolean isEmpty() {
+      return KeyedMap.this.isEmpty();
+    }
+
+    @Override
+    public Spliterator<E> spliterator() {
+      return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED);
+    }
+
+    @Override
+    public Iterator<E> iterator() {
+      return new Iterator<>() {
+        /** The last key returned; {@code null} at first. */
+        private @Nullable String last;
+
+        @Override
+        public boolean hasNext() {
+          return keyAfter(last) != null;
+        }
+
+        @Override
+        public E next() {
+          last = present(keyAfter(last));
+          return forKey.apply(last);
+        }
+
+        @Override
+        public void remove() {
+          if (last == null || !containsKey(last)) {
+            throw new IllegalStateException("call next before remove");
+          }
+          KeyedMap.this.remove(last);
+        }
+      };
+    }
+  }
+}
