@@ -5,19 +5,29 @@ import cutline.api.Codec;
 import cutline.api.Context;
 
 /** Reports the results of games, and adds up those that it receives. See scores.proto. */
-public final class Scoreboard implements Application<Totals, Result> {
+public final class Scoreboard implements Application<Totals, News> {
 
-  public static final Codec<Totals, Result> CODEC = Codec.protobuf(Totals.class, Result.class);
+  public static final Codec<Totals, News> CODEC = Codec.protobuf(Totals.class, News.class);
 
   private Totals totals = Totals.getDefaultInstance();
 
-  public void report(String to, String player, int points, Context<Result> context) {
+  public void report(String to, String player, int points, Context<News> context) {
     totals = totals.toBuilder().setPointsReported(totals.getPointsReported() + points).build();
-    context.send(to, Result.newBuilder().setPlayer(player).setPoints(points).build());
+    Result result = Result.newBuilder().setPlayer(player).setPoints(points).build();
+    context.send(to, News.newBuilder().setResult(result).build());
   }
 
   @Override
-  public void deliver(String from, Result result, Context<Result> context) {
+  public void deliver(String from, News news, Context<News> context) {
+    switch (news.getKindCase()) {
+      case RESULT -> add(news.getResult(), context);
+      // A later version has sent a kind that this one doesn't know. Returning would lose the
+      // message for good. The exception makes it wait until this node runs that version, too.
+      case KIND_NOT_SET -> throw new IllegalStateException("unknown news from " + from);
+    }
+  }
+
+  private static void add(Result result, Context<News> context) {
     var players = context.keyedState("players", Player.class);
     Player before = players.getOrDefault(result.getPlayer(), Player.getDefaultInstance());
     // Unlike newBuilder(), toBuilder() keeps the fields that a later version may have added.

@@ -1,5 +1,6 @@
 package scores;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import cutline.api.GlobalSnapshot;
@@ -16,7 +17,18 @@ class ScoreboardTest {
     assertTrue(summary.crashes() > 0 && summary.snapshotsWithMessages() > 0, summary::toString);
   }
 
-  private static void scenario(Scenario<Totals, Result> scenario) {
+  @Test
+  void unknownNewsStaysInFlight() {
+    var system = new TestSystem<>(Scoreboard.CODEC);
+    system.tolerateExceptions();
+    var arena = system.add("arena", Scoreboard::new);
+    system.add("league", Scoreboard::new);
+    arena.run((board, context) -> context.send("league", News.getDefaultInstance()));
+    system.deliver();
+    assertEquals(1, arena.snapshot().inFlight().size());
+  }
+
+  private static void scenario(Scenario<Totals, News> scenario) {
     var arena = scenario.system().add("arena", Scoreboard::new);
     scenario.system().add("league", Scoreboard::new);
     scenario.workload(
@@ -26,9 +38,9 @@ class ScoreboardTest {
         snapshot -> points(snapshot) == snapshot.states().get("arena").getPointsReported());
   }
 
-  private static long points(GlobalSnapshot<Totals, Result> snapshot) {
+  private static long points(GlobalSnapshot<Totals, News> snapshot) {
     var players = snapshot.keyedState("league", "players", Player.class).values();
     return players.stream().mapToLong(Player::getPoints).sum()
-        + snapshot.inFlight().stream().mapToLong(each -> each.message().getPoints()).sum();
+        + snapshot.inFlight().stream().mapToLong(each -> each.message().getResult().getPoints()).sum();
   }
 }

@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -68,6 +69,8 @@ class TakeoverIT {
   private final Deque<AutoCloseable> running = new ArrayDeque<>();
   private PostgresCluster primary;
 
+  private String database = "bank";
+
   /** Where the nodes look for their database. The first server that is running wins. */
   private PostgresCluster[] servers;
 
@@ -100,7 +103,7 @@ class TakeoverIT {
 
   private Node<Integer, Integer, Wallet> start(String name, int port) throws IOException {
     PGSimpleDataSource source = new PGSimpleDataSource();
-    source.setUrl(primary.jdbcUrl("bank", PostgresCluster.OWNER) + "&hostRecheckSeconds=0");
+    source.setUrl(primary.jdbcUrl(database, PostgresCluster.OWNER) + "&hostRecheckSeconds=0");
     source.setServerNames(Stream.of(servers).map(_ -> "127.0.0.1").toArray(String[]::new));
     source.setPortNumbers(Stream.of(servers).mapToInt(PostgresCluster::port).toArray());
     var node =
@@ -194,6 +197,55 @@ class TakeoverIT {
     primary.kill();
     assertThatThrownBy(read::join).hasCauseInstanceOf(RuntimeException.class);
     assertStops(first, "has replaced this one");
+  }
+
+  @Test
+  void aDumpOfTheSharedDatabaseIsAConsistentBackup() throws Exception {
+    Prerequisite.require(PostgresCluster.isInstalled(), "postgresql");
+    // Only a dump with money in flight shows anything.
+    await().atMost(Duration.ofMinutes(5)).pollInSameThread().until(() -> replaceWithDump() != 0);
+  }
+
+  /**
+   * Dumps two busy nodes, starts them from the dump, and returns the money that it had in flight.
+   */
+  private int replaceWithDump() throws Exception {
+    String copy = database + "x";
+    primary.create(copy);
+    try (var a = start("A");
+        var b = start("B")) {
+      a.awaitPeers(Nodes.TIMEOUT).join();
+      Process dump =
+          PostgresCluster.program(
+                  List.of(
+                      "sh",
+                      "-c",
+                      "pg_dump --no-acl $0 | psql -v ON_ERROR_STOP=1 $1",
+                      primary.url(database, PostgresCluster.OWNER),
+                      primary.url(copy, PostgresCluster.OWNER)))
+              .start();
+      while (dump.isAlive()) {
+        CompletableFuture.allOf(
+                a.run((wallet, context) -> wallet.pay("B", 1, context)),
+                b.run((wallet, context) -> wallet.pay("A", 2, context)))
+            .join();
+      }
+      assertThat(dump.exitValue()).as(dump.inputReader().readAllAsString()).isZero();
+    }
+    database = copy;
+    int inFlight = 200;
+    for (String name : ports.keySet()) {
+      try (var alone = start(name)) {
+        inFlight -= alone.call((wallet, _) -> wallet.dollars).join();
+      }
+    }
+    try (var a = start("A");
+        var _ = start("B")) {
+      a.checkpoint(Nodes.TIMEOUT).join(); // Its markers follow all messages.
+      Map<String, Integer> states = a.snapshot(Nodes.TIMEOUT).join().states();
+      assertThat(states.values().stream().mapToInt(each -> each).sum()).isEqualTo(200);
+    }
+    return inFlight;
   }
 
   /** Stops the standby once it has everything, so that it lacks all later commits. */
