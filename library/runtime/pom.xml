@@ -29,7 +29,7 @@
       <artifactId>cutline-core</artifactId>
     </dependency>
     <dependency>
-      <!-- The modules that use this one bring the current version. -->
+      <!-- Users must not inherit this old version, so each module that uses this one brings the current version. -->
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
       <scope>provided</scope>

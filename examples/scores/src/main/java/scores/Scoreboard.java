@@ -23,7 +23,7 @@ public final class Scoreboard implements Application<Totals, News> {
       case RESULT -> add(news.getResult(), context);
       // A later version has sent a kind that this one doesn't know. Returning would lose the
       // message for good. The exception makes it wait until this node runs that version, too.
-      case KIND_NOT_SET -> throw new IllegalStateException("unknown news from " + from);
+      default -> throw new IllegalStateException("unknown news from " + from);
     }
   }
 

@@ -120,7 +120,7 @@ class LawsTest {
     @Override
     @SuppressWarnings("unchecked")
     public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
-      return (Map<String, V>) entries;
+      return (SortedMap<String, V>) entries;
     }
 
     @Override

@@ -44,7 +44,8 @@ public interface Context<M> {
    *
    * <p>The keys are in their natural order. A range, such as {@code subMap("a", "b")}, is a view
    * that includes the call's own changes. Finding a key in it takes logarithmic time, but its
-   * {@code size()} counts its entries.
+   * {@code size()} counts its entries. To go backwards, take the range first and then reverse it,
+   * because a range of the {@code reversed()} map scans from the end.
    *
    * <p>Reading a value that the codec can't decode throws an {@link IllegalStateException}. You can
    * still list, replace and remove such an entry. Then {@code put} and {@code remove} return {@code

@@ -8,7 +8,8 @@ import java.io.IOException;
  */
 final class Dependencies {
 
-  private record Sample(int number) {}
+  /** Public, so that Jackson can read it on the module path. */
+  public record Sample(int number) {}
 
   private static volatile boolean jacksonWorks;
 
@@ -21,7 +22,8 @@ final class Dependencies {
   }
 
   static void requireProtobuf() {
-    if (!has("cutline.runtime.wire.Frame")) {
+    // Old versions fail only for some kinds of fields, which this class has.
+    if (!has("cutline.runtime.saved.SavedProcess")) {
       throw unsuitable("com.google.protobuf:protobuf-java 3.25.8, or 4.28.2 or later");
     }
   }
@@ -35,9 +37,12 @@ final class Dependencies {
         jacksonWorks = true;
       }
     } catch (LinkageError | IOException e) {
-      throw unsuitable(
-          "Jackson 3.1 or later, and matching annotations (add the dependency"
-              + " com.fasterxml.jackson.core:jackson-annotations 2.22)");
+      IllegalStateException refusal =
+          unsuitable(
+              "Jackson 3.1 or later, and matching annotations (add the dependency"
+                  + " com.fasterxml.jackson.core:jackson-annotations 2.22)");
+      refusal.initCause(e);
+      throw refusal;
     }
   }
 

@@ -218,9 +218,9 @@ class TakeoverIT {
       Process dump =
           PostgresCluster.program(
                   List.of(
-                      "sh",
+                      "bash",
                       "-c",
-                      "pg_dump --no-acl $0 | psql -v ON_ERROR_STOP=1 $1",
+                      "set -o pipefail; pg_dump --no-acl $0 | psql -v ON_ERROR_STOP=1 $1",
                       primary.url(database, PostgresCluster.OWNER),
                       primary.url(copy, PostgresCluster.OWNER)))
               .start();

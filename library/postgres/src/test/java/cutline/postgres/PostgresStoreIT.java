@@ -225,7 +225,9 @@ class PostgresStoreIT extends StoreContract {
 
   @Test
   void badInputGetsOneSentence() throws Exception {
-    assertRefused(wrong -> wrong.setPassword("secret"), "password authentication failed.*pgpass.*");
+    assertRefused(
+        wrong -> wrong.setPassword("secret"),
+        "password authentication failed(?!.*PGPASSWORD).*pgpass.*");
     assertRefused(
         wrong -> wrong.setDatabaseName("none"), "database .none. does not exist; create.*");
     assertRefused(wrong -> wrong.setPortNumbers(new int[] {Ports.free()}), ".* refused; check .*");

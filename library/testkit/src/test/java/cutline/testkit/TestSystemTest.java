@@ -200,6 +200,16 @@ class TestSystemTest {
   }
 
   @Test
+  void aRangeOfKeyedStateIncludesTheCallsOwnChanges() {
+    a.run((_, context) -> context.keyedState("map", Long.class).putAll(Map.of("a", 1L, "b", 2L)));
+    a.run((_, context) -> {
+      var range = context.keyedState("map", Long.class).tailMap("b");
+      context.keyedState("map", Long.class).put("c", 3L);
+      assertThat(range.keySet()).containsExactly("b", "c");
+    });
+  }
+
+  @Test
   void duringARestoreEvenAReadIsRefused() {
     String id = a.snapshot().id();
     List<String> reads = new ArrayList<>();

@@ -34,7 +34,7 @@ final class RecordingSender implements Sender<Transfer> {
   @Override
   @SuppressWarnings("unchecked") // Each name is used with only one type.
   public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
-    return (Map<String, V>) keyed.computeIfAbsent(name, _ -> new TreeMap<>());
+    return (SortedMap<String, V>) keyed.computeIfAbsent(name, _ -> new TreeMap<>());
   }
 
   @Override

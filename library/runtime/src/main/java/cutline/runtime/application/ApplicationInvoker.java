@@ -147,6 +147,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
       keep();
       return null;
     } catch (Exception e) {
+      guard.admit(null); // The application must not add anything while it is being undone.
       undo();
       return e;
     } finally {

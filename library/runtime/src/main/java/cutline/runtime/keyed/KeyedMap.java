@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A view of one of the {@link KeyedMaps}, or of a range of its keys. */
+@SuppressWarnings("JdkObsolete") // The API promises only a SortedMap, as in a snapshot.
 final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<String, V> {
 
   private final KeyedMaps maps;
@@ -260,8 +261,7 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
     @Override
     public Iterator<E> iterator() {
       return new Iterator<>() {
-        /** The last key returned; {@code null} at first. */
-        private @Nullable String last;
+        private @Nullable String last; // The last key returned, if any.
 
         @Override
         public boolean hasNext() {
