@@ -5,8 +5,16 @@ import cutline.runtime.Utf8Keys;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The SQL with which one owner reads and writes a member's rows. */
-record Statements(String member, long owner) {
+/** The SQL with which one process, known as {@code self}, reads and writes a member's rows. */
+record Statements(String member, long self) {
+
+  /** A member's row: the process that made its last commit, and that commit's number. */
+  record Head(long owner, long commits) {
+
+    static Head of(Object[] row) {
+      return new Head((Long) row[0], (Long) row[1]);
+    }
+  }
 
   static final int VERSION = 1;
 
@@ -67,32 +75,50 @@ record Statements(String member, long owner) {
 
   static final Sql READ_VERSION = Sql.of("SELECT max(version) FROM cutline_version");
 
-  Sql lock() {
+  /** Changes nothing, but fails if the role lacks a privilege. */
+  Sql checkPrivileges() {
     return Sql.of(
-        "SELECT pg_advisory_lock(hashtextextended('cutline ' || current_schema || ' ' || ?, 0))",
-        member);
-  }
-
-  /**
-   * Sets the owner, which counts as a commit, and returns its number. The empty changes fail if the
-   * role lacks a privilege.
-   */
-  Sql claim() {
-    return Sql.of(
-            """
-            INSERT INTO cutline_member AS old VALUES (?, ?, 1)
-            ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, commits = old.commits + 1
-            RETURNING commits\
-            """,
-            member,
-            owner)
+            "INSERT INTO cutline_member SELECT * FROM cutline_member WHERE false ON CONFLICT (name) DO UPDATE SET commits = 0")
         .then(delete(List.of()))
         .then(put(List.of(), List.of()));
   }
 
-  /** Returns the number of the last commit, and whether this is still the owner. */
-  Sql readOwner() {
-    return Sql.of("SELECT commits, owner = ? FROM cutline_member WHERE name = ?", owner, member);
+  Sql lock() {
+    return lock("pg_advisory_lock");
+  }
+
+  /**
+   * Returns whether it got the lock. A statement that waited for days would keep the server from
+   * removing old rows.
+   */
+  Sql tryLock() {
+    return lock("pg_try_advisory_lock");
+  }
+
+  private Sql lock(String function) {
+    return Sql.of(
+        "SELECT %s(hashtextextended('cutline ' || current_schema || ' ' || ?, 0))"
+            .formatted(function),
+        member);
+  }
+
+  /** Returns the head. A new member gets one, with no owner and no commit. */
+  Sql register() {
+    return Sql.of(
+        """
+        INSERT INTO cutline_member AS old VALUES (?, 0, 0)
+        ON CONFLICT (name) DO UPDATE SET commits = old.commits RETURNING owner, commits\
+        """,
+        member);
+  }
+
+  Sql readHead() {
+    return Sql.of("SELECT owner, commits FROM cutline_member WHERE name = ?", member);
+  }
+
+  /** Returns the head after this process has made the next commit. */
+  Head after(Head head) {
+    return new Head(self, head.commits + 1);
   }
 
   /**
@@ -100,7 +126,7 @@ record Statements(String member, long owner) {
    * get a write confirmed by its synchronous standby. The number stays the same, so a failover that
    * loses this write has lost no commit.
    */
-  Sql checkOwner(long commits) {
+  Sql checkOwner(Head head) {
     return Sql.of(
         """
         WITH own AS (
@@ -108,28 +134,32 @@ record Statements(String member, long owner) {
         SELECT 1 / count(*) FROM own\
         """,
         member,
-        owner,
-        commits);
+        head.owner,
+        head.commits);
   }
 
   /**
-   * Makes a batch the commit with this number. If the answer is lost, send it again: applying a
-   * batch twice changes nothing, and the second commit waits for the standby, too.
+   * Commits a batch and makes this process the owner, unless the head has changed. If the answer is
+   * lost, send it again: applying a batch twice changes nothing, and the second commit waits for
+   * the standby, too.
    */
-  Sql commit(long number, Batch batch) {
+  Sql commit(Head head, Batch batch) {
     Sql sql =
         Sql.of(
             """
             BEGIN;
             WITH own AS (
-              UPDATE cutline_member SET commits = ? WHERE name = ? AND owner = ? AND commits IN (?, ?) RETURNING 1)
+              UPDATE cutline_member SET owner = ?, commits = ?
+              WHERE name = ? AND (owner, commits) IN ((?, ?), (?, ?)) RETURNING 1)
             SELECT 1 / count(*) FROM own\
             """,
-            number,
+            self,
+            head.commits + 1,
             member,
-            owner,
-            number - 1,
-            number);
+            head.owner,
+            head.commits,
+            self,
+            head.commits + 1);
     for (String prefix : batch.deletedPrefixes()) {
       sql =
           sql.then(
@@ -181,7 +211,7 @@ record Statements(String member, long owner) {
   }
 
   /** Returns the first keys and values in a range, and then checks that nobody else has written. */
-  Sql page(long commits, byte[] from, byte[] to) {
+  Sql page(Head head, byte[] from, byte[] to) {
     return Sql.of(
         """
         SELECT key, value FROM (
@@ -196,7 +226,7 @@ record Statements(String member, long owner) {
         PAGE_ROWS,
         PAGE_BYTES,
         member,
-        owner,
-        commits);
+        head.owner,
+        head.commits);
   }
 }

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -28,12 +29,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -198,6 +202,95 @@ class PostgresStoreIT extends StoreContract {
     assertThat(store.waitReason()).isNull();
     assertThat(String.join("\n", reports))
         .matches("A is waiting for its database: .*\nA has its database again, and continues");
+  }
+
+  private PostgresStore lock(boolean standsBy) throws StoreException {
+    return new PostgresStore(source, "A", standsBy, reports::add, () -> {});
+  }
+
+  @Test
+  void aClaimChangesNothingIfTheOwnerHasCommittedSinceTheLoadBegan() throws Exception {
+    sql(server, END_CONNECTIONS);
+    try (Store loading = lock(false)) {
+      assertThat(Contents.of(loading, "")).isEmpty();
+      sql(server, END_CONNECTIONS);
+      store.commit(put("first"));
+      assertThatThrownBy(() -> loading.commit(put("late")))
+          .hasMessageContaining("during this start");
+    }
+    store.commit(put("second"));
+    assertThat(Contents.of(store, "")).containsOnlyKeys("first", "second");
+  }
+
+  @Test
+  void aClaimIsCheckedEvenOnTheSessionThatHasTheLock() throws Exception {
+    store.close();
+    store = lock(false);
+    changeMember("commits = commits + 1");
+    assertThatThrownBy(store::checkOwner).hasMessageContaining("during this start");
+  }
+
+  private void awaitStandby() {
+    await()
+        .atMost(TIMEOUT)
+        .until(() ->
+            !sql(
+                    server,
+                    "SELECT pid FROM pg_stat_activity WHERE usename = 'app' AND query ~ 'pg_try_'")
+                .isEmpty());
+  }
+
+  @Test
+  void anInterruptEndsTheWaitOfAStandby() throws Exception {
+    FutureTask<Boolean> keepsInterrupt =
+        new FutureTask<>(() -> {
+          assertThatThrownBy(() -> lock(true)).hasMessageContaining("interrupted");
+          return Thread.interrupted();
+        });
+    Thread standby = Thread.ofPlatform().start(keepsInterrupt);
+    awaitStandby();
+    standby.interrupt();
+    assertThat(keepsInterrupt.get()).isTrue();
+    store.commit(put("a"));
+  }
+
+  @Test
+  @Tag("long")
+  void afterAnOutageAStandbyLeavesTheFreeLockToTheOwnerForAWhile() throws Exception {
+    FutureTask<Store> standby = new FutureTask<>(() -> lock(true));
+    Thread.ofPlatform().start(standby);
+    awaitStandby();
+    server.kill();
+    store.close();
+    long before = System.nanoTime();
+    server.start();
+    store = standby.get();
+    // An idle owner checks its session every three seconds.
+    assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofSeconds(4));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, password authentication failed", "false, no token"})
+  void aFailedLoginIsAPauseOnceTheStoreIsOpen(boolean isPassword, String reason) throws Exception {
+    AtomicBoolean fails = new AtomicBoolean();
+    DataSource unreliable =
+        proxy(
+            DataSource.class,
+            (_, _, _) -> {
+              if (fails.get() && !isPassword) {
+                throw new IllegalStateException("no token");
+              }
+              return fails.get() ? source.getConnection("app", "wrong") : source.getConnection();
+            });
+    store.close();
+    store = PostgresStore.open(unreliable, "A", reports::add);
+    fails.set(true);
+    sql(server, END_CONNECTIONS);
+    Future<String> commit = commitInBackground(store, "during");
+    await().atMost(TIMEOUT).until(() -> String.join("\n", reports).contains(reason));
+    fails.set(false);
+    commit.get();
+    assertThat(reports).hasSize(3);
   }
 
   @Test

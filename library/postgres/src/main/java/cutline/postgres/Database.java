@@ -1,0 +1,175 @@
+package cutline.postgres;
+
+import cutline.runtime.Store.StoreException;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a member's statements on one session at a time, and outlasts the outages between them. */
+final class Database {
+
+  static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+
+  /** What must happen on a new session before the statements are repeated. */
+  interface Recovery {
+    void run(Session session) throws SQLException, StoreException;
+  }
+
+  private final DataSource source;
+  private final String member;
+  private final Consumer<String> report;
+  private final Runnable onWait;
+  private final CountDownLatch givenUp = new CountDownLatch(1);
+
+  /** {@code null} after an error. */
+  private @Nullable Session session;
+
+  /** Why no more statements can run; {@code null} while they can. */
+  private @Nullable String endReason;
+
+  private volatile @Nullable String waitReason;
+
+  /**
+   * For each error that the current outage has logged, whether it was transient. So a rejected
+   * password is logged even after a lost connection, but no outage takes more than three lines.
+   */
+  private final Set<Boolean> logged = new HashSet<>();
+
+  Database(DataSource source, String member, Consumer<String> report, Runnable onWait) {
+    this.source = source;
+    this.member = member;
+    this.report = report;
+    this.onWait = onWait;
+  }
+
+  /**
+   * Refuses a standby server before reading from it, because its lag would look like lost commits.
+   */
+  synchronized Session connect() throws SQLException {
+    Session made = new Session(this::hasGivenUp);
+    session = made;
+    made.connect(source);
+    Object[] server = made.execute(Statements.CONFIGURE, ANSWER_TIMEOUT).getFirst();
+    if ((Boolean) server[1]) {
+      throw new SQLException("the server is read-only", SqlErrors.READ_ONLY);
+    }
+    if (server[0] == null) {
+      throw new SQLException(
+          "the schema doesn't exist, or this role may not use it", SqlErrors.NO_SCHEMA);
+    }
+    return made;
+  }
+
+  /** Repeats the statements on new sessions until they succeed, or never can. */
+  synchronized List<Object[]> execute(Sql sql, Recovery recovery) throws StoreException {
+    if (endReason != null) {
+      throw new StoreException(endReason);
+    }
+    Duration timeout = ANSWER_TIMEOUT;
+    try {
+      while (true) {
+        try {
+          Session current = session;
+          if (current == null) {
+            current = reconnect();
+            recovery.run(current);
+          }
+          List<Object[]> rows = current.execute(sql, timeout);
+          if (waitReason != null) {
+            report.accept(member + " has its database again, and continues");
+            logged.clear();
+          }
+          return rows;
+        } catch (SQLException e) {
+          // After a failed check, the recovery finds out the reason.
+          if (!SqlErrors.isTransient(e) && !Statements.CHECK_FAILED.equals(e.getSQLState())) {
+            throw new StoreException(SqlErrors.withRemedy(e), e);
+          }
+          pauseAfter(e);
+          if (e instanceof SQLTimeoutException) {
+            timeout = timeout.plus(ANSWER_TIMEOUT); // A huge batch may just need more time.
+          }
+        }
+      }
+    } catch (StoreException e) {
+      end(String.valueOf(e.getMessage()));
+      throw e;
+    } finally {
+      waitReason = null;
+    }
+  }
+
+  /** Connecting has worked before, so even a rejected password may be accepted again. */
+  private Session reconnect() throws StoreException {
+    while (true) {
+      try {
+        return connect();
+      } catch (SQLException e) {
+        pauseAfter(e);
+      }
+    }
+  }
+
+  private void pauseAfter(SQLException e) throws StoreException {
+    disconnect();
+    if (!Statements.CHECK_FAILED.equals(e.getSQLState())
+        && !hasGivenUp()
+        && !Thread.currentThread().isInterrupted()) {
+      boolean isTransient = SqlErrors.isTransient(e);
+      String reason =
+          "%s is waiting for its database: %s"
+              .formatted(member, isTransient ? SqlErrors.reason(e) : SqlErrors.withRemedy(e));
+      waitReason = reason;
+      onWait.run();
+      if (logged.add(isTransient)) {
+        report.accept(reason);
+      }
+    }
+    pause(RETRY_INTERVAL);
+  }
+
+  /** Sleeps, but throws an exception after an interrupt or {@link #stopWaiting}. */
+  void pause(Duration time) throws StoreException {
+    try {
+      if (givenUp.await(time.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new StoreException("it was closed while it waited for its database");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StoreException("the wait was interrupted", e);
+    }
+  }
+
+  @Nullable String waitReason() {
+    return waitReason;
+  }
+
+  void stopWaiting() {
+    givenUp.countDown();
+  }
+
+  private boolean hasGivenUp() {
+    return givenUp.getCount() == 0;
+  }
+
+  private void disconnect() {
+    if (session != null) {
+      session.close();
+      session = null;
+    }
+  }
+
+  synchronized void end(String reason) {
+    endReason = reason;
+    disconnect();
+  }
+}
