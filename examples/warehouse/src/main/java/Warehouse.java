@@ -83,13 +83,20 @@ public final class Warehouse implements Application<Warehouse.Status, Warehouse.
     if (arguments.length > 2) {
       builder.startFrom(Path.of(arguments[2]));
     }
+    trade(builder, name, members);
+  }
+
+  /** Starts a warehouse, and ships parcels and takes snapshots until its node stops. */
+  static void trade(
+      NodeBuilder<Status, Parcel, Warehouse> builder, String name, List<String> members)
+      throws Exception {
     try (var node = builder.start()) {
-      if (name.equals("Basel")) {
-        node.run(Warehouse::stockOnce).join();
-      }
       while (!node.ended().isDone()) {
         try {
           node.awaitPeers(Duration.ofSeconds(10)).join();
+          if (name.equals("Basel")) {
+            node.run(Warehouse::stockOnce).join();
+          }
           for (String to : members) {
             if (!to.equals(name)) {
               node.run((warehouse, context) -> warehouse.ship(to, new Parcel("tea", 1), context));

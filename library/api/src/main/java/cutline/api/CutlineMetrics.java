@@ -9,9 +9,10 @@ import java.util.concurrent.TimeUnit;
  * Micrometer metrics for a node. The tag {@code process} is the node's name.
  *
  * <ul>
+ *   <li>{@code cutline.up}: 1 if the node {@linkplain Node#isUp can commit calls}, otherwise 0
  *   <li>{@code cutline.peers.connected}: the number of connected peers
  *   <li>{@code cutline.snapshot.age}: the seconds since the node last took a complete snapshot or
- *       checkpoint
+ *       checkpoint, or else since it started
  *   <li>{@code cutline.timer.lag}: the seconds by which the earliest timer is overdue, for example
  *       because it keeps failing; 0 if none is due
  *   <li>{@code cutline.channel.backlog}: for each {@code peer}, the messages that it hasn't
@@ -31,7 +32,10 @@ public final class CutlineMetrics implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    bind(registry, Gauge.builder("cutline.peers.connected", node.connected, peers -> peers.size()));
+    bind(registry, Gauge.builder("cutline.up", node, each -> each.isUp() ? 1 : 0));
+    bind(
+        registry,
+        Gauge.builder("cutline.peers.connected", node, each -> each.connectedPeers().size()));
     bind(
         registry,
         Gauge.builder("cutline.snapshot.age", node, CutlineMetrics::age).baseUnit("seconds"));
@@ -64,9 +68,6 @@ public final class CutlineMetrics implements MeterBinder {
   }
 
   private static double age(Node<?, ?, ?> node) {
-    Long last = node.lastSnapshot;
-    return last == null
-        ? Double.NaN
-        : (System.nanoTime() - last) / (double) TimeUnit.SECONDS.toNanos(1);
+    return (System.nanoTime() - node.lastSnapshot) / (double) TimeUnit.SECONDS.toNanos(1);
   }
 }

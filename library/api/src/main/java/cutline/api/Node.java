@@ -14,11 +14,11 @@ import cutline.runtime.PeerStatus;
 import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Ticker;
+import cutline.runtime.Transport;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.NodeDriver;
 import java.lang.System.Logger.Level;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -87,10 +87,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();
   final Map<String, Boolean> blocked = new ConcurrentHashMap<>();
-  final Set<String> connected = ConcurrentHashMap.newKeySet();
+  private final Set<String> connected = ConcurrentHashMap.newKeySet();
 
-  /** The {@link System#nanoTime} of this node's last complete snapshot; {@code null} if none. */
-  volatile @Nullable Long lastSnapshot;
+  /** The {@link System#nanoTime} of this node's last complete snapshot, or else of its start. */
+  volatile long lastSnapshot = System.nanoTime();
+
+  private volatile boolean isUpToDate = true;
 
   /** When the earliest timer is due, in nanoseconds since 1970; {@code Long.MAX_VALUE} if none. */
   volatile long earliestTimer = Long.MAX_VALUE;
@@ -101,7 +103,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       Codec<S, M> codec,
       Store store,
       Network network,
-      Map<String, InetSocketAddress> peers,
+      Transport transport,
       Endpoint endpoint)
       throws Store.StoreException {
     this.name = config.name();
@@ -117,9 +119,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
             Adapters.toRuntime(application, CLOCK),
             Adapters.toRuntime(codec),
             store,
-            network.transport(peers),
+            transport,
             new Listener(),
             ticker.nanos());
+    store.checkOwner(); // Claims the state, now that it has been loaded.
     actions = new NodeActions<>(node, store, requests);
     snapshots = new Snapshots<>(actions, codec, others, () -> UUID.randomUUID().toString());
     endpoint.attach(node);
@@ -133,13 +136,22 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    */
   void awaitObjections() {
     requests.whileOverdue(objectionsOver, OBJECTION_TIMEOUT, () -> objectionsOver.complete(null));
-    node.post(access ->
-        addAsked(
-            access.peers().stream()
-                .filter(PeerStatus::wasConnected)
-                .map(PeerStatus::name)
-                .toList()));
+    node.post(access -> {
+      List<String> known =
+          access.peers().stream().filter(PeerStatus::wasConnected).map(PeerStatus::name).toList();
+      access.afterCommit(() -> addKnown(known));
+    });
     objectionsOver.join();
+  }
+
+  /** See {@link NodeBuilder#standby}. Call this before {@link #awaitObjections}. */
+  void requirePeersOnce() {
+    actions.missingPeers.addAll(others);
+  }
+
+  private void addKnown(List<String> peers) {
+    peers.forEach(actions.missingPeers::remove);
+    addAsked(peers);
   }
 
   private void addAsked(List<String> peers) {
@@ -204,7 +216,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /** Returns the names of the nodes that this node is connected to now, sorted. */
   public List<String> connectedPeers() {
-    return connected.stream().sorted().toList();
+    return waitsForDatabase(store) ? List.of() : connected.stream().sorted().toList();
+  }
+
+  /** Such a node has no connections, although its thread can't notice that until the wait ends. */
+  static boolean waitsForDatabase(Store store) {
+    return store.isRemote() && store.waitReason() != null;
   }
 
   private void peersChanged() {
@@ -304,6 +321,22 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
+   * Returns whether this node can commit calls, without waiting. It can't once it has stopped,
+   * while it waits for its store, if its state is outdated, or until a {@linkplain
+   * NodeBuilder#standby standby's} new store has been connected to every peer. A restore doesn't
+   * count as down. If the database goes silent, the node notices within 13 seconds.
+   *
+   * <p>Use this as a readiness check, not for liveness: restarting the process doesn't end an
+   * outage of its database.
+   */
+  public boolean isUp() {
+    return !requests.hasEnded()
+        && store.waitReason() == null
+        && isUpToDate
+        && actions.missingPeers.isEmpty();
+  }
+
+  /**
    * Returns a future that completes after {@link #close}. If the node stops by itself, for example
    * after an {@link Error} in the application, the future fails with a {@link RefusedException}
    * that says why.
@@ -341,8 +374,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     }
 
     @Override
-    public void measuredTimers(long earliest) {
+    public void measuredSelf(long earliest, boolean isCurrent) {
       earliestTimer = earliest;
+      isUpToDate = isCurrent;
     }
 
     @Override
@@ -367,9 +401,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
     @Override
     public void connected(String peer) {
+      addKnown(List.of(peer));
       connected.add(peer);
       peersChanged();
-      addAsked(List.of(peer));
       LOG.log(Level.INFO, "{0} is connected to {1}", name, peer);
     }
 
@@ -397,6 +431,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     @Override
     public void halted(HaltCause cause, String reason) {
       LOG.log(Level.ERROR, reason);
+      if (store.isRemote()) {
+        // A successor needs the port and the lock, even if nobody closes this node.
+        network.close();
+        store.close();
+      }
       end(reason, true);
     }
   }

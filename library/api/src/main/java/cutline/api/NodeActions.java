@@ -6,7 +6,9 @@ import cutline.runtime.Store;
 import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,9 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
   private final cutline.runtime.node.Node<S, M> node;
   private final Store store;
   private final Requests requests;
+
+  /** The peers to which the store must have been connected once, before it confirms a call. */
+  final Set<String> missingPeers = new ConcurrentSkipListSet<>();
 
   NodeActions(cutline.runtime.node.Node<S, M> node, Store store, Requests requests) {
     this.node = node;
@@ -54,6 +59,12 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
     return requests.change(() ->
         call(access -> {
           access.requireNoRestore();
+          if (!missingPeers.isEmpty()) {
+            throw new RefusedException(
+                Reason.PEER_OFFLINE,
+                "this node's store has never been connected to %s: start all nodes, or if they are running, check this process's database and schema"
+                    .formatted(String.join(", ", missingPeers)));
+          }
           return action.apply(access);
         }));
   }

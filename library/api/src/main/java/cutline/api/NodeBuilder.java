@@ -10,6 +10,7 @@ import cutline.postgres.PostgresStore;
 import cutline.rocksdb.WaitingStore;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
+import cutline.runtime.Transport;
 import cutline.runtime.UserKey;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Endpoint;
@@ -22,38 +23,35 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Configures and starts a node. Call {@link Cutline#node} to get a builder. */
 public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
-  /**
-   * Unlike {@code URI}, this pattern accepts underscores, which are common in containers' names.
-   */
-  private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[\\w:.%]+]):(\\d{1,5})");
+  private static final String DATABASE = "its database";
 
   private final String name;
   private final A application;
-  private final Map<String, InetSocketAddress> peers = new TreeMap<>();
+  private final Map<String, List<InetSocketAddress>> peers = new TreeMap<>();
   private String system = "cutline";
   private int port = -1;
   private @Nullable String host;
   private @Nullable StoreOpener opener;
   private String storeName = "";
+  private boolean isStandby;
   private @Nullable Path snapshot;
   private @Nullable Credentials credentials;
   private @Nullable Codec<S, M> codec;
 
   private interface StoreOpener {
-    Store open(Consumer<String> report) throws Store.StoreException;
+    Store open(Consumer<String> report, NettyNetwork network) throws Store.StoreException;
   }
 
   NodeBuilder(String name, A application) {
@@ -92,20 +90,14 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * of names, start a new system {@link #startFrom} a snapshot. If you include this node, you can
    * leave out {@link #listen(int)}.
    *
+   * <p>For a node with a {@link #standby}, list every address at which it may run, as in {@code
+   * b1:7101,b2:7101}. Each process of that node then needs {@code listen}.
+   *
    * @throws IllegalArgumentException if an address doesn't have the form {@code host:port}
    */
   public NodeBuilder<S, M, A> peers(Map<String, String> addresses) {
-    addresses.forEach((peer, address) -> peers.put(peer, address(peer, address)));
+    addresses.forEach((peer, address) -> peers.put(peer, PeerAddresses.parse(peer, address)));
     return this;
-  }
-
-  private static InetSocketAddress address(String peer, String address) {
-    Matcher parts = ADDRESS.matcher(address);
-    if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
-      throw new IllegalArgumentException(
-          "the address of %s is '%s', not host:port".formatted(peer, address));
-    }
-    return InetSocketAddress.createUnresolved(parts.group(1), Integer.parseInt(parts.group(2)));
   }
 
   /**
@@ -117,7 +109,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   public NodeBuilder<S, M, A> store(Path directory) {
     Dependencies.requireRocksDb();
     storeName = directory.toString();
-    opener = report -> new WaitingStore(directory, report);
+    opener = (report, network) -> new WaitingStore(directory, report);
     return this;
   }
 
@@ -128,9 +120,10 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    *
    * <p>The node keeps one connection, and ends it physically when it is closed. While the database
    * is unavailable, pending requests wait, even reads, and new ones are refused with {@link
-   * RefusedException.Reason#STORE_UNAVAILABLE}.
+   * RefusedException.Reason#STORE_UNAVAILABLE}. That includes any failure to connect again, such as
+   * a rejected password. Only the first connection must succeed at once.
    *
-   * <p>While that connection lasts, no second process can start under this name. Once it has
+   * <p>While that connection lasts, no second process can take over under this name. Once it has
    * broken, one can. The first process then confirms nothing more, and stops within seconds once it
    * can reach the primary.
    *
@@ -139,8 +132,29 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    */
   public NodeBuilder<S, M, A> store(DataSource database) {
     Objects.requireNonNull(database);
-    storeName = "its database";
-    opener = report -> PostgresStore.open(database, name, report);
+    storeName = DATABASE;
+    // A node that waits may be replaced meanwhile, and its connections would keep its successor
+    // out.
+    opener =
+        (report, network) ->
+            new PostgresStore(database, name, isStandby, report, network::disconnectAll);
+    return this;
+  }
+
+  /**
+   * Makes {@link #start} wait until no other process owns this node, and then take over. Start
+   * several processes with the same settings, except for {@code listen}, and list all their
+   * addresses in everyone's {@link #peers}. The first becomes the owner. Another takes over once
+   * the owner is closed, has stopped, or has lost its session with the {@linkplain
+   * #store(DataSource) database}, which this setting requires. A waiting process neither listens
+   * nor reads the state.
+   *
+   * <p>A process with the wrong schema would find an empty store and no owner. So until the store
+   * has been connected to every peer once, calls are refused with {@link
+   * RefusedException.Reason#PEER_OFFLINE}.
+   */
+  public NodeBuilder<S, M, A> standby() {
+    isStandby = true;
     return this;
   }
 
@@ -150,7 +164,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    */
   public NodeBuilder<S, M, A> inMemory() {
     storeName = "its memory";
-    opener = report -> new MemoryStore();
+    opener = (report, network) -> new MemoryStore();
     return this;
   }
 
@@ -206,24 +220,31 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * same user. They prove it with the secret in {@code ~/.cutline/key}, which this method creates
    * if necessary. To use another file, set the environment variable {@code CUTLINE_KEY}.
    *
-   * @throws IOException if the stored state or the snapshot can't be used, or the port is taken;
-   *     the message says why
+   * @throws IOException if the stored state or the snapshot can't be used, the port is taken, or
+   *     the thread is interrupted while it waits as a {@link #standby}; the message says why
    * @throws IllegalStateException if a required setting is missing; the message says which
    */
   public Node<S, M, A> start() throws IOException {
     Codec<S, M> chosen = codec;
-    InetSocketAddress own = peers.get(name);
-    if (port < 0 && own != null) {
-      port = own.getPort();
+    List<InetSocketAddress> own = peers.getOrDefault(name, List.of());
+    if (port < 0 && own.size() == 1) {
+      port = own.getFirst().getPort();
     }
-    if (chosen == null || port < 0) {
+    if (chosen == null) {
+      throw new IllegalStateException(name + " needs a codec");
+    }
+    if (port < 0) {
       throw new IllegalStateException(
-          "%s needs %s"
+          "%s needs a port to listen on: %s"
               .formatted(
                   name,
-                  chosen == null
-                      ? "a codec"
-                      : "a port to listen on: add its own address to the peers"));
+                  own.isEmpty()
+                      ? "add its own address to the peers"
+                      : "it has several addresses, so choose one with listen"));
+    }
+    if (isStandby && !storeName.equals(DATABASE)) {
+      throw new IllegalStateException(
+          name + " needs a database for standby(): call store(dataSource)");
     }
     if (opener == null) {
       throw new IllegalStateException(
@@ -239,11 +260,21 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       if (credentials == null) {
         network.requireSameUser(UserKey.ofThisUser());
       }
-      // Opening a database takes the state over, so a start that lacks its port must fail first.
-      Endpoint endpoint = Endpoint.forPeers();
-      network.listen(address, endpoint);
-      Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line));
+      if (isStandby) {
+        Node.LOG.log(Level.INFO, "{0} stands by until no other process owns it", name);
+      }
+      // Lock, listen, load, and claim last, so that a start that fails deposes nobody.
+      Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line), network);
       try {
+        Endpoint endpoint = Endpoint.forPeers();
+        network.listen(
+            address,
+            connection -> {
+              if (Node.waitsForDatabase(store)) {
+                connection.close(); // Otherwise, the peer would wait for a hello.
+              }
+              return endpoint.accepted(connection);
+            });
         if (snapshot != null) {
           StoredProcess.reserve(store); // Reading the file may fail, or be interrupted.
         }
@@ -253,7 +284,12 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
                 ? Origin.resume(store, system)
                 : Origin.read(snapshot, chosen, system, name, names).applyOnce(store);
         NodeConfig config = NodeConfig.of(fullName, name, topology);
-        var node = new Node<>(config, application, chosen, store, network, peers, endpoint);
+        Transport transport = new PeerAddresses(network, peers);
+        var node = new Node<>(config, application, chosen, store, network, transport, endpoint);
+        if (isStandby) {
+          node.requirePeersOnce();
+          Node.LOG.log(Level.INFO, "{0} is now owned by this process", name);
+        }
         if (store.waitsForDisk()) {
           node.awaitObjections();
         }
@@ -289,16 +325,18 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     if (credentials != null) {
       return new InetSocketAddress(port);
     }
-    peers.forEach((peer, at) -> {
-      if (!isHere(at.getHostString())) {
-        throw new IllegalStateException(
-            "%s is on another machine (%s): give both nodes certificates (tls), or listen on"
-                    .formatted(peer, at)
-                + " an address that the other machine can reach");
+    peers.forEach((peer, all) -> {
+      for (InetSocketAddress at : all) {
+        if (!isHere(at.getHostString())) {
+          throw new IllegalStateException(
+              "%s is on another machine (%s): give both nodes certificates (tls), or listen on"
+                      .formatted(peer, at)
+                  + " an address that the other machine can reach");
+        }
       }
     });
-    InetSocketAddress own = peers.get(name);
-    return new InetSocketAddress(own == null ? "localhost" : own.getHostString(), port);
+    List<InetSocketAddress> own = peers.get(name);
+    return new InetSocketAddress(own == null ? "localhost" : own.getFirst().getHostString(), port);
   }
 
   private static boolean isHere(String host) {

@@ -108,6 +108,10 @@ final class Requests {
     return ended.copy();
   }
 
+  boolean hasEnded() {
+    return end.get() != null;
+  }
+
   /** Makes all pending and later requests fail. Only the first call has an effect. */
   void end(String reason, boolean isFailure) {
     if (!end.compareAndSet(null, reason)) {

@@ -395,22 +395,39 @@ class CutlineTest {
   }
 
   @Test
-  void metricsShowTheAgeOfTheLastSnapshot() throws Exception {
+  void metricsShowTheAgeOfTheLastSnapshotAndAStoppedNode() throws Exception {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    CompletableFuture<?> ended;
     try (var node = counter().start()) {
       new CutlineMetrics(node).bindTo(registry);
-      assertThat(registry.get("cutline.snapshot.age").gauge().value()).isNaN();
+      assertThat(registry.get("cutline.snapshot.age").gauge().value()).isPositive();
+      long before = System.nanoTime();
       node.snapshot(TIMEOUT).join();
-      assertThat(registry.get("cutline.snapshot.age").gauge().value()).isNotNegative();
+      assertThat(registry.get("cutline.snapshot.age").gauge().value())
+          .isBetween(0.0, (System.nanoTime() - before) / 1e9);
       assertThat(registry.get("cutline.peers.connected").gauge().value()).isZero();
     }
     try (var node = counter().start()) {
       new CutlineMetrics(node).bindTo(registry);
-      assertThat(registry.get("cutline.snapshot.age").gauge().value()).isNaN();
-      ended = node.ended();
+      assertThat(registry.get("cutline.up").gauge().value()).isOne();
+      var _ =
+          node.run((_, _) -> {
+            throw new AssertionError("planned");
+          });
+      assertThat(node.ended()).failsWithin(TIMEOUT);
+      assertThat(registry.get("cutline.up").gauge().value()).isZero();
     }
-    assertThat(ended.join()).isNull();
+  }
+
+  @Test
+  void aStandbyNeedsADatabaseAndANodeWithSeveralAddressesAPort() {
+    assertThatThrownBy(counter().standby()::start).hasMessageContaining("store(dataSource)");
+    var twice =
+        Cutline.node("A", new Counter())
+            .codec(Codec.json(Counter.State.class, Integer.class))
+            .peers(Map.of("A", "localhost:1, localhost:2"));
+    assertThatThrownBy(twice::start).hasMessageContaining("choose one with listen");
+    assertThatThrownBy(() -> twice.peers(Map.of("B", "b:1,")))
+        .hasMessageContaining("not host:port");
   }
 
   @Test

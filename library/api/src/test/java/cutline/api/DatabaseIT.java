@@ -117,6 +117,8 @@ class DatabaseIT {
           server.kill();
           pending = a.run((counter, _) -> counter.count++);
           assertRefused(b.snapshot(Duration.ofMillis(1)), Reason.STORE_UNAVAILABLE, "B is waiting");
+          assertThat(b.isUp()).isFalse();
+          assertThat(b.connectedPeers()).isEmpty();
         }
         server.start();
         // A refuses the call if its previous commit was already waiting.
@@ -132,9 +134,11 @@ class DatabaseIT {
               .atMost(Nodes.TIMEOUT)
               .untilAsserted(() ->
                   assertRefused(b.run((_, _) -> {}), Reason.OUTDATED_STATE, "its latest state"));
+          assertThat(b.isUp()).isFalse();
         }
         try (var b = start("B", server, "current")) {
           assertThat(b.snapshot(Nodes.TIMEOUT).join().states()).containsEntry("A", expected);
+          assertThat(a.isUp()).isTrue();
         }
       }
     }

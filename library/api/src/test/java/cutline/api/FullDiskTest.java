@@ -1,6 +1,7 @@
 package cutline.api;
 
 import static cutline.api.CutlineTest.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.api.RefusedException.Reason;
 import cutline.core.ChannelOrder;
@@ -13,7 +14,6 @@ import cutline.runtime.node.Endpoint;
 import cutline.tcp.TcpNetwork;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -58,12 +58,13 @@ class FullDiskTest {
             Codec.json(CutlineTest.Counter.State.class, Integer.class),
             disk,
             new TcpNetwork(1, ConnectionLimits.DEFAULT, null),
-            Map.of(),
+            (_, _) -> {},
             Endpoint.forPeers())) {
       node.run((counter, _) -> counter.add(1)).join();
       disk.isFull = true;
       try {
         assertRefused(node.snapshot(Duration.ofMillis(10)), Reason.STORE_FULL, "is full");
+        assertThat(node.isUp()).isFalse();
       } finally {
         disk.room.complete(true);
       }

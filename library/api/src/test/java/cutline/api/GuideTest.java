@@ -59,7 +59,7 @@ class GuideTest {
     assertThat(blocks).hasSizeGreaterThan(1);
     String source =
         blocks.getFirst()
-            + "class Snippets { void run(Node<?, ?, Wallet> ann, Context<?> context, Codec<Long, Long> CODEC) throws Exception {{"
+            + "class Snippets { javax.sql.DataSource database; void run(Node<?, ?, Wallet> ann, Context<?> context, Codec<Long, Long> CODEC) throws Exception {{"
             + String.join("}{", blocks.subList(1, blocks.size()))
             + "}}}";
     Path file = Files.writeString(directory.resolve("Wallet.java"), source);

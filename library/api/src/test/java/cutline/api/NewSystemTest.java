@@ -309,6 +309,7 @@ class NewSystemTest {
             b.retry("1.1"),
             b.drop("1.1"))
         .forEach(change -> CutlineTest.assertRefused(change, Reason.BUSY, "a restore"));
+    assertThat(b.isUp()).isTrue();
 
     start(fresh("A", "AB"));
     b.awaitPeers(TIMEOUT).join();

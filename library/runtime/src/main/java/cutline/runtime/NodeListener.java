@@ -51,10 +51,11 @@ public interface NodeListener<S, M> {
   /**
    * Called after each commit.
    *
-   * @param earliest when the earliest timer is or was due, on {@link Application#timerClock};
+   * @param earliestTimer when the earliest timer is or was due, on {@link Application#timerClock};
    *     {@code Long.MAX_VALUE} if there is no timer
+   * @param isUpToDate false if a peer has shown that this process's state is outdated
    */
-  default void measuredTimers(long earliest) {}
+  default void measuredSelf(long earliestTimer, boolean isUpToDate) {}
 
   /** Called when the handshake with a peer has succeeded. */
   default void connected(String peer) {}

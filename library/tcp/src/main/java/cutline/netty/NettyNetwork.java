@@ -201,6 +201,12 @@ public abstract class NettyNetwork implements Network {
     return group.next();
   }
 
+  /** Ends the connections that exist now, without waiting. New ones can still be made. */
+  public final void disconnectAll() {
+    servers.forEach(NettyServer::disconnectAll);
+    dialed.forEach(Channel::close);
+  }
+
   /** Returns how many dialed connections this network has closed for a reason. */
   public final long rejected(Rejection reason) {
     return rejections.of(reason);

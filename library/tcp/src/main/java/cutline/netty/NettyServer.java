@@ -35,6 +35,10 @@ public final class NettyServer implements Network.Server {
     return admission.rejections.of(reason);
   }
 
+  void disconnectAll() {
+    admission.connections.forEach(Channel::close);
+  }
+
   @Override
   public void close() {
     // Close the connections first, because UDP needs the listening socket to notify their peers.

@@ -283,7 +283,7 @@ final class NodeState<S, M> {
       context.listener().measured(name, peer.backlog(), undelivered.isBlocked(name));
       peer.reconnect(transport, mailbox, now);
     }
-    context.listener().measuredTimers(keyed.timers().earliest());
+    context.listener().measuredSelf(keyed.timers().earliest(), peers.outdatedReason() == null);
   }
 
   /** Returns the restore that ends this state; {@code null} if none has been decided. */

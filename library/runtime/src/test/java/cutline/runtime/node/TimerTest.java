@@ -59,7 +59,7 @@ class TimerTest {
           }
 
           @Override
-          public void measuredTimers(long due) {
+          public void measuredSelf(long due, boolean isUpToDate) {
             earliest = due;
           }
         };

@@ -1,0 +1,86 @@
+package cutline.api;
+
+import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
+import cutline.runtime.Network;
+import cutline.runtime.Transport;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Dials peers that may run at any of several addresses.
+ *
+ * <p>A dial fails only once all addresses have failed, because the node then assumes that the peer
+ * can't object to its state. The next dial starts after the address that was last reached, because
+ * a process that has been replaced may still accept connections.
+ */
+final class PeerAddresses implements Transport {
+
+  /**
+   * Unlike {@code URI}, this pattern accepts underscores, which are common in containers' names.
+   */
+  private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[\\w:.%]+]):(\\d{1,5})");
+
+  private final Network network;
+  private final Map<String, List<InetSocketAddress>> addresses;
+  private final Map<String, Integer> lastReached = new ConcurrentHashMap<>();
+
+  PeerAddresses(Network network, Map<String, List<InetSocketAddress>> addresses) {
+    this.network = network;
+    this.addresses = Map.copyOf(addresses);
+  }
+
+  /** Parses one or more addresses with commas between them. */
+  static List<InetSocketAddress> parse(String peer, String list) {
+    return Stream.of(list.split(",", -1)).map(each -> parseOne(peer, each.strip())).toList();
+  }
+
+  private static InetSocketAddress parseOne(String peer, String address) {
+    Matcher parts = ADDRESS.matcher(address);
+    if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
+      throw new IllegalArgumentException(
+          "the address of %s is '%s', not host:port".formatted(peer, address));
+    }
+    return InetSocketAddress.createUnresolved(parts.group(1), Integer.parseInt(parts.group(2)));
+  }
+
+  @Override
+  public void dial(String peer, Dialer dialer) {
+    dial(peer, lastReached.getOrDefault(peer, -1) + 1, List.of(), dialer);
+  }
+
+  private void dial(String peer, int next, List<DialFailure> failures, Dialer dialer) {
+    List<InetSocketAddress> all = addresses.getOrDefault(peer, List.of());
+    if (failures.size() == all.size()) {
+      dialer.failed(
+          new DialFailure(
+              String.join("; ", failures.stream().map(DialFailure::reason).sorted().toList()),
+              failures.stream().allMatch(DialFailure::isAbsent)));
+      return;
+    }
+    int index = next % all.size();
+    Dialer one =
+        new Dialer() {
+          @Override
+          public Receiver connected(Connection connection) {
+            lastReached.put(peer, index);
+            return dialer.connected(connection);
+          }
+
+          @Override
+          public void failed(DialFailure failure) {
+            dial(
+                peer,
+                index + 1,
+                Stream.concat(failures.stream(), Stream.of(failure)).toList(),
+                dialer);
+          }
+        };
+    network.transport(Map.of(peer, all.get(index))).dial(peer, one);
+  }
+}
