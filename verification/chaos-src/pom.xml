@@ -43,6 +43,17 @@
         </dependency>
         <dependency>
           <groupId>dev.cutline</groupId>
+          <artifactId>cutline-api</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.cutline</groupId>
+          <artifactId>cutline-prerequisites</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.cutline</groupId>
           <artifactId>cutline-backup-servers</artifactId>
           <scope>test</scope>
         </dependency>

@@ -2,6 +2,7 @@ package cutline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.cli.testing.Machines;
 import cutline.cli.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package cutline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.cli.testing.Machines;
 import cutline.cli.testing.Program;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
@@ -38,7 +39,7 @@ class SilentMachinesIT {
   void aSilentServerIsAPauseAndADeadMachineIsReplaced() throws Exception {
     Prerequisite.require(PostgresCluster.isInstalled(), "postgresql");
     machines.boot();
-    machines.on("three", server()).awaitErr(".* ready to accept connections");
+    machines.startPostgres();
     Program a = machines.on("one", BRANCH.formatted("A 9091"));
     Program b = machines.on("two", BRANCH.formatted("B 9091"));
     assertExact("A one 9091");
@@ -66,17 +67,5 @@ class SilentMachinesIT {
             "two",
             "./controller 4000 branches.txt --count 3 --interval 100ms --every 20ms --max-amount 5 --delay 200ms --timeout 2m")
         .awaitErr("3 snapshots: 3 exact, [123] with money in flight");
-  }
-
-  /** A machine's user is root in its namespace, which PostgreSQL refuses. */
-  private static String server() {
-    return """
-    exec unshare --map-user=65534 sh -ec '
-      %1$s/initdb --no-sync --no-locale -E UTF8 -A trust data
-      echo "host bank bank all trust" >>data/pg_hba.conf
-      printf "CREATE ROLE bank LOGIN\\nCREATE DATABASE bank OWNER bank\\n" | %1$s/postgres --single -D data postgres
-      exec %1$s/postgres -D data -h 0.0.0.0 -k ""'\
-    """
-        .formatted(PostgresCluster.installed().orElseThrow());
   }
 }

@@ -1,9 +1,9 @@
-package cutline.cli;
+package cutline.cli.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import cutline.cli.testing.Program;
+import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,24 +16,24 @@ import java.util.Map;
  * Three network namespaces and a router, which need no privileges. Each machine has its own
  * directory and key. As on Debian, its own name means 127.0.1.1.
  */
-final class Machines implements AutoCloseable {
+public final class Machines implements AutoCloseable {
 
-  static final List<String> NAMES = List.of("one", "two", "three");
+  public static final List<String> NAMES = List.of("one", "two", "three");
 
   private final Path directory;
   private final List<Program> programs = new ArrayList<>();
   private final List<Long> pids = new ArrayList<>();
   private long router;
 
-  Machines(Path directory) {
+  public Machines(Path directory) {
     this.directory = directory;
   }
 
-  static String address(String machine) {
+  public static String address(String machine) {
     return "10.25.%d.2".formatted(NAMES.indexOf(machine));
   }
 
-  void boot() throws Exception {
+  public void boot() throws Exception {
     Prerequisite.program("ip", "iproute2");
     Prerequisite.program("unshare", "util-linux");
     assumeTrue(
@@ -83,7 +83,7 @@ final class Machines implements AutoCloseable {
   }
 
   /** Starts a line in a machine's shell. */
-  Program on(String machine, String line) throws IOException {
+  public Program on(String machine, String line) throws IOException {
     return start(
         directory.resolve(machine),
         "nsenter",
@@ -99,15 +99,41 @@ final class Machines implements AutoCloseable {
   }
 
   /** Makes the router drop all packets from and to a machine, or pass them again. */
-  void isolate(String machine, boolean isIsolated) throws Exception {
+  public void isolate(String machine, boolean isIsolated) throws Exception {
+    drop(address(machine), "all", isIsolated);
+  }
+
+  /** Makes the router drop the packets between two machines, or pass them again. */
+  public void separate(String machine, String other, boolean isSeparated) throws Exception {
+    drop(address(machine), address(other), isSeparated);
+  }
+
+  private void drop(String one, String other, boolean drops) throws Exception {
     String rules =
-        "ip rule %1$s from %2$s blackhole; ip rule %1$s to %2$s blackhole"
-            .formatted(isIsolated ? "add" : "del", address(machine));
-    assertThat(on(machine, "nsenter -t %d -n sh -ec '%s'".formatted(router, rules)).exitCode())
+        "ip rule %1$s from %2$s to %3$s blackhole; ip rule %1$s from %3$s to %2$s blackhole"
+            .formatted(drops ? "add" : "del", one, other);
+    assertThat(on("one", "nsenter -t %d -n sh -ec '%s'".formatted(router, rules)).exitCode())
         .isZero();
   }
 
-  void writeEverywhere(String file, String text) throws IOException {
+  /** Starts PostgreSQL on three, with the role and the database "bank", and keeps earlier data. */
+  public Program startPostgres() throws IOException {
+    // A machine's user is root in its namespace, which PostgreSQL refuses.
+    String line =
+        """
+        exec unshare --map-user=65534 sh -ec '
+          if [ ! -d data ]; then
+            %1$s/initdb --no-sync --no-locale -E UTF8 -A trust data
+            echo "host bank bank all trust" >>data/pg_hba.conf
+            printf "CREATE ROLE bank LOGIN\\nCREATE DATABASE bank OWNER bank\\n" | %1$s/postgres --single -D data postgres
+          fi
+          exec %1$s/postgres -D data -h 0.0.0.0 -k ""'\
+        """;
+    return on("three", line.formatted(PostgresCluster.installed().orElseThrow()))
+        .awaitErr(".* ready to accept connections");
+  }
+
+  public void writeEverywhere(String file, String text) throws IOException {
     for (String machine : NAMES) {
       Files.writeString(directory.resolve(machine).resolve(file), text);
     }
