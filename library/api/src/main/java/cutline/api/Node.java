@@ -10,7 +10,6 @@ import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
-import cutline.runtime.PeerStatus;
 import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Ticker;
@@ -97,6 +96,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /** When the earliest timer is due, in nanoseconds since 1970; {@code Long.MAX_VALUE} if none. */
   volatile long earliestTimer = Long.MAX_VALUE;
 
+  /** The node refuses calls until it has been connected to each of the {@code missingPeers}. */
   Node(
       NodeConfig config,
       A application,
@@ -104,7 +104,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       Store store,
       Network network,
       Transport transport,
-      Endpoint endpoint)
+      Endpoint endpoint,
+      Set<String> missingPeers)
       throws Store.StoreException {
     this.name = config.name();
     this.application = application;
@@ -123,7 +124,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
             new Listener(),
             ticker.nanos());
     store.checkOwner(); // Claims the state, now that it has been loaded.
-    actions = new NodeActions<>(node, store, requests);
+    actions = new NodeActions<>(node, store, requests, missingPeers);
     snapshots = new Snapshots<>(actions, codec, others, () -> UUID.randomUUID().toString());
     endpoint.attach(node);
     driver = new NodeDriver(name, node, ticker);
@@ -134,27 +135,13 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * peers that the node has never been connected to, so that they can object before it confirms
    * anything.
    */
-  void awaitObjections() {
+  void awaitObjections(Set<String> knownPeers) {
     requests.whileOverdue(objectionsOver, OBJECTION_TIMEOUT, () -> objectionsOver.complete(null));
-    node.post(access -> {
-      List<String> known =
-          access.peers().stream().filter(PeerStatus::wasConnected).map(PeerStatus::name).toList();
-      access.afterCommit(() -> addKnown(known));
-    });
+    addAsked(knownPeers);
     objectionsOver.join();
   }
 
-  /** See {@link NodeBuilder#standby}. Call this before {@link #awaitObjections}. */
-  void requirePeersOnce() {
-    actions.missingPeers.addAll(others);
-  }
-
-  private void addKnown(List<String> peers) {
-    peers.forEach(actions.missingPeers::remove);
-    addAsked(peers);
-  }
-
-  private void addAsked(List<String> peers) {
+  private void addAsked(Set<String> peers) {
     asked.addAll(peers);
     if (asked.containsAll(others)) {
       objectionsOver.complete(null);
@@ -168,7 +155,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * <p>Calls are linearizable, even those that only read. A call completes, with its result or its
    * own exception, only if this process still owned the node's state after the call began. With a
    * {@linkplain NodeBuilder#store(javax.sql.DataSource) database}, that costs a write to it, and
-   * across a failover, it needs a synchronous standby.
+   * across a failover, it needs a synchronous standby server.
    *
    * @param action may change the application and send messages, but must not block
    * @return a future with the action's result, which completes once all effects of the action are
@@ -331,6 +318,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    */
   public boolean isUp() {
     return !requests.hasEnded()
+        && !node.isHalted()
         && store.waitReason() == null
         && isUpToDate
         && actions.missingPeers.isEmpty();
@@ -401,9 +389,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
     @Override
     public void connected(String peer) {
-      addKnown(List.of(peer));
+      actions.missingPeers.remove(peer);
       connected.add(peer);
       peersChanged();
+      addAsked(Set.of(peer));
       LOG.log(Level.INFO, "{0} is connected to {1}", name, peer);
     }
 
@@ -420,7 +409,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     @Override
     public void unreachable(String peer, DialFailure failure, String sentence) {
       NodeListener.super.unreachable(peer, failure, sentence);
-      addAsked(List.of(peer));
+      addAsked(Set.of(peer));
     }
 
     @Override
@@ -431,12 +420,14 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     @Override
     public void halted(HaltCause cause, String reason) {
       LOG.log(Level.ERROR, reason);
-      if (store.isRemote()) {
-        // A successor needs the port and the lock, even if nobody closes this node.
-        network.close();
-        store.close();
+      // A successor needs the port and the lock, even if nobody closes this node.
+      try (Store remote = store.isRemote() ? store : null) {
+        if (remote != null) {
+          network.close();
+        }
+      } finally {
+        end(reason, true);
       }
-      end(reason, true);
     }
   }
 }

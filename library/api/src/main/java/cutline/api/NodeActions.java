@@ -21,12 +21,17 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
   private final Requests requests;
 
   /** The peers to which the store must have been connected once, before it confirms a call. */
-  final Set<String> missingPeers = new ConcurrentSkipListSet<>();
+  final Set<String> missingPeers;
 
-  NodeActions(cutline.runtime.node.Node<S, M> node, Store store, Requests requests) {
+  NodeActions(
+      cutline.runtime.node.Node<S, M> node,
+      Store store,
+      Requests requests,
+      Set<String> missingPeers) {
     this.node = node;
     this.store = store;
     this.requests = requests;
+    this.missingPeers = new ConcurrentSkipListSet<>(missingPeers);
   }
 
   /**

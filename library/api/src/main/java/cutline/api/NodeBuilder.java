@@ -8,6 +8,7 @@ import cutline.netty.Credentials;
 import cutline.netty.NettyNetwork;
 import cutline.postgres.PostgresStore;
 import cutline.rocksdb.WaitingStore;
+import cutline.runtime.DialFailure;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
@@ -26,6 +27,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -261,11 +264,13 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
         network.requireSameUser(UserKey.ofThisUser());
       }
       if (isStandby) {
-        Node.LOG.log(Level.INFO, "{0} stands by until no other process owns it", name);
+        Node.LOG.log(Level.INFO, "{0} starts as soon as no other process owns it", name);
       }
       // Lock, listen, load, and claim last, so that a start that fails deposes nobody.
       Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line), network);
       try {
+        Set<String> known = StoredProcess.knownPeers(store);
+        Transport transport = transport(network, known.isEmpty());
         Endpoint endpoint = Endpoint.forPeers();
         network.listen(
             address,
@@ -284,14 +289,15 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
                 ? Origin.resume(store, system)
                 : Origin.read(snapshot, chosen, system, name, names).applyOnce(store);
         NodeConfig config = NodeConfig.of(fullName, name, topology);
-        Transport transport = new PeerAddresses(network, peers);
-        var node = new Node<>(config, application, chosen, store, network, transport, endpoint);
+        Set<String> missing = new TreeSet<>(isStandby ? names : Set.of());
+        missing.removeIf(peer -> peer.equals(name) || known.contains(peer));
+        var node =
+            new Node<>(config, application, chosen, store, network, transport, endpoint, missing);
         if (isStandby) {
-          node.requirePeersOnce();
           Node.LOG.log(Level.INFO, "{0} is now owned by this process", name);
         }
         if (store.waitsForDisk()) {
-          node.awaitObjections();
+          node.awaitObjections(known);
         }
         return node;
       } catch (Store.StoreException e) {
@@ -308,6 +314,22 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       network.close();
       throw e;
     }
+  }
+
+  /**
+   * If a whole machine has the wrong schema, its nodes would meet each other, and then confirm
+   * calls. So a new store dials nobody if another process is listening at one of its own addresses.
+   */
+  private Transport transport(NettyNetwork network, boolean isStoreNew) {
+    PeerAddresses addresses = new PeerAddresses(network, peers);
+    Optional<String> owner = isStandby && isStoreNew ? addresses.find(name) : Optional.empty();
+    if (owner.isEmpty()) {
+      return addresses;
+    }
+    String reason =
+        "this process has a new store, but %s is already running at %s: check the database and the schema, and start again"
+            .formatted(name, owner.get());
+    return (peer, dialer) -> dialer.failed(DialFailure.of(reason));
   }
 
   private NettyNetwork network() throws IOException {

@@ -4,9 +4,12 @@ import cutline.runtime.Connection;
 import cutline.runtime.DialFailure;
 import cutline.runtime.Network;
 import cutline.runtime.Transport;
+import cutline.runtime.node.Endpoint;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,6 +50,27 @@ final class PeerAddresses implements Transport {
           "the address of %s is '%s', not host:port".formatted(peer, address));
     }
     return InetSocketAddress.createUnresolved(parts.group(1), Integer.parseInt(parts.group(2)));
+  }
+
+  /** Returns one of a node's addresses at which a process is listening, after trying them all. */
+  Optional<String> find(String node) {
+    CompletableFuture<Optional<String>> found = new CompletableFuture<>();
+    dial(
+        node,
+        new Dialer() {
+          @Override
+          public Receiver connected(Connection connection) {
+            found.complete(Optional.of(connection.remote()));
+            connection.close();
+            return Endpoint.forPeers().accepted(connection);
+          }
+
+          @Override
+          public void failed(DialFailure failure) {
+            found.complete(Optional.empty());
+          }
+        });
+    return found.join();
   }
 
   @Override

@@ -14,6 +14,7 @@ import cutline.runtime.node.Endpoint;
 import cutline.tcp.TcpNetwork;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,8 @@ class FullDiskTest {
             disk,
             new TcpNetwork(1, ConnectionLimits.DEFAULT, null),
             (_, _) -> {},
-            Endpoint.forPeers())) {
+            Endpoint.forPeers(),
+            Set.of())) {
       node.run((counter, _) -> counter.add(1)).join();
       disk.isFull = true;
       try {

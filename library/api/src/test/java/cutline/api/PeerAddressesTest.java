@@ -3,17 +3,13 @@ package cutline.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.netty.ConnectionLimits;
-import cutline.runtime.Connection;
-import cutline.runtime.DialFailure;
 import cutline.runtime.Network;
-import cutline.runtime.Transport;
 import cutline.runtime.node.Endpoint;
 import cutline.tcp.TcpNetwork;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -24,36 +20,20 @@ class PeerAddressesTest {
       Nodes.freePorts(3).stream().map(port -> "127.0.0.1:" + port).toList();
   private final List<InetSocketAddress> parsed =
       PeerAddresses.parse("B", String.join(",", addresses));
-  private final Transport transport = new PeerAddresses(network, Map.of("B", parsed));
+  private final PeerAddresses transport = new PeerAddresses(network, Map.of("B", parsed));
 
   private void listen(int index) throws IOException {
     network.listen(
         new InetSocketAddress("127.0.0.1", parsed.get(index).getPort()), Endpoint.forPeers());
   }
 
-  /** Returns the address that was reached, or why none was. */
   private String dial() {
-    CompletableFuture<String> result = new CompletableFuture<>();
-    transport.dial(
-        "B",
-        new Transport.Dialer() {
-          @Override
-          public Transport.Receiver connected(Connection connection) {
-            result.complete(connection.remote());
-            return Endpoint.forPeers().accepted(connection);
-          }
-
-          @Override
-          public void failed(DialFailure failure) {
-            result.complete(failure.reason());
-          }
-        });
-    return result.join();
+    return transport.find("B").orElse("none");
   }
 
   @Test
   void aDialTriesAllAddressesAndStartsAfterTheLastOneReached() throws IOException {
-    assertThat(dial()).contains(addresses).contains("nothing is listening");
+    assertThat(dial()).isEqualTo("none");
     listen(2);
     assertThat(List.of(dial(), dial())).containsOnly(addresses.get(2));
     listen(1);

@@ -71,7 +71,7 @@ public final class PostgresStore implements Store {
       } else {
         lockOrFail(first);
       }
-      head = Head.of(database.execute(statements.register(), this::lockOrFail).getFirst());
+      head = Head.of(database.execute(statements.register(), this::lock).getFirst());
     } catch (SQLException e) {
       close();
       throw new StoreException(SqlErrors.withRemedy(e), e);
@@ -108,16 +108,21 @@ public final class PostgresStore implements Store {
     }
   }
 
-  private void lockOrFail(Session session) throws SQLException, StoreException {
+  private void lock(Session session) throws SQLException {
+    session.execute(statements.lock(), ANSWER_TIMEOUT);
+  }
+
+  /** Only at first. Later, this process's own abandoned session may be holding the lock. */
+  private void lockOrFail(Session first) throws SQLException, StoreException {
     try {
-      session.execute(statements.lock(), ANSWER_TIMEOUT);
+      lock(first);
     } catch (SQLException e) {
       if (!SqlErrors.LOCKED.equals(e.getSQLState())) {
         throw e;
       }
       throw new StoreException(
           member
-              + " is already in use by another process. If that process is gone, try again in a minute, with any synchronous standby running. Behind a proxy, end its session with pg_terminate_backend",
+              + " is already in use by another process. If that process is gone, try again in a minute, with any synchronous standby server running. Behind a proxy, end its session with pg_terminate_backend",
           e);
     }
   }
@@ -130,30 +135,26 @@ public final class PostgresStore implements Store {
     Head stored = found.isEmpty() ? new Head(0, 0) : Head.of(found.getFirst());
     if (found.isEmpty() || stored.commits() < head.commits()) {
       throw new StoreException(
-          "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous standby; return to the server that has them all, or see docs/use/machines.md#after-a-failover-has-lost-commits"
+          "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous standby server; return to the server that has them all, or see docs/use/machines.md#after-a-failover-has-lost-commits"
               .formatted(stored.commits(), head.commits()));
     }
     if (!stored.equals(head) && !stored.equals(statements.after(head))) {
       throw new StoreException(
-          (isOwner(head)
+          (isOwner()
                   ? "another process was started as %s, and has replaced this one"
                   : "another process has changed the state of %s during this start; start again")
               .formatted(member));
     }
-    if (isOwner(stored)) {
-      session.execute(statements.lock(), ANSWER_TIMEOUT);
-    } else {
-      lockOrFail(session);
-    }
+    lock(session);
   }
 
-  private boolean isOwner(Head row) {
-    return row.owner() == statements.self();
+  private boolean isOwner() {
+    return head.owner() == statements.self();
   }
 
   @Override
   public synchronized void commit(Batch batch) throws StoreException {
-    if (!batch.isEmpty() || !isOwner(head)) {
+    if (!batch.isEmpty() || !isOwner()) {
       database.execute(statements.commit(head, batch), this::recover);
       head = statements.after(head);
     }
@@ -167,7 +168,7 @@ public final class PostgresStore implements Store {
   /** Claims the state, if this process hasn't done so yet. */
   @Override
   public synchronized void checkOwner() throws StoreException {
-    if (isOwner(head)) {
+    if (isOwner()) {
       database.execute(statements.checkOwner(head), this::recover);
     } else {
       commit(new Batch());

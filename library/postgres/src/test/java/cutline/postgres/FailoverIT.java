@@ -13,7 +13,10 @@ import cutline.runtime.Store;
 import cutline.runtime.contract.Contents;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +82,27 @@ class FailoverIT {
     sql(standby, "SELECT pg_promote()");
     store.commit(put("after"));
     assertThat(Contents.of(store, "")).containsOnlyKeys("before", "during", "after");
+  }
+
+  /** Its first write times out, and the abandoned session keeps the lock while it waits. */
+  @Test
+  void aStartWaitsForTheStandbyServerDespiteItsOwnLock() throws Exception {
+    makeSynchronous();
+    store.close();
+    standby.kill();
+    FutureTask<Store> start = new FutureTask<>(() -> PostgresStore.open(source, "A", _ -> {}));
+    Thread.ofPlatform().daemon().start(start);
+    Set<String> waiting = new HashSet<>(Set.of(""));
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> {
+          waiting.add(
+              sql(primary, "SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"));
+          return waiting.size() > 2;
+        });
+    standby.start();
+    store = start.get();
+    assertThat(Contents.of(store, "")).containsOnlyKeys("before");
   }
 
   @Test

@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -257,16 +258,25 @@ class PostgresStoreIT extends StoreContract {
   @Test
   @Tag("long")
   void afterAnOutageAStandbyLeavesTheFreeLockToTheOwnerForAWhile() throws Exception {
-    FutureTask<Store> standby = new FutureTask<>(() -> lock(true));
+    AtomicLong connectedAt = new AtomicLong();
+    DataSource timed =
+        proxy(
+            DataSource.class,
+            (_, _, _) -> {
+              connectedAt.set(System.nanoTime());
+              return source.getConnection();
+            });
+    FutureTask<Store> standby =
+        new FutureTask<>(() -> new PostgresStore(timed, "A", true, _ -> {}, () -> {}));
     Thread.ofPlatform().start(standby);
     awaitStandby();
     server.kill();
     store.close();
-    long before = System.nanoTime();
     server.start();
     store = standby.get();
     // An idle owner checks its session every three seconds.
-    assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofSeconds(4));
+    assertThat(Duration.ofNanos(System.nanoTime() - connectedAt.get()))
+        .isGreaterThan(Duration.ofSeconds(4));
   }
 
   @ParameterizedTest

@@ -17,6 +17,8 @@ final class Actor implements Application<String, String> {
   /** Not captured. */
   int calls;
 
+  Runnable onRestore = () -> {};
+
   Actor() {
     this((_, _) -> {});
   }
@@ -44,6 +46,7 @@ final class Actor implements Application<String, String> {
 
   @Override
   public void restore(String state) {
+    onRestore.run();
     seen = state;
   }
 }

@@ -200,6 +200,16 @@ class TestSystemTest {
   }
 
   @Test
+  void aContextSendsNothingWhileItsCallIsBeingUndone() {
+    assertThatThrownBy(() ->
+            a.run((actor, context) -> {
+              actor.onRestore = () -> context.send("B", "x");
+              fail("", context);
+            }))
+        .hasMessageContaining("only during the call");
+  }
+
+  @Test
   void aRangeOfKeyedStateIncludesTheCallsOwnChanges() {
     a.run((_, context) -> context.keyedState("map", Long.class).putAll(Map.of("a", 1L, "b", 2L)));
     a.run((_, context) -> {

@@ -3,6 +3,7 @@ package cutline.chaos.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -110,23 +111,31 @@ class StandbyIT {
   }
 
   private static void assertCommits(TellerProcess owner) {
-    Drill.until(owner.id() + " commits", () -> !owner.ask("unfill").startsWith("failed"));
+    Drill.until(owner.id() + " commits", () -> owner.ask("fill 2").equals("done"));
   }
 
+  /** The processes on a machine may well share their mistake, and mustn't vouch for each other. */
   @ParameterizedTest
-  @ValueSource(strings = {"A", "C"})
-  void aProcessWithTheWrongSchemaConfirmsNothing(String node) throws Exception {
-    TellerProcess owner = drill.owner(node);
-    drill.sql("CREATE SCHEMA empty_" + node);
-    TellerProcess stray =
-        drill.replaceStandbys(node, "-Dschema=empty_" + node.toLowerCase(Locale.ROOT));
-    Drill.until(stray.id() + " makes calls", () -> drill.calls(stray.id()).size() > 50);
-    assertThat(stray.ask("isUp")).isEqualTo("false");
-    stray.kill();
-    assertThat(drill.calls(stray.id()))
-        .extracting(History.Call::outcome)
-        .containsOnly("PEER_OFFLINE");
-    assertCommits(owner);
+  @ValueSource(strings = {"a", "c", "a_b_c"})
+  void processesWithTheWrongSchemaConfirmNothing(String schema) throws Exception {
+    drill.sql("CREATE SCHEMA " + schema);
+    List<String> nodes = List.of(schema.toUpperCase(Locale.ROOT).split("_", -1));
+    List<TellerProcess> owners = nodes.stream().map(drill::owner).toList();
+    List<TellerProcess> strays = new ArrayList<>();
+    for (String node : nodes) {
+      strays.add(drill.replaceStandbys(node, "-Dschema=" + schema));
+    }
+    for (TellerProcess stray : strays.reversed()) {
+      Drill.until(stray.id() + " makes calls", () -> drill.calls(stray.id()).size() > 100);
+    }
+    for (TellerProcess stray : strays) {
+      assertThat(stray.ask("isUp")).isEqualTo("false");
+      stray.kill();
+      assertThat(drill.calls(stray.id()))
+          .extracting(History.Call::outcome)
+          .containsOnly("PEER_OFFLINE");
+    }
+    owners.forEach(StandbyIT::assertCommits);
   }
 
   @Test

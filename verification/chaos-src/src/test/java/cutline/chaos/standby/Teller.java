@@ -216,7 +216,7 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
       node.run(
               (_, context) -> {
                 for (long key = first; key < Math.min(keys, first + 10_000); key++) {
-                  filler(context).put("" + key, key);
+                  filler(context).merge("" + key, 1L, Long::sum);
                 }
               })
           .join();
