@@ -86,6 +86,7 @@ final class Database {
           List<Object[]> rows = current.execute(sql, timeout);
           if (waitReason != null) {
             report.accept(member + " has its database again, and continues");
+            waitReason = null;
             logged.clear();
           }
           return rows;
@@ -103,8 +104,6 @@ final class Database {
     } catch (StoreException e) {
       end(String.valueOf(e.getMessage()));
       throw e;
-    } finally {
-      waitReason = null;
     }
   }
 
