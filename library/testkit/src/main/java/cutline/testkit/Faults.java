@@ -1,18 +1,27 @@
 package cutline.testkit;
 
+import static cutline.testkit.Choices.Kind.DELAY;
+import static cutline.testkit.Choices.Kind.FAULT;
+import static cutline.testkit.Choices.Kind.GAP;
+import static cutline.testkit.Choices.Kind.SNAPSHOT;
+
 import cutline.api.GlobalSnapshot;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses one seed's delays, crashes, cuts, snapshots and restores.
+ * Chooses one seed's delays, outages, snapshots and restores.
  *
  * <p>A fault at a random time would nearly always hit an idle system. So faults follow the calls to
  * the applications, and the nth call of a kind is hit with 1/n of the first one's probability. A
@@ -21,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One fault can hide the bugs that another would reveal, so each seed has its own rates, some of
  * them zero (swarm testing: Groce, Zhang, Eide, Chen and Regehr 2012).
  */
-final class Faults<S, M> implements Chance {
+final class Faults<S, M> {
 
   private static final long MILLISECOND = Duration.ofMillis(1).toNanos();
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -38,13 +47,17 @@ final class Faults<S, M> implements Chance {
   private final World<S, M> world;
   private final Scenario<S, M> scenario;
   private final ObjLongConsumer<GlobalSnapshot<S, M>> checker;
-  private final Random random;
+  private final Choices choices;
   private final double crashRate;
   private final double cutRate;
+  private final double stallRate;
   private final Map<String, Integer> calls = new HashMap<>();
 
   /** For each outage, the action that ends it. */
-  private final Map<List<String>, Runnable> repairs = new LinkedHashMap<>();
+  private final Set<Runnable> repairs = new LinkedHashSet<>();
+
+  /** The nodes whose restart is planned. */
+  private final Set<String> crashed = new HashSet<>();
 
   private @Nullable String restorable;
   private boolean isOver;
@@ -55,55 +68,62 @@ final class Faults<S, M> implements Chance {
     this.world = world;
     this.scenario = scenario;
     this.checker = checker;
-    this.random = world.random;
-    this.crashRate = pick(RATES);
-    this.cutRate = pick(RATES);
-  }
-
-  void begin() {
-    world.chance = this;
+    this.choices = world.choices;
+    Random random = new Random(choices.numbers("rates").nextLong());
+    this.crashRate = pick(random, RATES);
+    this.cutRate = pick(random, RATES);
+    this.stallRate = pick(random, RATES);
   }
 
   /** Ends all outages, including those that the test has caused, and lets the nodes connect. */
   void end() {
     isOver = true;
-    List.copyOf(repairs.keySet()).forEach(this::repair);
+    List.copyOf(repairs).forEach(this::repair);
+    world.network.healAll();
     for (TestNode<S, M, ?> node : world.nodes.values()) {
-      world.nodes.keySet().forEach(other -> world.network.heal(node.name, other));
+      node.resume();
       restartIfDown(node);
     }
-    world.resumeDialing();
     world.advance(Duration.ofNanos(MAX_DELAY));
     world.awaitConnections();
   }
 
-  @Override
-  public long delay() {
-    double kind = isOver ? 0 : random.nextDouble();
-    return upTo(kind < 0.8 ? USUAL_DELAY : kind < 0.98 ? 10 * MILLISECOND : MAX_DELAY);
+  /** See {@link World#delay}. */
+  long delay(Object of) {
+    SplittableRandom numbers = choices.numbers(of);
+    Random late = choices.maybe(DELAY, numbers, isOver ? 0 : 0.2);
+    return late == null ? Math.floorMod(numbers.nextLong(), USUAL_DELAY) : longDelay(late);
+  }
+
+  private static long longDelay(Random random) {
+    return upTo(random, random.nextDouble() < 0.9 ? 10 * MILLISECOND : MAX_DELAY);
   }
 
   /** Returns the time between two requests. Most overlap, but a few are far apart. */
-  long pause() {
-    double kind = random.nextDouble();
-    return kind < Math.min(0.1, 3.0 / scenario.requests)
-        ? outage()
-        : kind < 0.3 ? upTo(SECOND) : delay();
+  long gap() {
+    Random random = choices.maybe(GAP, choices.numbers("a gap"), 0.3);
+    if (random == null) {
+      return delay("a request");
+    }
+    boolean isFar = random.nextDouble() * 0.3 < Math.min(0.1, 3.0 / scenario.requests);
+    return isFar ? outage(random) : upTo(random, SECOND);
   }
 
-  private long outage() {
-    double kind = random.nextDouble();
-    if (kind < 0.3) {
-      return upTo(MILLISECOND);
+  private long outage(Random random) {
+    if (choices.maybe(DELAY, new SplittableRandom(random.nextLong()), 0.7) == null) {
+      return upTo(random, MILLISECOND);
     }
     long wait = world.waits.pick(random, scenario.settlingTime);
-    return kind < 0.5 ? upTo(wait) : wait + upTo(wait);
+    return random.nextDouble() < 0.3 ? upTo(random, wait) : wait + upTo(random, wait);
   }
 
-  @Override
-  public boolean strikes(TestNode<?, ?, ?> node, String kind) {
+  /**
+   * Schedules the faults that follow a delivery, timer or call. Calls have the same {@code kind} if
+   * they differ only in their values. The call isn't committed yet, and its store may crash.
+   */
+  void afterCall(TestNode<?, ?, ?> node, String kind, CrashingStore store) {
     if (isOver) {
-      return false;
+      return;
     }
     int count = calls.merge(kind, 1, Integer::sum);
     boolean isFrequentTimer = count == MANY_CALLS && kind.startsWith(node.name + " timer");
@@ -114,44 +134,58 @@ final class Faults<S, M> implements Chance {
               Level.WARNING,
               "Seeds are slow, because a frequent timer keeps firing during outages that outlast a long one. Shorten them with settleFor.");
     }
-    maybe(SNAPSHOT_RATE / count, this::snapshot);
-    maybe(cutRate / count, () -> cut(node.name, pick(List.copyOf(world.nodes.keySet()))));
-    maybe(crashRate / count / 3, () -> crash(pick(List.copyOf(world.nodes.values()))));
-    maybe(scenario.restores ? RESTORE_RATE / count : 0, this::restore);
-    boolean crashes = random.nextDouble() < crashRate / count;
-    if (crashes) {
-      world.scheduler.after(0, () -> crash(node));
+    SplittableRandom numbers = choices.numbers(kind);
+    soon(choices.maybe(SNAPSHOT, numbers, SNAPSHOT_RATE / count), this::snapshot);
+    soon(choices.maybe(FAULT, numbers, cutRate / count), random -> cut(node, random));
+    soon(choices.maybe(FAULT, numbers, stallRate / count), random -> stall(node, random));
+    soon(
+        choices.maybe(FAULT, numbers, crashRate / count / 3), random -> crash(any(random), random));
+    soon(
+        choices.maybe(FAULT, numbers, scenario.restores ? RESTORE_RATE / count : 0), this::restore);
+    Random crash = choices.maybe(FAULT, numbers, crashRate / count);
+    if (crash != null) {
+      store.crashAnywhere(crash);
+      world.scheduler.after(0, () -> crash(node, crash));
     }
-    return crashes;
   }
 
-  /** To a node, an answer that is late is like a cut connection to the fake. */
-  @Override
-  public void pass(String node, Runnable answer) {
+  /** Runs a fake's answer now, or after an outage, as if the connection to the fake were cut. */
+  void pass(String node, Runnable answer) {
     int count = calls.merge(node, 1, Integer::sum);
-    if (!isOver && random.nextDouble() < cutRate / count) {
-      planRepair(List.of(node, "answer", "" + count), answer);
-    } else {
+    Random late =
+        choices.maybe(FAULT, choices.numbers("answer to " + node), isOver ? 0 : cutRate / count);
+    if (late == null) {
       answer.run();
+    } else {
+      planRepair(late, answer);
     }
   }
 
-  /** With this probability, schedules an action for a moment after the current step. */
-  private void maybe(double probability, Runnable action) {
-    if (random.nextDouble() < probability) {
+  /** If the action was chosen, schedules it for a moment after the current step. */
+  private void soon(@Nullable Random chosen, Consumer<Random> action) {
+    if (chosen != null) {
+      long usual = chosen.nextBoolean() ? 0 : upTo(chosen, USUAL_DELAY);
+      Random late = choices.maybe(DELAY, new SplittableRandom(chosen.nextLong()), 0.1);
       world.scheduler.after(
-          random.nextBoolean() ? 0 : delay(),
+          late == null ? usual : longDelay(late),
           () -> {
             if (!isOver) {
-              action.run();
+              action.accept(chosen);
             }
           });
     }
   }
 
-  private void crash(TestNode<?, ?, ?> node) {
+  private void crash(TestNode<?, ?, ?> node, Random random) {
     node.crash();
-    planRepair(List.of(node.name), () -> restartIfDown(node));
+    if (crashed.add(node.name)) {
+      planRepair(
+          random,
+          () -> {
+            crashed.remove(node.name);
+            restartIfDown(node);
+          });
+    }
   }
 
   private static void restartIfDown(TestNode<?, ?, ?> node) {
@@ -160,59 +194,96 @@ final class Faults<S, M> implements Chance {
     }
   }
 
-  private void cut(String node, String other) {
-    if (!node.equals(other) && world.network.canConnect(node, other)) {
-      world.cut(node, other);
-      planRepair(List.of(node, other), () -> world.heal(node, other));
+  /** Cuts a node off from another, or from all others. */
+  private void cut(TestNode<?, ?, ?> node, Random random) {
+    String other = any(random).name;
+    boolean isolates = other.equals(node.name) || random.nextInt(5) == 0;
+    List<String> lost =
+        (isolates ? node.others() : List.of(other))
+            .stream().filter(each -> world.network.canConnect(node.name, each)).toList();
+    if (!lost.isEmpty()) {
+      world.network.cut(node.name, lost);
+      planRepair(random, () -> world.network.heal(node.name, lost));
     }
   }
 
-  private void planRepair(List<String> outage, Runnable repair) {
-    if (repairs.putIfAbsent(outage, repair) == null) {
-      world.scheduler.after(outage(), () -> repair(outage));
+  /** Pauses a node, or holds up one direction of a connection. Nobody is told. */
+  private void stall(TestNode<?, ?, ?> node, Random random) {
+    if (node.others().isEmpty() || random.nextBoolean()) {
+      if (node.isActive()) {
+        node.pauseBySeed();
+        planRepair(random, node::resumeIfPausedBySeed);
+      }
+      return;
+    }
+    List<String> pair = List.of(node.name, pick(random, node.others()));
+    List<String> route = random.nextBoolean() ? pair : pair.reversed();
+    String messages = "the messages from %s to %s".formatted(route.getFirst(), route.getLast());
+    if (world.network.stall(route)) {
+      world.tally.stalls++;
+      world.log("stall", messages + " are held up");
+      planRepair(
+          random,
+          () -> {
+            world.log("release", messages + " flow again");
+            world.network.release(route);
+          });
     }
   }
 
-  private void repair(List<String> outage) {
-    Runnable repair = repairs.remove(outage);
-    if (repair != null) {
+  private void planRepair(Random random, Runnable repair) {
+    repairs.add(repair);
+    Random snapshot = choices.maybe(SNAPSHOT, new SplittableRandom(random.nextLong()), 1);
+    world.scheduler.after(
+        outage(random),
+        () -> {
+          repair(repair);
+          soon(snapshot, this::snapshot);
+        });
+  }
+
+  private void repair(Runnable repair) {
+    if (repairs.remove(repair)) {
       repair.run();
-      maybe(1, this::snapshot);
     }
   }
 
-  private void snapshot() {
-    TestNode<S, M, ?> initiator = pick(List.copyOf(world.nodes.values()));
-    if (initiator.isRunning()) {
+  private void snapshot(Random random) {
+    TestNode<S, M, ?> initiator = any(random);
+    if (initiator.isActive()) {
       long began = world.scheduler.now();
       // A snapshot may fail amid the faults. Rules run later, because the node is in its step.
       var unused =
           initiator
               .incarnation()
               .snapshot(SNAPSHOT_TIMEOUT)
-              .thenAccept(taken -> world.scheduler.after(0, () -> taken(taken, began)));
+              .thenAccept(taken -> world.scheduler.after(0, () -> taken(taken, began, random)));
     }
   }
 
-  private void taken(GlobalSnapshot<S, M> snapshot, long began) {
+  private void taken(GlobalSnapshot<S, M> snapshot, long began, Random random) {
     checker.accept(snapshot, began);
     if (restorable == null || random.nextInt(4) == 0) {
       restorable = snapshot.id();
     }
   }
 
-  private void restore() {
-    TestNode<S, M, ?> coordinator = pick(List.copyOf(world.nodes.values()));
-    if (restorable != null && coordinator.isRunning()) {
+  private void restore(Random random) {
+    TestNode<S, M, ?> coordinator = any(random);
+    if (restorable != null && coordinator.isActive()) {
       var unused = coordinator.incarnation().restore(restorable); // It may fail, too.
     }
   }
 
-  private long upTo(long limit) {
+  private static long upTo(Random random, long limit) {
     return (long) (random.nextDouble() * limit);
   }
 
-  private <T> T pick(List<T> choices) {
+  private TestNode<S, M, ?> any(Random random) {
+    return pick(random, List.copyOf(world.nodes.values()));
+  }
+
+  private static <T> T pick(Random random, List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
 }

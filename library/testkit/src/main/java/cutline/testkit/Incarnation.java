@@ -4,7 +4,6 @@ import cutline.api.Application;
 import cutline.api.Context;
 import cutline.api.GlobalSnapshot;
 import cutline.api.OutcomeUnknownException;
-import cutline.api.RefusedException;
 import cutline.api.internal.Adapters;
 import cutline.api.internal.Origin;
 import cutline.api.internal.Snapshots;
@@ -17,7 +16,6 @@ import cutline.runtime.HaltCause;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Store;
-import cutline.runtime.Transport;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Node;
@@ -31,11 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -47,46 +44,42 @@ final class Incarnation<S, M, A extends Application<S, M>> {
   private static final String SYSTEM = "test";
 
   final A application;
+  final Tracer<S, M> tracer;
+  private final TestNode<S, M, A> owner;
   private final World<S, M> world;
   private final String name;
-  private final Set<String> others;
   private final CrashingStore store;
-  private final Tracer<S, M> tracer;
   private final Node<S, M> node;
   private final Snapshots<S, M> snapshots;
-
   private final Set<String> connected = new TreeSet<>();
-  private final Set<String> dialed = new TreeSet<>();
-  private final Map<String, Runnable> waitingDials = new TreeMap<>();
 
   /** The snapshots and restores that have been requested, and may not have ended yet. */
   private final List<CompletableFuture<?>> requests = new ArrayList<>();
 
   private boolean isRunning = true;
-  private int awaitedAnswers;
 
-  /** When the node wants its next step. The step itself may be {@linkplain Chance#delay late}. */
+  /** When the node wants its next step. The step itself may be {@linkplain World#delay late}. */
   private long due = Long.MAX_VALUE;
 
   private Scheduler.@Nullable Event nextStep;
 
   Incarnation(TestNode<S, M, A> owner, A application) {
     this.application = application;
+    this.owner = owner;
     world = owner.world;
     name = owner.name;
-    others = new TreeSet<>(world.nodes.keySet());
-    others.remove(name);
     store = new CrashingStore(owner.store);
-    tracer = new Tracer<>(owner, application, store);
+    tracer = new Tracer<>(owner, application, store, this::keyedChanges);
+    SplittableRandom ids = world.choices.numbers("ids of " + name);
     try {
       Topology topology = Topology.complete(world.nodes.keySet(), ChannelOrder.FIFO);
       node =
           new Node<>(
-              NodeConfig.of(system(), name, topology, world.random::nextLong),
+              NodeConfig.of(system(), name, topology, ids::nextLong),
               Adapters.toRuntime(tracer, world),
               Adapters.toRuntime(world.codec),
               store,
-              this::dial,
+              world.network.transport(name),
               new Listener(),
               world.scheduler.now());
     } catch (IOException e) {
@@ -95,10 +88,15 @@ final class Incarnation<S, M, A extends Application<S, M>> {
       throw world.fail("%s can't start: %s".formatted(name, e.getMessage()), e);
     }
     snapshots =
-        new Snapshots<>(this::start, world.codec, others, () -> "" + world.random.nextLong());
-    node.onMail(() -> plan(world.scheduler.now()));
-    world.network.listen(name, Endpoint.of(node));
-    plan(world.scheduler.now());
+        new Snapshots<>(
+            this::start, world.codec, new TreeSet<>(owner.others()), () -> "" + ids.nextLong());
+    node.onMail(this::wake);
+    world.network.join(name, Endpoint.of(node));
+    wake();
+  }
+
+  private Map<String, @Nullable Object> keyedChanges() {
+    return node.keyedChanges();
   }
 
   private String system() throws IOException, Store.StoreException {
@@ -108,27 +106,6 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     }
     return Origin.read(world.origin, world.codec, SYSTEM, name, world.nodes.navigableKeySet())
         .applyOnce(store);
-  }
-
-  /**
-   * After the first attempt, dialing waits until it can succeed. Otherwise, a day's outage would
-   * take 345,600 attempts.
-   */
-  private void dial(String peer, Transport.Dialer dialer) {
-    Runnable attempt = () -> world.network.transport(name).dial(peer, dialer);
-    if (dialed.add(peer) || world.network.canConnect(name, peer)) {
-      attempt.run();
-    } else {
-      waitingDials.put(peer, attempt);
-    }
-  }
-
-  void resumeDialing() {
-    for (String peer : others) {
-      if (waitingDials.containsKey(peer) && world.network.canConnect(name, peer)) {
-        waitingDials.remove(peer).run();
-      }
-    }
   }
 
   boolean isRunning() {
@@ -141,21 +118,26 @@ final class Incarnation<S, M, A extends Application<S, M>> {
 
   /** Returns whether the node has exactly the connections that are possible now. */
   boolean isConnected() {
-    return !node.hasMail()
-        && others.stream()
+    return (owner.isPaused() || !node.hasMail())
+        && owner.others().stream()
+            .filter(peer -> !world.network.isSilent(name, peer))
             .allMatch(peer -> connected.contains(peer) == world.network.canConnect(name, peer));
   }
 
+  void wake() {
+    plan(world.scheduler.now());
+  }
+
   private void plan(long time) {
-    if (isRunning && time < due) {
+    if (isRunning && !owner.isPaused() && time < due) {
       cancelStep();
       due = time;
       long wait = Math.max(time, world.scheduler.now()) - world.scheduler.now();
-      nextStep = world.scheduler.after(Math.max(wait, wait + world.chance.delay()), this::step);
+      nextStep = world.scheduler.after(Math.max(wait, wait + world.delay(name)), this::step);
     }
   }
 
-  private void cancelStep() {
+  void cancelStep() {
     if (nextStep != null) {
       world.scheduler.cancel(nextStep);
     }
@@ -167,7 +149,9 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     store.beginStep();
     world.isInStep = true;
     try {
+      tracer.requireSameState();
       node.step(world.scheduler.now());
+      tracer.requireSameState();
       plan(node.hasMail() ? world.scheduler.now() : node.nextStep());
     } catch (CrashingStore.Crash crash) {
       crash(" " + crash.getMessage());
@@ -183,15 +167,9 @@ final class Incarnation<S, M, A extends Application<S, M>> {
       isRunning = false;
       cancelStep();
       world.network.leave(name);
-      world.tally.crashes++;
-      String loss = awaitedAnswers == 0 ? "" : ", and loses the answers that it was waiting for";
-      world.log("crash" + when, name + " crashes" + when + loss);
+      owner.crashed(when);
       requests.forEach(request -> request.completeExceptionally(outcomeUnknown()));
     }
-  }
-
-  void crashAfterNextCommit() {
-    tracer.crashAfterNextCommit();
   }
 
   private OutcomeUnknownException outcomeUnknown() {
@@ -216,37 +194,6 @@ final class Incarnation<S, M, A extends Application<S, M>> {
       return tracer.call(
           event, Adapters.toApi(access, world), context -> action.apply(application, context));
     });
-  }
-
-  void run(String event, BiConsumer<A, Context<M>> action) {
-    call(
-        event,
-        (application, context) -> {
-          action.accept(application, context);
-          return true;
-        });
-  }
-
-  void runLater(Duration delay, BiConsumer<A, Context<M>> action) {
-    world.scheduler.after(world.nanos(delay), () -> world.chance.pass(name, () -> answer(action)));
-    world.waits.add(delay);
-    awaitedAnswers++;
-  }
-
-  private void answer(BiConsumer<A, Context<M>> action) {
-    awaitedAnswers--;
-    try {
-      if (isRunning) {
-        world.countCall();
-        run("gets an answer", action);
-      }
-    } catch (OutcomeUnknownException e) {
-      // The steps already show the crash.
-    } catch (RefusedException e) {
-      world.log("refusal", "%s refuses an answer: %s".formatted(name, e.getMessage()));
-    } catch (RuntimeException e) {
-      world.unexpected("an answer to " + name + " failed", e);
-    }
   }
 
   /** Notes the timers that the node got from a saved snapshot, rather than from a call. */

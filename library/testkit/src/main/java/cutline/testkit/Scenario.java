@@ -15,11 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Your code sets up the {@link #system}, without faults.
- *   <li>The {@link #workload} runs amid delays, crashes, cut connections and late answers. Some of
- *       these outages outlast the timers that the program has set.
- *   <li>All nodes restart, all cuts heal, and the system gets {@linkplain #settleFor time to
- *       settle}.
+ *   <li>The {@link #workload} runs amid delays, crashes, pauses, cut or stalled connections, and
+ *       late answers. Some of these outages outlast the timers that the program has set.
+ *   <li>The nodes that are down restart, all other outages end, and the system gets {@linkplain
+ *       #settleFor time to settle}.
  * </ol>
+ *
+ * <p>A seed doesn't try clocks that differ or are set back, full channels or disks, lost stores, or
+ * two versions of your program side by side.
  *
  * <p>A rule is broken if it returns {@code false} or throws, so it may also use assertions.
  *
@@ -48,7 +51,8 @@ public final class Scenario<S, M> {
   }
 
   /**
-   * Sets the requests that clients make, at times that the seed chooses.
+   * Sets the requests that clients make, at times that the seed chooses. While a failure is being
+   * shortened, any request may be left out, so no rule should count on a particular one.
    *
    * @param requests how often to call {@code request}; at least once
    * @param request gets the request's number, from 0. It may end with a {@link RefusedException} or
@@ -69,6 +73,10 @@ public final class Scenario<S, M> {
   /**
    * Adds a rule that must hold in every snapshot. It must look only at the snapshot, because the
    * nodes and your fakes have moved on by the time that it is checked.
+   *
+   * <p>A snapshot records its nodes at different times. So two of them may both seem to hold a
+   * lease, although they never did at once. A rule about time must compare intervals that the nodes
+   * have recorded.
    *
    * @param rule what must hold, in words for the failure's text
    */

@@ -20,6 +20,11 @@ final class Scheduler {
     return now;
   }
 
+  /** Returns how many events have been scheduled so far. */
+  long events() {
+    return scheduled;
+  }
+
   Event after(long delay, Runnable action) {
     Event event = new Event(now + Math.min(delay, Long.MAX_VALUE - now), scheduled++, action);
     events.add(event);

@@ -34,14 +34,21 @@ final class Steps {
     }
   }
 
+  long count() {
+    return count;
+  }
+
   /**
-   * Returns the last steps, and a line for each gap. Kinds that could fill the list by themselves
-   * get only a third of it.
+   * Returns the last steps whose numbers are below {@code end}, and a line for each gap. Kinds that
+   * could fill the list by themselves get only a third of it.
    */
-  List<String> last(int limit) {
+  List<String> last(int limit, long end) {
     List<Step> frequent = new ArrayList<>();
     List<Step> shown = new ArrayList<>();
-    byKind.values().forEach(steps -> (steps.size() > limit ? frequent : shown).addAll(steps));
+    for (Deque<Step> all : byKind.values()) {
+      List<Step> steps = all.stream().filter(step -> step.number() < end).toList();
+      (steps.size() > limit ? frequent : shown).addAll(steps);
+    }
     shown.addAll(last(frequent, limit / 3));
     List<String> lines = new ArrayList<>();
     long next = 0;
@@ -51,6 +58,9 @@ final class Steps {
       }
       lines.add(time(step.time()) + "  " + step.text());
       next = step.number() + 1;
+    }
+    if (end < count) {
+      lines.add("... and so on");
     }
     return lines;
   }

@@ -4,18 +4,46 @@ package cutline.testkit;
 final class Tally {
 
   long seeds;
+  long requests;
   long messages;
   long timers;
   long crashes;
   long cuts;
+  long pauses;
+  long stalls;
   long restores;
   long snapshots;
   long snapshotsWithMessages;
   long callsAfterSetUp;
+  boolean hasWorkload;
+  boolean needsSnapshots;
   boolean hasWarned;
 
+  /** Throws an {@link AssertionError} if the seeds have checked nothing. */
   Summary summary() {
+    if (hasWorkload && requests == 0) {
+      throw nothingChecked("no request of the workload has succeeded");
+    } else if (callsAfterSetUp == 0) {
+      throw nothingChecked(
+          "no call to an application has succeeded after the set-up: add a workload");
+    } else if (needsSnapshots && snapshots == 0) {
+      throw nothingChecked("no snapshot was completed amid the faults: try more seeds");
+    }
     return new Summary(
-        seeds, messages, timers, crashes, cuts, restores, snapshots, snapshotsWithMessages);
+        seeds,
+        requests,
+        messages,
+        timers,
+        crashes,
+        cuts,
+        pauses,
+        stalls,
+        restores,
+        snapshots,
+        snapshotsWithMessages);
+  }
+
+  private static AssertionError nothingChecked(String reason) {
+    return new AssertionError("Nothing was checked, because " + reason);
   }
 }

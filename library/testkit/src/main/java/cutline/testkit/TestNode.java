@@ -9,6 +9,8 @@ import cutline.api.RefusedException;
 import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -19,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node in a {@link TestSystem}. Its methods are like those of {@link Node}, but return results
  * instead of futures, and throw the exceptions that those futures fail with. While the node is
- * down, requests throw a {@link RefusedException}.
+ * down, requests throw a {@link RefusedException}. While a seed has paused it, they wait.
  *
- * <p>Applications and their {@link Context#afterCommit} actions may call only {@link #runLater}.
+ * <p>Applications and their {@link Context#afterCommit} actions may call only {@link #runLater} and
+ * {@link TestSystem#later}.
  *
  * @param <S> the type of the application's state
  * @param <M> the type of the application's messages
@@ -30,6 +33,17 @@ import org.jspecify.annotations.Nullable;
 public final class TestNode<S, M, A extends Application<S, M>> {
 
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Each waiting request takes room on the stack, so a seed's pause ends early beyond this. */
+  private static final int MAX_WAITING = 20;
+
+  private enum Status {
+    STARTING,
+    RUNNING,
+    PAUSED_BY_HAND,
+    PAUSED_BY_SEED,
+    DOWN
+  }
 
   final World<S, M> world;
   final String name;
@@ -42,6 +56,13 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   /** The latest incarnation, which may have crashed; {@code null} before the system starts. */
   @Nullable Incarnation<S, M, A> latest;
+
+  private Status status = Status.STARTING;
+  private int crashes;
+  private int awaitedAnswers;
+
+  /** The answers that have become due while the node is paused. */
+  private final List<Runnable> dueAnswers = new ArrayList<>();
 
   TestNode(World<S, M> world, String name, Supplier<A> factory) {
     this.world = world;
@@ -61,7 +82,17 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   /** Like {@link #call}, for an action without a result. */
   public void run(BiConsumer<A, Context<M>> action) {
-    running().run("is called", action);
+    run("is called", action);
+  }
+
+  private void run(String event, BiConsumer<A, Context<M>> action) {
+    running()
+        .call(
+            event,
+            (application, context) -> {
+              action.accept(application, context);
+              return true;
+            });
   }
 
   /**
@@ -69,14 +100,51 @@ public final class TestNode<S, M, A extends Application<S, M>> {
    * Context#afterCommit} action has just made. The answer belongs to the process that is running
    * now, so it is lost if the node crashes first, or refuses it during a restore. With a seed, some
    * answers are so late that they outlast your timers.
+   *
+   * <p>In the application's constructor, this method refers to the process that is starting. So it
+   * can stand for a call that your {@code main} makes after each start.
    */
   public void runLater(Duration delay, BiConsumer<A, Context<M>> action) {
-    incarnation().runLater(delay, action);
+    world.startOnce();
+    if (status == Status.DOWN) {
+      world.log("lost answer", "an answer is lost, because %s is down".formatted(name));
+      return;
+    }
+    int crashesBefore = crashes;
+    Runnable answer = () -> answer(crashesBefore, action);
+    world.later(
+        delay,
+        () -> {
+          if (world.faults == null) {
+            answer.run();
+          } else {
+            world.faults.pass(name, answer);
+          }
+        });
+    awaitedAnswers++;
+  }
+
+  private void answer(int crashesBefore, BiConsumer<A, Context<M>> action) {
+    if (isPaused()) {
+      dueAnswers.add(() -> answer(crashesBefore, action));
+    } else if (crashes == crashesBefore) {
+      awaitedAnswers--;
+      world.countCall();
+      try {
+        run("gets an answer", action);
+      } catch (OutcomeUnknownException e) {
+        // The steps already show the crash.
+      } catch (RefusedException e) {
+        world.log("refusal", "%s refuses an answer: %s".formatted(name, e.getMessage()));
+      } catch (RuntimeException e) {
+        world.unexpected("an answer to " + name + " failed", e);
+      }
+    }
   }
 
   /** Returns what the application's {@link Application#capture} returns now. */
   public S state() {
-    return running().application.capture();
+    return alive().application.capture();
   }
 
   /** Returns a copy of one of the node's {@linkplain Context#keyedState maps}. */
@@ -101,6 +169,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
    * @throws RefusedException if a node is down or cut off, or no longer keeps the snapshot
    */
   public void restore(String snapshot) {
+    running();
     world.awaitConnections();
     world.await(running().restore(snapshot));
   }
@@ -111,35 +180,106 @@ public final class TestNode<S, M, A extends Application<S, M>> {
     incarnation().crash("");
   }
 
+  void crashed(String when) {
+    String loss = awaitedAnswers == 0 ? "" : ", and loses the answers that it was waiting for";
+    world.log("crash" + when, name + " crashes" + when + loss);
+    world.tally.crashes++;
+    status = Status.DOWN;
+    crashes++;
+    awaitedAnswers = 0;
+    dueAnswers.clear();
+  }
+
   /**
-   * Makes the node crash as soon as it has committed the next delivery, timer or call. That call's
-   * {@link Context#afterCommit} actions never run, and its messages leave only after the restart.
+   * Makes the node crash right after its next commit of a delivery, timer or call. All waiting
+   * deliveries and due timers share that commit. Their {@link Context#afterCommit} actions never
+   * run, and their messages leave only after the restart.
    */
   public void crashAfterNextCommit() {
-    running().crashAfterNextCommit();
+    alive().tracer.crashAfterNextCommit();
   }
 
   /** Starts the node with a new application. If the node is running, it crashes first. */
   public void restart() {
     crash();
     start();
-    world.log("restart", "%s restarts with the state %s".formatted(name, state()));
+    world.log(
+        "restart", "%s restarts with the state %s".formatted(name, Descriptions.text(state())));
   }
 
-  /** Returns whether the node is running, rather than down after a crash. */
+  /**
+   * Freezes the node, as a garbage collector or a hypervisor may, while the clock runs on. Its
+   * peers stay connected. Messages, answers and timers wait until you {@link #resume} it, and a
+   * request throws an {@link IllegalStateException}, because it would wait forever.
+   *
+   * @throws RefusedException if the node is down
+   */
+  public void pause() {
+    pause(Status.PAUSED_BY_HAND);
+  }
+
+  private void pause(Status how) {
+    alive().cancelStep();
+    status = how;
+    world.tally.pauses++;
+    world.log("pause", name + " is paused");
+  }
+
+  void pauseBySeed() {
+    pause(Status.PAUSED_BY_SEED);
+  }
+
+  /**
+   * Ends a {@link #pause}, if any. As in production, a call that you make next runs before the
+   * node's overdue timers.
+   */
+  public void resume() {
+    world.beginRequest();
+    if (isPaused()) {
+      status = Status.RUNNING;
+      world.log("resume", name + " resumes");
+      dueAnswers.forEach(answer -> world.scheduler.after(0, answer));
+      dueAnswers.clear();
+      incarnation().wake();
+      world.network.resumeDialing();
+    }
+  }
+
+  void resumeIfPausedBySeed() {
+    if (status == Status.PAUSED_BY_SEED) {
+      resume();
+    }
+  }
+
+  boolean isPaused() {
+    return status == Status.PAUSED_BY_HAND || status == Status.PAUSED_BY_SEED;
+  }
+
+  /** Returns whether the node is neither down nor paused. */
+  boolean isActive() {
+    return status == Status.RUNNING;
+  }
+
+  /** Returns whether the node is running or paused, rather than down after a crash. */
   public boolean isRunning() {
     return incarnation().isRunning();
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal application is fine, but not the same one.
   void start() {
+    status = Status.STARTING;
     A application = factory.get();
     if (latest != null && latest.application == application) {
       throw new IllegalStateException(
           "%s must get a new application at each start: pass a constructor to add".formatted(name));
     }
     latest = new Incarnation<>(this, application);
-    world.resumeDialing();
+    status = Status.RUNNING;
+    world.network.resumeDialing();
+  }
+
+  List<String> others() {
+    return world.nodes.keySet().stream().filter(other -> !other.equals(name)).toList();
   }
 
   Incarnation<S, M, A> incarnation() {
@@ -150,7 +290,20 @@ public final class TestNode<S, M, A extends Application<S, M>> {
     return latest;
   }
 
+  /** Waits until the node can take a request. */
   private Incarnation<S, M, A> running() {
+    if (status == Status.PAUSED_BY_SEED && world.depth < MAX_WAITING) {
+      world.runUntil(() -> status != Status.PAUSED_BY_SEED, Waits.MAX_SETTLING_TIME.toNanos());
+    }
+    resumeIfPausedBySeed();
+    if (isPaused()) {
+      throw new IllegalStateException(
+          name + " is paused, so a request would wait forever: resume it first");
+    }
+    return alive();
+  }
+
+  private Incarnation<S, M, A> alive() {
     world.beginRequest();
     if (!isRunning()) {
       throw new RefusedException(RefusedException.Reason.STOPPED, name + " is down");

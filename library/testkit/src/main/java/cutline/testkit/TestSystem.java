@@ -53,9 +53,10 @@ import java.util.function.Supplier;
  *
  * <h2>Failures</h2>
  *
- * <p>A broken rule fails the test with an {@link AssertionError} that lists the last steps. So does
- * an exception in a delivery, a timer, an action or an answer (see {@link #tolerateExceptions}), or
- * an endless loop (see {@link #maxCalls}). No test framework is needed.
+ * <p>A broken rule fails the test with an {@link AssertionError} that lists the steps. So does an
+ * exception in a delivery, a timer, an action or an answer (see {@link #tolerateExceptions}), an
+ * endless loop (see {@link #maxCalls}), or a state that changes outside a call. No test framework
+ * is needed.
  *
  * <p>The nodes start when the test first uses one of them, or lets time pass. Add all nodes, and
  * choose the start, before that. This class isn't thread-safe.
@@ -69,7 +70,7 @@ public final class TestSystem<S, M> {
 
   /** Creates a system without nodes, which you steer by hand. */
   public TestSystem(Codec<S, M> codec) {
-    this(new World<>(codec, 0));
+    this(new World<>(codec, new Choices(0, choice -> true), new Tally()));
   }
 
   TestSystem(World<S, M> world) {
@@ -79,15 +80,47 @@ public final class TestSystem<S, M> {
   /**
    * Runs a scenario once for each seed from {@code firstSeed} to {@code lastSeed}, both included.
    *
-   * @param setUp adds the nodes, the workload and the rules. It is called anew for each seed, so
+   * <p>If a seed fails, this method looks for a shorter run that fails in the same way. It leaves
+   * out requests, faults and long delays, and may try further seeds. So <b>any request may be left
+   * out</b>, unless the scenario also fails without all of them.
+   *
+   * @param setUp adds the nodes, the workload and the rules. It is called anew for each run, so
    *     create your fakes in it
    * @return what happened in all seeds together
    * @throws AssertionError for the first seed that fails, or if nothing was checked because there
-   *     was no rule, no work or no snapshot
+   *     was no rule, no successful request or no snapshot
    */
   public static <S, M> Summary explore(
       Codec<S, M> codec, long firstSeed, long lastSeed, Consumer<Scenario<S, M>> setUp) {
-    return Exploration.run(codec, firstSeed, lastSeed, setUp);
+    if (firstSeed > lastSeed) {
+      throw new IllegalArgumentException(
+          "there are no seeds from %d to %d".formatted(firstSeed, lastSeed));
+    }
+    Tally tally = new Tally();
+    for (; tally.seeds <= lastSeed - firstSeed; tally.seeds++) {
+      var world = new World<>(codec, new Choices(firstSeed + tally.seeds, choice -> true), tally);
+      Run.make(world, setUp);
+      if (world.failure != null) {
+        throw new Shrinker<>(world, setUp).report();
+      }
+    }
+    return tally.summary();
+  }
+
+  /**
+   * Repeats one run of {@link #explore}, once and without shrinking it, so that you can follow it
+   * in a debugger. The run depends on your code, so to check a fix, explore again.
+   *
+   * @param run the argument from a failure's text, or a seed
+   * @throws AssertionError if the run fails
+   * @throws IllegalArgumentException if {@code run} is neither
+   */
+  public static <S, M> void replay(Codec<S, M> codec, String run, Consumer<Scenario<S, M>> setUp) {
+    var world = new World<>(codec, Choices.parse(run), new Tally());
+    Run.make(world, setUp);
+    if (world.failure != null) {
+      throw world.failure.error();
+    }
   }
 
   /**
@@ -141,8 +174,8 @@ public final class TestSystem<S, M> {
 
   /**
    * Delivers the messages in flight, and their replies, until none is left. Messages wait if their
-   * sender or receiver is down, or their connection is cut. The clock stands still, unless nodes
-   * must connect again after a restart or a cut, which takes up to a second.
+   * sender or receiver is down or paused, or their connection is cut. The clock stands still,
+   * unless nodes must connect again after a restart or a cut, which takes up to a second.
    */
   public void deliver() {
     world.deliver();
@@ -168,12 +201,38 @@ public final class TestSystem<S, M> {
    * {@link RefusedException}.
    */
   public void cut(String node, String other) {
-    world.cut(node, other);
+    requirePair(node, other);
+    world.network.cut(node, List.of(other));
   }
 
   /** Lets two nodes connect again after a {@link #cut}. */
   public void heal(String node, String other) {
-    world.heal(node, other);
+    requirePair(node, other);
+    world.network.heal(node, List.of(other));
+  }
+
+  private void requirePair(String node, String other) {
+    world.beginRequest();
+    if (node.equals(other) || !world.nodes.containsKey(node) || !world.nodes.containsKey(other)) {
+      throw new IllegalArgumentException(
+          "%s and %s must be two of the nodes %s".formatted(node, other, world.nodes.keySet()));
+    }
+  }
+
+  /**
+   * Runs an action after a delay, outside any node, so that it outlives crashes. It may make
+   * requests, as a webhook would. If one fails because its node is down or busy, the action ends
+   * there, and the {@link #steps} say so. Any other exception fails the test.
+   *
+   * @throws IllegalArgumentException if the delay is negative, or ends after the year 2261
+   */
+  public void later(Duration delay, Runnable action) {
+    world.later(
+        delay,
+        () -> {
+          world.countCall();
+          world.attempt("a later request", action);
+        });
   }
 
   /** Returns random numbers for your workload and your fakes. They follow from the seed. */
@@ -191,6 +250,6 @@ public final class TestSystem<S, M> {
    * frequent kind are left out.
    */
   public List<String> steps() {
-    return world.steps.last(Steps.MAX_KEPT);
+    return world.steps.last(Steps.MAX_KEPT, Long.MAX_VALUE);
   }
 }

@@ -2,12 +2,16 @@ package cutline.testkit;
 
 import cutline.api.Application;
 import cutline.api.Context;
+import cutline.runtime.DueTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Stands between the runtime and an application, and describes each call as one of the steps. */
@@ -20,9 +24,18 @@ final class Tracer<S, M> implements Application<S, M> {
   private final World<S, M> world;
   private final Application<S, M> application;
   private final CrashingStore store;
+  private final Supplier<Map<String, @Nullable Object>> keyedChanges;
   private boolean crashesAfterCommit;
 
-  Tracer(TestNode<S, M, ?> node, Application<S, M> application, CrashingStore store) {
+  /** The encoded state after the last call or restore; {@code null} before the first. */
+  private byte @Nullable [] lastState;
+
+  Tracer(
+      TestNode<S, M, ?> node,
+      Application<S, M> application,
+      CrashingStore store,
+      Supplier<Map<String, @Nullable Object>> keyedChanges) {
+    this.keyedChanges = keyedChanges;
     this.node = node;
     this.world = node.world;
     this.application = application;
@@ -38,8 +51,8 @@ final class Tracer<S, M> implements Application<S, M> {
     world.countCall();
     world.tally.messages++;
     trace(
-        kindOf(message) + " from " + from,
-        "receives " + message + " from " + from,
+        Descriptions.kind(message) + " from " + from,
+        "receives " + Descriptions.text(message) + " from " + from,
         context,
         traced -> {
           application.deliver(from, message, traced);
@@ -71,7 +84,9 @@ final class Tracer<S, M> implements Application<S, M> {
     Call call = new Call(node.name + " " + event, context);
     try {
       T result = action.apply(call);
-      world.tally.callsAfterSetUp += world.chance instanceof Faults ? 1 : 0;
+      keyedChanges.get().forEach(call::noteWrite);
+      lastState = encodedState();
+      world.tally.callsAfterSetUp += world.faults == null ? 0 : 1;
       return result;
     } catch (RuntimeException | Error e) {
       call.effects.add("throws");
@@ -83,14 +98,32 @@ final class Tracer<S, M> implements Application<S, M> {
       store.countCall();
       if (crashesAfterCommit) {
         store.crashAfterCommit();
-      } else if (world.chance.strikes(node, whole)) {
-        store.crashAnywhere(world.random);
+      } else if (world.faults != null) {
+        world.faults.afterCall(node, whole, store);
       }
     }
   }
 
-  private static String kindOf(Object message) {
-    return message instanceof Enum<?> constant ? constant.name() : message.getClass().getName();
+  /** A crash or a failed call would undo such a change, or keep it, depending on luck. */
+  void requireSameState() {
+    byte[] current = encodedState();
+    if (lastState != null && !Arrays.equals(lastState, current)) {
+      throw world.breakRule(
+          node.name + " changes outside a call",
+          "the state of %s has changed outside a call, to %s: change it only in a call, and not in an afterCommit action"
+              .formatted(node.name, Descriptions.text(capture())),
+          null);
+    }
+    lastState = current;
+  }
+
+  /** Returns {@code null} if the state can't be encoded, which the runtime reports itself. */
+  private byte @Nullable [] encodedState() {
+    try {
+      return world.codec.encodeState(capture()).clone();
+    } catch (RuntimeException | StackOverflowError e) {
+      return null;
+    }
   }
 
   @Override
@@ -101,6 +134,7 @@ final class Tracer<S, M> implements Application<S, M> {
   @Override
   public void restore(S state) {
     application.restore(state);
+    lastState = encodedState();
   }
 
   private final class Call implements Context<M> {
@@ -121,11 +155,23 @@ final class Tracer<S, M> implements Application<S, M> {
       return text.length() < MAX_TEXT;
     }
 
+    void noteWrite(String entry, @Nullable Object value) {
+      if (!DueTime.isTimer(entry) && text.length() < MAX_TEXT) {
+        text.append(value == null ? ", removes " : ", sets ");
+        int space = entry.indexOf(' ');
+        text.append(entry, 0, space)
+            .append('[')
+            .append(entry, space + 1, entry.length())
+            .append(']');
+        text.append(value == null ? "" : " to " + Descriptions.text(value));
+      }
+    }
+
     @Override
     public void send(String to, M message) {
       context.send(to, message);
-      if (note(kindOf(message) + " to " + to)) {
-        text.append(", sends ").append(message).append(" to ").append(to);
+      if (note(Descriptions.kind(message) + " to " + to)) {
+        text.append(", sends ").append(Descriptions.text(message)).append(" to ").append(to);
       }
     }
 

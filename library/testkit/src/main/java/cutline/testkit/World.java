@@ -1,64 +1,89 @@
 package cutline.testkit;
 
 import cutline.api.Codec;
+import cutline.api.OutcomeUnknownException;
+import cutline.api.RefusedException;
 import cutline.api.internal.Adapters;
-import cutline.runtime.memory.MemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Random;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The clock and the network that the nodes of a {@link TestSystem} share. */
+/** Runs the events of a {@link TestSystem} in virtual time, until one of them fails. */
 final class World<S, M> implements InstantSource {
 
   /** Timers count nanoseconds since 1970 in a {@code long}, which overflows in 2262. */
   private static final Instant END_OF_TIME = Instant.parse("2262-01-01T00:00:00Z");
 
   private static final long MIN_PAUSE = Duration.ofMillis(1).toNanos();
-  private static final int STEPS_SHOWN = 60;
+  private static final int STEPS_SHOWN = 200;
+
+  /** The steps of an endless loop are shown from its beginning, and only this many. */
+  private static final int LOOP_STEPS_SHOWN = 12;
+
+  /** After this many calls without a pause, their first steps are saved before they are dropped. */
+  private static final int LOOP_SUSPICION = 200;
+
+  static final String LOOP = "an endless loop";
 
   final Codec<S, M> codec;
+  final Choices choices;
   final Random random;
   final Scheduler scheduler = new Scheduler();
-  final MemoryNetwork network = new MemoryNetwork(this::carry);
+  final VirtualNetwork network = new VirtualNetwork(this);
   final NavigableMap<String, TestNode<S, M, ?>> nodes = new TreeMap<>();
   final Steps steps = new Steps();
   final Waits waits = new Waits();
+  final Tally tally;
 
-  Tally tally = new Tally();
-  Chance chance = Chance.NONE;
+  /** {@code null} while the test steers by hand. */
+  @Nullable Faults<S, M> faults;
+
   @Nullable Path origin;
+  @Nullable Failure failure;
   boolean toleratesExceptions;
   int maxCalls = 100_000;
-  int stepsShown = STEPS_SHOWN;
 
-  /** Adds the seed to a failure's text, and how to repeat it. */
-  UnaryOperator<String> explanation = text -> text;
+  // The shrinker lowers these limits, so that it wastes no time on long runs.
+  int loopLimit = Integer.MAX_VALUE;
+  long stepLimit = Long.MAX_VALUE;
 
   /** Whether a node is taking a step, so that the caller must be one of the applications. */
   boolean isInStep;
 
+  /** How many calls of {@link #runUntil} are under way. An event may wait, too. */
+  int depth;
+
   private Instant start = Instant.parse("2000-01-01T00:00:00Z");
   private boolean hasStarted;
-  private int framesInFlight;
   private int callsSincePause;
   private long lastPause;
-  private @Nullable AssertionError failure;
+  private long loopStart;
+  private List<String> loopSteps = List.of();
 
-  World(Codec<S, M> codec, long seed) {
+  World(Codec<S, M> codec, Choices choices, Tally tally) {
     this.codec = codec;
-    // Random is the same in every JVM, but its first numbers are similar for similar seeds.
-    this.random = new Random(new SplittableRandom(seed).nextLong());
+    this.choices = choices;
+    this.tally = tally;
+    this.random = new Random(choices.numbers("set-up").nextLong());
+  }
+
+  TestNode<S, M, ?> node(String name) {
+    return Objects.requireNonNull(nodes.get(name));
+  }
+
+  /** Returns how many nanoseconds a frame travels on a route, or a node waits before its step. */
+  long delay(Object of) {
+    return faults == null ? 0 : faults.delay(of);
   }
 
   void add(TestNode<S, M, ?> node) {
@@ -101,14 +126,16 @@ final class World<S, M> implements InstantSource {
   /** Called before the test does anything to the system. */
   void beginRequest() {
     if (failure != null) {
-      throw failure;
+      throw failure.error();
     }
     if (isInStep) {
       throw new IllegalStateException(
           "an application or its action must not steer the system: answer with runLater instead");
     }
     startOnce();
-    callsSincePause = 0;
+    if (depth == 0) {
+      callsSincePause = 0;
+    }
   }
 
   @Override
@@ -147,6 +174,7 @@ final class World<S, M> implements InstantSource {
   }
 
   <T extends @Nullable Object> T await(CompletableFuture<T> future) {
+    runUntil(future::isDone, Waits.MAX_SETTLING_TIME.toNanos()); // Its node may be paused.
     await(future::isDone);
     return result(future);
   }
@@ -170,16 +198,43 @@ final class World<S, M> implements InstantSource {
   void runUntil(BooleanSupplier condition, long timeout) {
     beginRequest();
     long end = scheduler.now() + timeout;
-    while (!condition.getAsBoolean() && scheduler.runNext(end)) {
-      if (callsSincePause > 0 && scheduler.now() - lastPause >= MIN_PAUSE && isIdle()) {
-        lastPause = scheduler.now();
-        callsSincePause = 0;
+    depth++;
+    try {
+      while (!condition.getAsBoolean() && scheduler.runNext(end)) {
+        if (steps.count() > stepLimit) {
+          throw fail("the run is too long", null);
+        }
+        if (callsSincePause > 0 && scheduler.now() - lastPause >= MIN_PAUSE && isIdle()) {
+          lastPause = scheduler.now();
+          callsSincePause = 0;
+        }
       }
+    } finally {
+      depth--;
+    }
+  }
+
+  /**
+   * Runs an action of the test's after a delay, which outages and the settling time must outlast.
+   */
+  void later(Duration delay, Runnable action) {
+    scheduler.after(nanos(delay), action);
+    waits.add(delay);
+  }
+
+  /** Makes a request. Returns {@code false} if it fails as requests may amid the faults. */
+  boolean attempt(String what, Runnable request) {
+    try {
+      request.run();
+      return true;
+    } catch (RefusedException | OutcomeUnknownException e) {
+      log("failed request", "%s fails: %s".formatted(what, e.getMessage()));
+      return false;
     }
   }
 
   private boolean isIdle() {
-    return framesInFlight == 0 && running().stream().allMatch(Incarnation::isIdle);
+    return network.isIdle() && running().stream().allMatch(Incarnation::isIdle);
   }
 
   private boolean isAtRest() {
@@ -188,12 +243,23 @@ final class World<S, M> implements InstantSource {
 
   /** Counts a delivery, a timer call or an answer. */
   void countCall() {
-    if (++callsSincePause > maxCalls) {
-      throw fail(
-          "there were more than %d deliveries, timers and answers without a pause. If that isn't an endless loop, raise maxCalls"
-              .formatted(maxCalls),
-          null);
+    if (++callsSincePause == 1) {
+      loopStart = steps.count();
     }
+    if (callsSincePause == Math.min(LOOP_SUSPICION, maxCalls)) {
+      loopSteps = steps.last(STEPS_SHOWN, loopStart + LOOP_STEPS_SHOWN);
+    }
+    if (callsSincePause > Math.min(maxCalls, loopLimit)) {
+      String what =
+          "there were more than %d deliveries, timers and answers without a pause. If that isn't an endless loop, raise maxCalls"
+              .formatted(maxCalls);
+      throw fail(LOOP, null, error(what, loopSteps, null));
+    }
+  }
+
+  /** Returns how many steps it takes to tell this run's story. */
+  long length() {
+    return failure != null && failure.kind().equals(LOOP) ? loopStart : steps.count();
   }
 
   List<? extends Incarnation<S, M, ?>> running() {
@@ -201,42 +267,6 @@ final class World<S, M> implements InstantSource {
         .map(node -> node.latest)
         .filter(each -> each != null && each.isRunning())
         .toList();
-  }
-
-  private void carry(Runnable arrival) {
-    framesInFlight++;
-    scheduler.after(
-        chance.delay(),
-        () -> {
-          framesInFlight--;
-          arrival.run();
-        });
-  }
-
-  void cut(String node, String other) {
-    requirePair(node, other);
-    tally.cuts++;
-    log("cut", "the connection between %s and %s is cut".formatted(node, other));
-    network.partition(node, other);
-  }
-
-  void heal(String node, String other) {
-    requirePair(node, other);
-    log("heal", "the connection between %s and %s is healed".formatted(node, other));
-    network.heal(node, other);
-    resumeDialing();
-  }
-
-  private void requirePair(String node, String other) {
-    beginRequest();
-    if (node.equals(other) || !nodes.containsKey(node) || !nodes.containsKey(other)) {
-      throw new IllegalArgumentException(
-          "%s and %s must be two of the nodes %s".formatted(node, other, nodes.keySet()));
-    }
-  }
-
-  void resumeDialing() {
-    running().forEach(Incarnation::resumeDialing);
   }
 
   void log(String kind, String text) {
@@ -252,10 +282,22 @@ final class World<S, M> implements InstantSource {
 
   /** Returns the error to throw. It is always the first one, which later requests throw again. */
   AssertionError fail(String what, @Nullable Throwable cause) {
+    return fail(what, cause, error(what, steps.last(STEPS_SHOWN, Long.MAX_VALUE), cause));
+  }
+
+  /** Like {@link #fail}, but runs that break the same rule count as failing in the same way. */
+  AssertionError breakRule(String rule, String what, @Nullable Throwable cause) {
+    return fail(rule, null, error(what, steps.last(STEPS_SHOWN, Long.MAX_VALUE), cause));
+  }
+
+  private AssertionError fail(String kind, @Nullable Throwable thrown, AssertionError error) {
     if (failure == null) {
-      String text = what + "\nThe last steps:\n  " + String.join("\n  ", steps.last(stepsShown));
-      failure = new AssertionError(explanation.apply(text), cause);
+      failure = Failure.of(kind, thrown, error);
     }
-    return failure;
+    return failure.error();
+  }
+
+  private static AssertionError error(String what, List<String> steps, @Nullable Throwable cause) {
+    return new AssertionError(what + "\nThe steps:\n  " + String.join("\n  ", steps), cause);
   }
 }

@@ -1,8 +1,6 @@
 package cutline.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import cutline.api.Codec;
 import java.io.IOException;
@@ -51,18 +49,35 @@ class ExampleTest {
     }
 
     @SuppressWarnings("unchecked")
+    private Codec<Object, Object> codec() throws Exception {
+      return (Codec<Object, Object>) loader.loadClass("orders.Message").getField("CODEC").get(null);
+    }
+
+    @SuppressWarnings("unchecked")
+    private Consumer<Scenario<Object, Object>> scenario() throws Exception {
+      return MethodHandleProxies.asInterfaceInstance(
+          Consumer.class, MethodHandles.lookup().unreflect(method("scenario", Scenario.class)));
+    }
+
     Summary explore(long first, long last, Consumer<Scenario<Object, Object>> more)
         throws Exception {
-      var codec =
-          (Codec<Object, Object>) loader.loadClass("orders.Message").getField("CODEC").get(null);
-      Consumer<Scenario<Object, Object>> scenario =
-          MethodHandleProxies.asInterfaceInstance(
-              Consumer.class, MethodHandles.lookup().unreflect(method("scenario", Scenario.class)));
-      return TestSystem.explore(codec, first, last, scenario.andThen(more));
+      return TestSystem.explore(codec(), first, last, scenario().andThen(more));
     }
 
     Summary explore(long first, long last) throws Exception {
       return explore(first, last, _ -> {});
+    }
+
+    /** Returns the failure of a run with restores, which make the gateway's charges wrong. */
+    String withRestores(String run) {
+      Consumer<Scenario<Object, Object>> restores = Scenario::includeRestores;
+      return Stories.of(() -> {
+        if (run.isEmpty()) {
+          explore(1, 200, restores);
+        } else {
+          TestSystem.replay(codec(), run, scenario().andThen(restores));
+        }
+      });
     }
 
     /** Returns the steps of some seeds, with every kind of fault. */
@@ -103,9 +118,11 @@ class ExampleTest {
             List.of(
                 summary.crashes(),
                 summary.cuts(),
+                summary.pauses(),
+                summary.stalls(),
                 summary.timers(),
                 summary.snapshotsWithMessages()))
-        .allMatch(count -> count > 10);
+        .allMatch(count -> count > 5);
     assertThat(summary.restores()).isZero();
   }
 
@@ -119,13 +136,8 @@ class ExampleTest {
   private String failure(String... mistake) throws Exception {
     Example example = example(mistake);
     example.test("anOrderIsPaid");
-    Throwable failure = catchThrowable(() -> example.explore(1, 200));
-    assertThat(failure).isInstanceOf(AssertionError.class);
-    String text = String.valueOf(failure.getMessage());
-    long seed = Long.parseLong(text.replaceAll("(?s)Seed (\\d+):.*", "$1"));
-    assertThat(text).contains("explore(codec, %d, %d, ...)".formatted(seed, seed));
-    assertThatThrownBy(() -> example.explore(seed, seed))
-        .hasMessageStartingWith(text.substring(0, text.indexOf("The last steps")));
+    String text = Stories.repeatable(example.codec(), example.scenario());
+    assertThat(Stories.steps(text)).hasSizeLessThanOrEqualTo(30);
     return text;
   }
 
@@ -172,15 +184,19 @@ class ExampleTest {
     return Stream.of(block.split("…", -1)).map(String::strip).filter(part -> !part.isEmpty());
   }
 
-  /** Prints the steps in another JVM. */
-  public static void main(String[] classes) throws Exception {
-    System.out.print(new Example(Path.of(classes[0])).steps());
+  /** Prints the steps, and repeats a failed run, in another JVM. */
+  public static void main(String[] arguments) throws Exception {
+    Example example = new Example(Path.of(arguments[0]));
+    System.out.print(example.steps() + example.withRestores(arguments[1]));
   }
 
   @Test
-  void aSeedGivesTheSameStepsInAnotherJvm() throws Exception {
-    String steps = example().steps();
-    assertThat(steps).contains("crashes", "is cut", "has restored");
+  void aSeedAndAShortenedRunGiveTheSameStepsInAnotherJvm() throws Exception {
+    Example example = example();
+    String steps = example.steps();
+    assertThat(steps).contains("crashes", "is cut", "is paused", "held up", "has restored");
+    String failure = example.withRestores("");
+    assertThat(failure).contains("has restored");
     Path output = directory.resolve("output");
     Process other =
         new ProcessBuilder(
@@ -189,7 +205,8 @@ class ExampleTest {
                 "-cp",
                 Sources.CLASS_PATH,
                 ExampleTest.class.getName(),
-                directory.toString())
+                directory.toString(),
+                Stories.argument(failure))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .redirectOutput(output.toFile())
             .start();
@@ -198,6 +215,6 @@ class ExampleTest {
     } finally {
       other.destroyForcibly();
     }
-    assertThat(output).hasContent(steps);
+    assertThat(output).hasContent(steps + Stories.withoutAdvice(failure));
   }
 }

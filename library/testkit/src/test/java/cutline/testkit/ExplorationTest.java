@@ -16,6 +16,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ExplorationTest {
 
@@ -50,6 +52,7 @@ class ExplorationTest {
     assertThatThrownBy(() ->
             explore(scenario -> {
               var a = scenario.system().add("A", Actor::new);
+              a.run((_, context) -> context.setTimer("no request", context.now().plusSeconds(1)));
               scenario.workload(
                   1,
                   _ ->
@@ -58,7 +61,7 @@ class ExplorationTest {
                       }));
               scenario.always("true", _ -> true);
             }))
-        .hasMessageContaining("no call to an application has succeeded");
+        .hasMessageContaining("no request of the workload has succeeded");
     assertThatThrownBy(() ->
             TestSystem.explore(
                 Actor.CODEC,
@@ -223,6 +226,61 @@ class ExplorationTest {
             }))
         .hasMessageStartingWith("Seed 1: ")
         .hasRootCauseInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aNodeIsSometimesCutOffFromAllOthers() {
+    List<String> steps = new ArrayList<>();
+    TestSystem.explore(
+        Actor.CODEC,
+        1,
+        20,
+        scenario -> {
+          oneMessage(scenario, (_, _) -> {});
+          List.of("C", "D").forEach(name -> scenario.system().add(name, Actor::new));
+          scenario.atEnd("any steps", _ -> steps.addAll(scenario.system().steps()));
+        });
+    assertThat(steps).anyMatch(step -> step.matches(".* is cut off from [AB], C, D"));
+  }
+
+  /** An outbox that repeats its open requests only when its process starts. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void codeCanRunAfterEachStart(boolean isOutsideTheNode) {
+    Summary summary =
+        TestSystem.explore(
+            Actor.CODEC,
+            1,
+            30,
+            scenario -> {
+              TestSystem<String, String> system = scenario.system();
+              List<TestNode<String, String, Actor>> node = new ArrayList<>();
+              BiConsumer<Actor, Context<String>> close =
+                  (_, context) -> context.keyedState("open", String.class).clear();
+              node.add(
+                  system.add(
+                      "A",
+                      () -> {
+                        if (isOutsideTheNode) {
+                          system.later(Duration.ZERO, () -> node.getFirst().run(close));
+                        } else {
+                          node.getFirst().runLater(Duration.ZERO, close);
+                        }
+                        return new Actor();
+                      }));
+              scenario.workload(
+                  3,
+                  _ ->
+                      node.getFirst()
+                          .run((_, context) -> {
+                            context.keyedState("open", String.class).put("mail", "");
+                            context.afterCommit(
+                                () -> node.getFirst().runLater(Duration.ofSeconds(1), close));
+                          }));
+              scenario.atEnd(
+                  "nothing is open", snapshot -> snapshot.keyedStateNames("A").isEmpty());
+            });
+    assertThat(summary.crashes()).isGreaterThan(5);
   }
 
   @Test

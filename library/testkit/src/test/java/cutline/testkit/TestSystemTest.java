@@ -210,6 +210,14 @@ class TestSystemTest {
   }
 
   @Test
+  void aStateThatChangesOutsideACallFailsTheTest() {
+    assertThatThrownBy(
+            () -> a.run((actor, context) -> context.afterCommit(() -> actor.onTimer("x", context))))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("the state of A has changed outside a call, to x");
+  }
+
+  @Test
   void aRangeOfKeyedStateIncludesTheCallsOwnChanges() {
     a.run((_, context) -> context.keyedState("map", Long.class).putAll(Map.of("a", 1L, "b", 2L)));
     a.run((_, context) -> {

@@ -180,6 +180,10 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     mark();
   }
 
+  public Map<String, @Nullable Object> keyedChanges() {
+    return maps.changes();
+  }
+
   private void mark() {
     if (context.codec().skipsRoundTripCheck()) {
       state = application.capture();

@@ -73,6 +73,18 @@ public final class KeyedMaps {
     return new KeyedMap<>(this, KeyedState.requireName(name), type, "", null);
   }
 
+  /** Returns the entries that the current call has changed; {@code null} for a removed one. */
+  public Map<String, @Nullable Object> changes() {
+    Map<String, @Nullable Object> changes = new LinkedHashMap<>();
+    touched.forEach((key, value) -> {
+      byte[] before = value == null || value.asRead() == null ? state.get(key) : value.asRead();
+      if (!Arrays.equals(before, value == null ? null : value.encode(codec))) {
+        changes.put(key, value == null ? null : value.value());
+      }
+    });
+    return changes;
+  }
+
   /** Applies the current call's changes. If a value can't be encoded, applies none of them. */
   public void apply() {
     if (touched.isEmpty()) {

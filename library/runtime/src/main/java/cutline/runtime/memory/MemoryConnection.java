@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ final class MemoryConnection implements Connection {
 
   private final String local;
   private final String remote;
-  private final Executor arrivals;
+  private final MemoryNetwork.Carrier carrier;
   private final Consumer<MemoryConnection> whenClosed;
   private final MemoryConnection other;
 
@@ -44,8 +43,11 @@ final class MemoryConnection implements Connection {
   private volatile boolean cut;
 
   MemoryConnection(
-      String local, String remote, Executor arrivals, Consumer<MemoryConnection> whenClosed) {
-    this.arrivals = arrivals;
+      String local,
+      String remote,
+      MemoryNetwork.Carrier carrier,
+      Consumer<MemoryConnection> whenClosed) {
+    this.carrier = carrier;
     this.local = local;
     this.remote = remote;
     this.whenClosed = whenClosed;
@@ -55,7 +57,7 @@ final class MemoryConnection implements Connection {
   private MemoryConnection(MemoryConnection other) {
     this.local = other.remote;
     this.remote = other.local;
-    this.arrivals = other.arrivals;
+    this.carrier = other.carrier;
     this.whenClosed = other.whenClosed;
     this.other = other;
   }
@@ -129,7 +131,7 @@ final class MemoryConnection implements Connection {
     synchronized (this) {
       inFlight.add(frames);
     }
-    arrivals.execute(this::arrive);
+    carrier.carry(remote, local, this::arrive);
   }
 
   private void arrive() {

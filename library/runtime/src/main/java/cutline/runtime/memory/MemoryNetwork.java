@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 
 /**
  * Connects processes in one JVM. It has no thread or clock of its own, so with a single thread,
@@ -18,24 +17,29 @@ import java.util.concurrent.Executor;
  */
 public final class MemoryNetwork {
 
+  /** Decides when frames arrive. */
+  public interface Carrier {
+
+    /**
+     * Called for each group of frames that is sent. The arrivals may run late and in any order, and
+     * each connection still keeps the order of its frames.
+     */
+    void carry(String from, String to, Runnable arrival);
+  }
+
   private final Map<String, Transport.Acceptor> acceptors = new ConcurrentHashMap<>();
   private final List<MemoryConnection> ends = new CopyOnWriteArrayList<>();
   private final Set<Set<String>> partitions = ConcurrentHashMap.newKeySet();
-  private final Executor arrivals;
+  private final Carrier carrier;
 
   /** Creates a network that delivers frames at once, on the thread that sends them. */
   public MemoryNetwork() {
-    this(Runnable::run);
+    this((from, to, arrival) -> arrival.run());
   }
 
-  /**
-   * Creates a network with delays.
-   *
-   * @param arrivals gets a task for each group of frames that is sent. It may run the tasks late
-   *     and in any order, and each connection still keeps the order of its frames
-   */
-  public MemoryNetwork(Executor arrivals) {
-    this.arrivals = arrivals;
+  /** Creates a network with delays. */
+  public MemoryNetwork(Carrier carrier) {
+    this.carrier = carrier;
   }
 
   /**
@@ -85,7 +89,7 @@ public final class MemoryNetwork {
         dialer.failed(DialFailure.absent("no process is listening as " + to));
         return;
       }
-      MemoryConnection near = new MemoryConnection(from, to, arrivals, ends::remove);
+      MemoryConnection near = new MemoryConnection(from, to, carrier, ends::remove);
       MemoryConnection far = near.otherEnd();
       ends.addAll(List.of(near, far));
       Transport.Receiver dialled = dialer.connected(near);

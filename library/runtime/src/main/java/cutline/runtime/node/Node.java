@@ -18,6 +18,7 @@ import cutline.runtime.snapshot.RestoreProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -132,6 +133,14 @@ public final class Node<S, M> {
   /** For tests: sets whether this node trusts its stored state without asking its peers. */
   void trustState(boolean trust) {
     state.trustState(trust);
+  }
+
+  /**
+   * For the test kit: returns the entries that the current call has changed so far, by their map's
+   * name, a space and their key. A removed entry is {@code null}.
+   */
+  public Map<String, @Nullable Object> keyedChanges() {
+    return state.keyedChanges();
   }
 
   /** Sets an action that tells the driver of new mail. It runs on the thread that brings it. */

@@ -40,6 +40,7 @@ import cutline.runtime.wire.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -524,6 +525,10 @@ final class NodeState<S, M> {
 
   Peer peer(String name) {
     return peers.get(name);
+  }
+
+  Map<String, @Nullable Object> keyedChanges() {
+    return invoker.keyedChanges();
   }
 
   void trustState(boolean trust) {

@@ -69,7 +69,7 @@ class MemoryNetworkTest {
   }
 
   private Executor arrivals = Runnable::run;
-  private final MemoryNetwork network = new MemoryNetwork(task -> arrivals.execute(task));
+  private final MemoryNetwork network = new MemoryNetwork((_, _, task) -> arrivals.execute(task));
   private final List<End> accepted = new ArrayList<>();
 
   MemoryNetworkTest() {

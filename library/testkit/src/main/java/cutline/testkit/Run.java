@@ -1,16 +1,16 @@
 package cutline.testkit;
 
-import cutline.api.Codec;
 import cutline.api.GlobalSnapshot;
-import cutline.api.OutcomeUnknownException;
-import cutline.api.RefusedException;
 import cutline.runtime.Untrusted;
+import cutline.testkit.Choices.Choice;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Takes a {@link Scenario} through its phases for one seed, and checks its rules. */
-final class Exploration<S, M> {
+final class Run<S, M> {
 
   private static final int MAX_SETTLING_ROUNDS = 10;
   private static final int MAX_SETTLING_TIMERS = 500;
@@ -19,51 +19,19 @@ final class Exploration<S, M> {
   private final Scenario<S, M> scenario;
   private final Faults<S, M> faults;
 
-  private Exploration(World<S, M> world) {
+  private Run(World<S, M> world) {
     this.world = world;
     this.scenario = new Scenario<>(new TestSystem<>(world));
     this.faults = new Faults<>(world, scenario, this::checkMeanwhile);
   }
 
-  static <S, M> Summary run(
-      Codec<S, M> codec, long first, long last, Consumer<Scenario<S, M>> setUp) {
-    if (first > last) {
-      throw new IllegalArgumentException("there are no seeds from %d to %d".formatted(first, last));
+  /** Makes a run in a new world, and leaves any failure there. */
+  static <S, M> void make(World<S, M> world, Consumer<Scenario<S, M>> setUp) {
+    try {
+      new Run<>(world).run(setUp);
+    } catch (RuntimeException | AssertionError e) {
+      var unused = world.fail("the test throws " + e, e);
     }
-    Tally tally = new Tally();
-    boolean needsSnapshots = false;
-    for (; tally.seeds <= last - first; tally.seeds++) {
-      long seed = first + tally.seeds;
-      World<S, M> world = new World<>(codec, seed);
-      world.tally = tally;
-      if (first == last) {
-        world.stepsShown = Steps.MAX_KEPT;
-        world.explanation = text -> "Seed " + seed + ": " + text;
-      } else {
-        world.explanation =
-            text ->
-                "Seed %1$d: %2$s\nTo repeat only this seed, and see more steps, call explore(codec, %1$d, %1$d, ...)."
-                    .formatted(seed, text);
-      }
-      Exploration<S, M> exploration = new Exploration<>(world);
-      try {
-        exploration.run(setUp);
-      } catch (RuntimeException | AssertionError e) {
-        throw world.fail("the test throws " + e, e);
-      }
-      needsSnapshots |= !exploration.scenario.always.isEmpty();
-    }
-    if (tally.callsAfterSetUp == 0) {
-      throw nothingChecked(
-          "no call to an application has succeeded after the set-up: add a workload");
-    } else if (needsSnapshots && tally.snapshots == 0) {
-      throw nothingChecked("no snapshot was completed amid the faults: try more seeds");
-    }
-    return tally.summary();
-  }
-
-  private static AssertionError nothingChecked(String reason) {
-    return new AssertionError("Nothing was checked, because " + reason);
   }
 
   private void run(Consumer<Scenario<S, M>> setUp) {
@@ -71,8 +39,10 @@ final class Exploration<S, M> {
     if (scenario.always.isEmpty() && scenario.atEnd.isEmpty()) {
       throw world.fail("nothing is checked: add a rule with always or atEnd", null);
     }
+    world.tally.hasWorkload |= scenario.requests > 0;
+    world.tally.needsSnapshots |= !scenario.always.isEmpty();
     world.beginRequest();
-    faults.begin();
+    world.faults = faults;
     for (int number = 0; number < scenario.requests; number++) {
       request(number);
     }
@@ -103,11 +73,15 @@ final class Exploration<S, M> {
   }
 
   private void request(int number) {
-    pass(faults.pause());
-    try {
-      scenario.workload.accept(number);
-    } catch (RefusedException | OutcomeUnknownException e) {
-      world.log("failed request", "request %d fails: %s".formatted(number, e.getMessage()));
+    world.choices.beginRequest(number);
+    pass(faults.gap());
+    if (!world.choices.allows(new Choice(Choices.Kind.REQUEST, number))) {
+      return;
+    }
+    world.random.setSeed(world.choices.numbers("the workload").nextLong());
+    if (world.attempt("request " + number, () -> scenario.workload.accept(number))) {
+      world.tally.requests++;
+    } else {
       // Otherwise, one long outage would use up all requests.
       world.runUntil(() -> world.running().size() == world.nodes.size(), settlingTime());
     }
@@ -141,7 +115,8 @@ final class Exploration<S, M> {
           thrown == null
               ? ""
               : ": " + (thrown instanceof AssertionError ? thrown.getMessage() : thrown);
-      throw world.fail(
+      throw world.breakRule(
+          "the rule " + rule.name(),
           "the rule \"%s\" is broken %s%s\nThe snapshot:%s"
               .formatted(rule.name(), when, detail, describe(snapshot)),
           thrown);
@@ -152,9 +127,12 @@ final class Exploration<S, M> {
     StringBuilder text = new StringBuilder();
     Consumer<String> line = each -> text.append("\n  ").append(Untrusted.line(each));
     world.nodes.forEach((name, node) -> {
-      line.accept(name + " has the state " + snapshot.states().get(name));
-      node.maps.forEach(
-          (map, type) -> line.accept("  " + map + ": " + snapshot.keyedState(name, map, type)));
+      line.accept(name + " has the state " + Descriptions.text(snapshot.states().get(name)));
+      node.maps.forEach((map, type) -> {
+        SortedMap<String, Object> values = new TreeMap<>(snapshot.keyedState(name, map, type));
+        values.replaceAll((key, value) -> Descriptions.text(value));
+        line.accept("  " + map + ": " + values);
+      });
       List<String> timers =
           snapshot.timers(name).entrySet().stream()
               .map(
@@ -167,7 +145,9 @@ final class Exploration<S, M> {
     line.accept(
         "in flight: "
             + snapshot.inFlight().stream()
-                .map(each -> "%s from %s to %s".formatted(each.message(), each.from(), each.to()))
+                .map(each ->
+                    "%s from %s to %s"
+                        .formatted(Descriptions.text(each.message()), each.from(), each.to()))
                 .toList());
     return text.toString();
   }

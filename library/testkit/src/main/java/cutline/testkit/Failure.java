@@ -1,0 +1,35 @@
+package cutline.testkit;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a test has failed.
+ *
+ * @param kind a rule's name, an exception's class, or a sentence without values or times
+ * @param place the program's own frames in that exception's stack trace
+ */
+record Failure(String kind, List<String> place, AssertionError error) {
+
+  static Failure of(String kind, @Nullable Throwable thrown, AssertionError error) {
+    if (thrown == null) {
+      return new Failure(kind, List.of(), error);
+    }
+    List<String> place =
+        Stream.of(thrown.getStackTrace())
+            .takeWhile(frame -> !frame.getClassName().equals(Run.class.getName()))
+            .filter(frame -> !frame.getClassName().matches("(cutline|java|jdk)\\..*"))
+            .map(frame -> frame.getClassName() + ":" + frame.getLineNumber())
+            .distinct()
+            .toList();
+    return new Failure(thrown.getClass().getName(), place, error);
+  }
+
+  /** A place may be unknown, because the JVM omits the stack trace of some frequent exceptions. */
+  boolean isLike(@Nullable Failure other) {
+    return other != null
+        && kind.equals(other.kind)
+        && (place.equals(other.place) || place.isEmpty() || other.place.isEmpty());
+  }
+}
