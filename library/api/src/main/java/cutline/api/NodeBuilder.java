@@ -154,7 +154,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    *
    * <p>A process with the wrong schema would find an empty store and no owner. So until the store
    * has been connected to every peer once, calls are refused with {@link
-   * RefusedException.Reason#PEER_OFFLINE}.
+   * RefusedException.Reason#PEER_OFFLINE}. And if another process is running at one of this node's
+   * addresses when a new store starts, this one dials no peer.
    */
   public NodeBuilder<S, M, A> standby() {
     isStandby = true;

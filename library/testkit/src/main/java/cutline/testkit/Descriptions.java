@@ -56,6 +56,7 @@ final class Descriptions {
             .forEach(each -> addKind(read(each, record), depth - 1, kind));
       }
       case Message message when depth > 0 -> {
+        kind.append(message.getDescriptorForType().getFullName());
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
           if (!field.isRepeated() && (!field.hasPresence() || message.hasField(field))) {
             kind.append(field.getRealContainingOneof() == null ? "" : field.getFullName());

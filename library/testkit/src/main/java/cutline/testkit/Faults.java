@@ -88,6 +88,10 @@ final class Faults<S, M> {
     world.awaitConnections();
   }
 
+  boolean isOver() {
+    return isOver;
+  }
+
   /** See {@link World#delay}. */
   long delay(Object of) {
     SplittableRandom numbers = choices.numbers(of);
@@ -137,7 +141,7 @@ final class Faults<S, M> {
     SplittableRandom numbers = choices.numbers(kind);
     soon(choices.maybe(SNAPSHOT, numbers, SNAPSHOT_RATE / count), this::snapshot);
     soon(choices.maybe(FAULT, numbers, cutRate / count), random -> cut(node, random));
-    soon(choices.maybe(FAULT, numbers, stallRate / count), random -> stall(node, random));
+    soon(choices.maybe(FAULT, numbers, stallRate / count), random -> pauseOrStall(node, random));
     soon(
         choices.maybe(FAULT, numbers, crashRate / count / 3), random -> crash(any(random), random));
     soon(
@@ -145,7 +149,7 @@ final class Faults<S, M> {
     Random crash = choices.maybe(FAULT, numbers, crashRate / count);
     if (crash != null) {
       store.crashAnywhere(crash);
-      world.scheduler.after(0, () -> crash(node, crash));
+      after(0, () -> crash(node, crash));
     }
   }
 
@@ -166,14 +170,18 @@ final class Faults<S, M> {
     if (chosen != null) {
       long usual = chosen.nextBoolean() ? 0 : upTo(chosen, USUAL_DELAY);
       Random late = choices.maybe(DELAY, new SplittableRandom(chosen.nextLong()), 0.1);
-      world.scheduler.after(
-          late == null ? usual : longDelay(late),
-          () -> {
-            if (!isOver) {
-              action.accept(chosen);
-            }
-          });
+      after(late == null ? usual : longDelay(late), () -> action.accept(chosen));
     }
+  }
+
+  private void after(long delay, Runnable fault) {
+    world.scheduler.after(
+        delay,
+        () -> {
+          if (!isOver) {
+            fault.run();
+          }
+        });
   }
 
   private void crash(TestNode<?, ?, ?> node, Random random) {
@@ -208,7 +216,7 @@ final class Faults<S, M> {
   }
 
   /** Pauses a node, or holds up one direction of a connection. Nobody is told. */
-  private void stall(TestNode<?, ?, ?> node, Random random) {
+  private void pauseOrStall(TestNode<?, ?, ?> node, Random random) {
     if (node.others().isEmpty() || random.nextBoolean()) {
       if (node.isActive()) {
         node.pauseBySeed();

@@ -182,8 +182,11 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     while (!result.isDone()) {
       if (!isRunning) {
         throw outcomeUnknown();
+      } else if (owner.isPaused()) {
+        owner.awaitResume(); // The action is already in the mailbox, so requests keep their order.
+      } else {
+        step();
       }
-      step();
     }
     return World.result(result);
   }

@@ -115,7 +115,7 @@ final class Run<S, M> {
           thrown == null
               ? ""
               : ": " + (thrown instanceof AssertionError ? thrown.getMessage() : thrown);
-      throw world.breakRule(
+      throw world.fail(
           "the rule " + rule.name(),
           "the rule \"%s\" is broken %s%s\nThe snapshot:%s"
               .formatted(rule.name(), when, detail, describe(snapshot)),

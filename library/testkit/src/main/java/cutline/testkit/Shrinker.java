@@ -24,7 +24,7 @@ final class Shrinker<S, M> {
 
   private static final int SHORT_ENOUGH = 20;
 
-  /** This many calls without a pause count as the endless loop. The result is checked in full. */
+  /** This many calls without a break count as the endless loop. The result is checked in full. */
   private static final int LOOP_LIMIT = 500;
 
   /** Longer arguments for {@link TestSystem#replay} would be a nuisance to copy. */
@@ -54,15 +54,16 @@ final class Shrinker<S, M> {
     }
     World<S, M> shortest = repeat(Choices.parse(search().choices.toString()));
     String longRun = "call TestSystem.replay(codec, \"%d\", setUp)".formatted(seed);
-    if (!failure.isLike(shortest.failure) || shortest.length() >= original.length()) {
+    if (!failure.isLike(shortest.failure) || shortest.choices.made.equals(original.choices.made)) {
       return explain(original, "To repeat this run, %s.".formatted(longRun));
     }
     String argument = shortest.choices.toString();
     return explain(
         shortest,
-        "This run is shortened from the %d steps of seed %d. ".formatted(original.length(), seed)
+        "Seed %d failed after %d steps, and this simpler run fails in the same way. "
+                .formatted(seed, original.steps.count())
             + (argument.length() > MAX_ARGUMENT
-                ? "To repeat that long run, %s.".formatted(longRun)
+                ? "To repeat the long run, %s.".formatted(longRun)
                 : "To repeat it, call TestSystem.replay(codec, \"%s\", setUp)."
                     .formatted(argument)));
   }
@@ -137,7 +138,7 @@ final class Shrinker<S, M> {
   /** Returns a run if it fails in the same way, and is no longer than its rival. */
   private @Nullable World<S, M> attempt(long seed, Predicate<Choice> isAllowed, World<S, M> rival) {
     World<S, M> world = newWorld(new Choices(seed, isAllowed));
-    world.stepLimit = rival.steps.count();
+    world.stepLimit = 2 * rival.steps.count(); // Without a crash, there are more heartbeats.
     if (failure.kind().equals(World.LOOP)) {
       world.loopLimit = LOOP_LIMIT;
       world.stepLimit = Long.MAX_VALUE;

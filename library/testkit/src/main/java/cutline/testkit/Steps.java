@@ -20,6 +20,9 @@ final class Steps {
 
   static final int MAX_KEPT = 2_000;
 
+  private static final int MAX_COUNTED = 30;
+  private static final int MAX_FREQUENT_SHOWN = 6;
+
   private record Step(long number, long time, String text) {}
 
   private final Map<String, Deque<Step>> byKind = new LinkedHashMap<>();
@@ -34,13 +37,20 @@ final class Steps {
     }
   }
 
+  /**
+   * Returns a run's length, in which no kind of step, such as a heartbeat, can outweigh the rest.
+   */
+  int length() {
+    return byKind.values().stream().mapToInt(steps -> Math.min(steps.size(), MAX_COUNTED)).sum();
+  }
+
   long count() {
     return count;
   }
 
   /**
    * Returns the last steps whose numbers are below {@code end}, and a line for each gap. Kinds that
-   * could fill the list by themselves get only a third of it.
+   * could fill the list by themselves get only a few lines.
    */
   List<String> last(int limit, long end) {
     List<Step> frequent = new ArrayList<>();
@@ -49,7 +59,7 @@ final class Steps {
       List<Step> steps = all.stream().filter(step -> step.number() < end).toList();
       (steps.size() > limit ? frequent : shown).addAll(steps);
     }
-    shown.addAll(last(frequent, limit / 3));
+    shown.addAll(last(frequent, MAX_FREQUENT_SHOWN));
     List<String> lines = new ArrayList<>();
     long next = 0;
     for (Step step : last(shown, limit)) {

@@ -16,12 +16,15 @@ final class Tally {
   long snapshotsWithMessages;
   long callsAfterSetUp;
   boolean hasWorkload;
+  boolean hasTriedCall;
+  boolean hasConfirmedCall;
   boolean needsSnapshots;
   boolean hasWarned;
 
   /** Throws an {@link AssertionError} if the seeds have checked nothing. */
   Summary summary() {
-    if (hasWorkload && requests == 0) {
+    // A workload may also catch its refusals, or make its calls later.
+    if (hasWorkload && (requests == 0 || (hasTriedCall && !hasConfirmedCall))) {
       throw nothingChecked("no request of the workload has succeeded");
     } else if (callsAfterSetUp == 0) {
       throw nothingChecked(

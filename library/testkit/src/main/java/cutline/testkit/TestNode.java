@@ -77,7 +77,15 @@ public final class TestNode<S, M, A extends Application<S, M>> {
    * @throws OutcomeUnknownException if the node crashes during the call
    */
   public <T extends @Nullable Object> T call(BiFunction<A, Context<M>, T> action) {
-    return running().call("is called", action);
+    return call("is called", action);
+  }
+
+  private <T extends @Nullable Object> T call(String event, BiFunction<A, Context<M>, T> action) {
+    boolean counts = world.faults != null && !world.faults.isOver();
+    world.tally.hasTriedCall |= counts;
+    T result = (status == Status.PAUSED_BY_SEED ? alive() : running()).call(event, action);
+    world.tally.hasConfirmedCall |= counts;
+    return result;
   }
 
   /** Like {@link #call}, for an action without a result. */
@@ -86,13 +94,12 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   }
 
   private void run(String event, BiConsumer<A, Context<M>> action) {
-    running()
-        .call(
-            event,
-            (application, context) -> {
-              action.accept(application, context);
-              return true;
-            });
+    call(
+        event,
+        (application, context) -> {
+          action.accept(application, context);
+          return true;
+        });
   }
 
   /**
@@ -292,6 +299,11 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   /** Waits until the node can take a request. */
   private Incarnation<S, M, A> running() {
+    awaitResume();
+    return alive();
+  }
+
+  void awaitResume() {
     if (status == Status.PAUSED_BY_SEED && world.depth < MAX_WAITING) {
       world.runUntil(() -> status != Status.PAUSED_BY_SEED, Waits.MAX_SETTLING_TIME.toNanos());
     }
@@ -300,7 +312,6 @@ public final class TestNode<S, M, A extends Application<S, M>> {
       throw new IllegalStateException(
           name + " is paused, so a request would wait forever: resume it first");
     }
-    return alive();
   }
 
   private Incarnation<S, M, A> alive() {

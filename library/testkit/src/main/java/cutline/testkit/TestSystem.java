@@ -82,7 +82,7 @@ public final class TestSystem<S, M> {
    *
    * <p>If a seed fails, this method looks for a shorter run that fails in the same way. It leaves
    * out requests, faults and long delays, and may try further seeds. So <b>any request may be left
-   * out</b>, unless the scenario also fails without all of them.
+   * out</b>, unless the scenario fails in the same way without any.
    *
    * @param setUp adds the nodes, the workload and the rules. It is called anew for each run, so
    *     create your fakes in it
@@ -164,7 +164,7 @@ public final class TestSystem<S, M> {
   }
 
   /**
-   * Sets how many deliveries, timers and answers may follow each other without a pause; 100,000 by
+   * Sets how many deliveries, timers and answers may follow each other without a break; 100,000 by
    * default. One more fails the test, because the program is probably in an endless loop. A timer
    * that repeats forever is fine, since the system rests until it is due.
    */
@@ -231,7 +231,11 @@ public final class TestSystem<S, M> {
         delay,
         () -> {
           world.countCall();
-          world.attempt("a later request", action);
+          try {
+            world.attempt("a later request", action);
+          } catch (RuntimeException | AssertionError e) {
+            throw world.fail("a later action throws " + e, e);
+          }
         });
   }
 

@@ -85,7 +85,11 @@ final class Tracer<S, M> implements Application<S, M> {
     try {
       T result = action.apply(call);
       keyedChanges.get().forEach(call::noteWrite);
-      lastState = encodedState();
+      byte[] state = encodedState();
+      if (!Arrays.equals(state, lastState)) {
+        call.text.append(", changes its state to ").append(Descriptions.text(capture()));
+      }
+      lastState = state;
       world.tally.callsAfterSetUp += world.faults == null ? 0 : 1;
       return result;
     } catch (RuntimeException | Error e) {
@@ -108,7 +112,7 @@ final class Tracer<S, M> implements Application<S, M> {
   void requireSameState() {
     byte[] current = encodedState();
     if (lastState != null && !Arrays.equals(lastState, current)) {
-      throw world.breakRule(
+      throw world.fail(
           node.name + " changes outside a call",
           "the state of %s has changed outside a call, to %s: change it only in a call, and not in an afterCommit action"
               .formatted(node.name, Descriptions.text(capture())),

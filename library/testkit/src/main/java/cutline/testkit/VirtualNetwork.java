@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Carries the nodes' frames in virtual time. A route is a list of a sender and a receiver. */
@@ -45,7 +46,7 @@ final class VirtualNetwork {
   void resumeDialing() {
     for (List<String> route : List.copyOf(waitingDials.keySet())) {
       if (isOpen(route.getFirst(), route.getLast())) {
-        waitingDials.remove(route).run();
+        Objects.requireNonNull(waitingDials.remove(route)).run();
       }
     }
   }
@@ -101,7 +102,7 @@ final class VirtualNetwork {
   }
 
   void release(List<String> route) {
-    stalled.remove(route).forEach(Runnable::run);
+    Objects.requireNonNull(stalled.remove(route)).forEach(Runnable::run);
     resumeDialing();
   }
 

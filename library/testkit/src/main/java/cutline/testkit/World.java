@@ -24,13 +24,13 @@ final class World<S, M> implements InstantSource {
   /** Timers count nanoseconds since 1970 in a {@code long}, which overflows in 2262. */
   private static final Instant END_OF_TIME = Instant.parse("2262-01-01T00:00:00Z");
 
-  private static final long MIN_PAUSE = Duration.ofMillis(1).toNanos();
+  private static final long MIN_BREAK = Duration.ofMillis(1).toNanos();
   private static final int STEPS_SHOWN = 200;
 
   /** The steps of an endless loop are shown from its beginning, and only this many. */
   private static final int LOOP_STEPS_SHOWN = 12;
 
-  /** After this many calls without a pause, their first steps are saved before they are dropped. */
+  /** After this many calls without a break, their first steps are saved before they are dropped. */
   private static final int LOOP_SUSPICION = 200;
 
   static final String LOOP = "an endless loop";
@@ -60,13 +60,16 @@ final class World<S, M> implements InstantSource {
   /** Whether a node is taking a step, so that the caller must be one of the applications. */
   boolean isInStep;
 
-  /** How many calls of {@link #runUntil} are under way. An event may wait, too. */
+  /**
+   * How many calls of {@link #runUntil} are under way. They nest if an event waits for a paused
+   * node.
+   */
   int depth;
 
   private Instant start = Instant.parse("2000-01-01T00:00:00Z");
   private boolean hasStarted;
-  private int callsSincePause;
-  private long lastPause;
+  private int callsSinceBreak;
+  private long lastBreak;
   private long loopStart;
   private List<String> loopSteps = List.of();
 
@@ -134,7 +137,7 @@ final class World<S, M> implements InstantSource {
     }
     startOnce();
     if (depth == 0) {
-      callsSincePause = 0;
+      callsSinceBreak = 0;
     }
   }
 
@@ -204,9 +207,9 @@ final class World<S, M> implements InstantSource {
         if (steps.count() > stepLimit) {
           throw fail("the run is too long", null);
         }
-        if (callsSincePause > 0 && scheduler.now() - lastPause >= MIN_PAUSE && isIdle()) {
-          lastPause = scheduler.now();
-          callsSincePause = 0;
+        if (callsSinceBreak > 0 && scheduler.now() - lastBreak >= MIN_BREAK && isIdle()) {
+          lastBreak = scheduler.now();
+          callsSinceBreak = 0;
         }
       }
     } finally {
@@ -243,23 +246,23 @@ final class World<S, M> implements InstantSource {
 
   /** Counts a delivery, a timer call or an answer. */
   void countCall() {
-    if (++callsSincePause == 1) {
+    if (++callsSinceBreak == 1) {
       loopStart = steps.count();
     }
-    if (callsSincePause == Math.min(LOOP_SUSPICION, maxCalls)) {
+    if (callsSinceBreak == Math.min(LOOP_SUSPICION, maxCalls)) {
       loopSteps = steps.last(STEPS_SHOWN, loopStart + LOOP_STEPS_SHOWN);
     }
-    if (callsSincePause > Math.min(maxCalls, loopLimit)) {
+    if (callsSinceBreak > Math.min(maxCalls, loopLimit)) {
       String what =
-          "there were more than %d deliveries, timers and answers without a pause. If that isn't an endless loop, raise maxCalls"
+          "there were more than %d deliveries, timers and answers without a break. If that isn't an endless loop, raise maxCalls"
               .formatted(maxCalls);
-      throw fail(LOOP, null, error(what, loopSteps, null));
+      throw fail(LOOP, what, null, loopSteps);
     }
   }
 
   /** Returns how many steps it takes to tell this run's story. */
   long length() {
-    return failure != null && failure.kind().equals(LOOP) ? loopStart : steps.count();
+    return failure != null && failure.kind().equals(LOOP) ? loopStart : steps.length();
   }
 
   List<? extends Incarnation<S, M, ?>> running() {
@@ -282,22 +285,20 @@ final class World<S, M> implements InstantSource {
 
   /** Returns the error to throw. It is always the first one, which later requests throw again. */
   AssertionError fail(String what, @Nullable Throwable cause) {
-    return fail(what, cause, error(what, steps.last(STEPS_SHOWN, Long.MAX_VALUE), cause));
+    return fail(cause == null ? what : cause.getClass().getName(), what, cause);
   }
 
-  /** Like {@link #fail}, but runs that break the same rule count as failing in the same way. */
-  AssertionError breakRule(String rule, String what, @Nullable Throwable cause) {
-    return fail(rule, null, error(what, steps.last(STEPS_SHOWN, Long.MAX_VALUE), cause));
+  /** Like {@link #fail}, for a failure whose {@link Failure#kind} isn't its cause's class. */
+  AssertionError fail(String kind, String what, @Nullable Throwable cause) {
+    return fail(kind, what, cause, steps.last(STEPS_SHOWN, Long.MAX_VALUE));
   }
 
-  private AssertionError fail(String kind, @Nullable Throwable thrown, AssertionError error) {
+  private AssertionError fail(
+      String kind, String what, @Nullable Throwable cause, List<String> story) {
     if (failure == null) {
-      failure = Failure.of(kind, thrown, error);
+      String text = what + "\nThe steps:\n  " + String.join("\n  ", story);
+      failure = Failure.of(kind, new AssertionError(text, cause));
     }
     return failure.error();
-  }
-
-  private static AssertionError error(String what, List<String> steps, @Nullable Throwable cause) {
-    return new AssertionError(what + "\nThe steps:\n  " + String.join("\n  ", steps), cause);
   }
 }

@@ -213,7 +213,7 @@ class ExplorationTest {
               scenario.workload(1, _ -> a.run((_, context) -> context.send("B", "x")));
               scenario.atEnd("true", _ -> true);
             }))
-        .hasMessageContaining("without a pause");
+        .hasMessageContaining("without a break");
   }
 
   @Test
@@ -226,6 +226,30 @@ class ExplorationTest {
             }))
         .hasMessageStartingWith("Seed 1: ")
         .hasRootCauseInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aWorkloadWhoseLaterCallsAllFailChecksNothing() {
+    assertThatThrownBy(() ->
+            TestSystem.explore(
+                Actor.CODEC,
+                1,
+                5,
+                scenario -> {
+                  var a = scenario.system().add("A", Actor::new);
+                  a.run(
+                      (_, context) -> context.setTimer("no request", context.now().plusSeconds(1)));
+                  scenario.workload(
+                      1,
+                      _ ->
+                          a.runLater(
+                              Duration.ZERO,
+                              (_, _) -> {
+                                throw new RefusedException(RefusedException.Reason.BUSY, "planned");
+                              }));
+                  scenario.atEnd("true", _ -> true);
+                }))
+        .hasMessageContaining("no request of the workload has succeeded");
   }
 
   @Test

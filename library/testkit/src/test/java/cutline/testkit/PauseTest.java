@@ -8,6 +8,7 @@ import cutline.api.Codec;
 import cutline.api.Context;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +65,10 @@ class PauseTest {
   void aPauseExposesAHolderThatTrustsItsTimer() {
     assertThat(Stories.steps(Stories.repeatable(CODEC, scenario -> lease(scenario, false))))
         .containsSubsequence(
-            "A is paused", "A resumes", "A is called", "A fires the timer 'step down'");
+            "A is paused",
+            "A resumes",
+            "A is called, changes its state to 1",
+            "A fires the timer 'step down'");
   }
 
   @Test
@@ -108,9 +112,15 @@ class PauseTest {
             30,
             scenario -> {
               var a = scenario.system().add("A", Actor::new);
+              List<Integer> order = new ArrayList<>();
               for (int i = 0; i < 100; i++) {
-                scenario.system().later(Duration.ofMillis(i), () -> a.run((_, _) -> {}));
+                int number = i;
+                scenario
+                    .system()
+                    .later(Duration.ofMillis(i), () -> a.run((_, _) -> order.add(number)));
               }
+              scenario.atEnd(
+                  "they keep their order", _ -> order.equals(order.stream().sorted().toList()));
               scenario.atEnd("no request waits", _ -> scenario.system().world.depth == 0);
             });
     assertThat(List.of(summary.pauses(), summary.crashes())).allMatch(count -> count > 0);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
@@ -42,7 +43,7 @@ class ShrinkerTest {
         });
     assertThat(text)
         .contains("\"not both\" is broken")
-        .containsPattern("the \\d+ steps of seed 1\\.");
+        .containsPattern("Seed 1 failed after \\d+ steps");
     assertThat(Stories.steps(text))
         .startsWith("A is called, sets seen[7] to 7", "A is called, sets seen[41] to 41")
         .hasSize(3);
@@ -59,6 +60,23 @@ class ShrinkerTest {
     assertThat(Stories.steps(text)).filteredOn(step -> step.startsWith("A is called")).hasSize(5);
   }
 
+  private static Failure thrownAt(String... classes) {
+    RuntimeException thrown = new RuntimeException(String.join(" ", classes));
+    thrown.setStackTrace(
+        Stream.of(classes)
+            .map(each -> new StackTraceElement(each, "", "", 1))
+            .toArray(StackTraceElement[]::new));
+    return Failure.of("", new AssertionError("", thrown));
+  }
+
+  @Test
+  void exceptionsAreComparedByTheirPlaceInTheProgram() {
+    Failure first = thrownAt("cutline.api.Context", "shop.Orders", "cutline.testkit.Tracer");
+    assertThat(first.isLike(thrownAt("shop.Orders", "cutline.testkit.Tracer", "shop.Workload")))
+        .isTrue();
+    assertThat(first.isLike(thrownAt("cutline.api.Context", "shop.Stock"))).isFalse();
+  }
+
   @Test
   void aHugeArgumentIsReplacedWithTheSeed() {
     String text =
@@ -72,7 +90,7 @@ class ShrinkerTest {
                   scenario.atEnd("never", _ -> false);
                 }));
     assertThat(text)
-        .endsWith("To repeat that long run, call TestSystem.replay(codec, \"2\", setUp).");
+        .endsWith("To repeat the long run, call TestSystem.replay(codec, \"2\", setUp).");
   }
 
   @Test
@@ -94,7 +112,9 @@ class ShrinkerTest {
           scenario.atEnd("true", _ -> true);
         });
     assertThat(Stories.steps(text))
-        .startsWith("A is called, sends 9 to B", "B receives 9 from A, sends 9 to A")
+        .startsWith(
+            "A is called, sends 9 to B",
+            "B receives 9 from A, sends 9 to A, changes its state to 9")
         .endsWith("... and so on")
         .hasSizeLessThan(20);
   }
