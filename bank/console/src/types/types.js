@@ -22,7 +22,8 @@
  * @property {string} to
  * @property {number[]} amounts
  * @property {string[]} ids
- * @property {number[]} [sentAt]
+ * @property {number[]} sentAt
+ * @property {number[]} sent the numbers of the events that sent them
  *
  * @typedef {object} Recorded money recorded on a channel so far
  * @property {string} from
@@ -42,16 +43,18 @@
  * @property {[string, string][]|null} channels
  * @property {Object<string, number|null>} balances
  * @property {InFlight[]} inFlight
- * @property {{from: string, to: string, snapshot: string, id: string, sentAt?: number}[]} markers
+ * @property {{from: string, to: string, snapshot: string, id: string, sentAt: number, sent: number}[]} markers
  * @property {number|null} total
  * @property {number|null} expected
  * @property {string|null} uncertain
  * @property {Object<string, string>} states
  * @property {{snapshot: string, process: string, recordedAt: number, balance: number|null,
- *     open: Recorded[], closed: Recorded[], complete: boolean}[]} recordings
+ *     open: Recorded[], closed: Recorded[], complete: boolean, ended: boolean}[]} recordings
+ * @property {number} restoredAt the latest restore's first event; 0 if there was none
  * @property {{sent: number, received: number}} counts
  * @property {string[]} commands
  * @property {boolean} paused
+ * @property {boolean} brokenOff whether a live log will get no more events
  *
  * @typedef {object} Batch
  * @property {string} run

@@ -29,11 +29,20 @@ public final class LogState {
    */
   private static final int MAX_IN_CHANNEL = 131_072;
 
-  /** The money in flight in one channel. Each list has one element per message. */
+  /**
+   * The money in flight in one channel. Each list has one element per message. {@code sent} has the
+   * numbers of the events that sent them.
+   */
   public record Money(
-      String from, String to, List<Long> amounts, List<String> ids, List<Long> sentAt) {}
+      String from,
+      String to,
+      List<Long> amounts,
+      List<String> ids,
+      List<Long> sentAt,
+      List<Long> sent) {}
 
-  public record Marker(String from, String to, String snapshot, String id, long sentAt) {}
+  public record Marker(
+      String from, String to, String snapshot, String id, long sentAt, long sent) {}
 
   public record Counts(long sent, long received) {}
 
@@ -45,6 +54,7 @@ public final class LogState {
   private final Uncertainty uncertainty;
   private long seq;
   private long at;
+  private long restoredAt;
   private long sent;
   private long received;
   private int messagesInFlight;
@@ -71,6 +81,7 @@ public final class LogState {
     });
     seq = other.seq;
     at = other.at;
+    restoredAt = other.restoredAt;
     sent = other.sent;
     received = other.received;
     messagesInFlight = other.messagesInFlight;
@@ -169,6 +180,9 @@ public final class LogState {
   }
 
   private void restore(String process, @Nullable Long balance) {
+    if (!isRestoring()) {
+      restoredAt = seq;
+    }
     int epoch = epochs.merge(process, 1, Integer::sum);
     balances.put(process, balance);
     down.remove(process);
@@ -195,6 +209,12 @@ public final class LogState {
     return at;
   }
 
+  /** Returns the number of the latest restore's first event, or 0 if there was no restore. */
+  @JsonProperty
+  public long restoredAt() {
+    return restoredAt;
+  }
+
   @JsonProperty
   public Map<String, @Nullable Long> balances() {
     return balances;
@@ -213,7 +233,8 @@ public final class LogState {
                 channel.to(),
                 money.stream().map(InFlightMessage::amount).toList(),
                 money.stream().map(InFlightMessage::id).toList(),
-                money.stream().map(InFlightMessage::sentAt).toList()));
+                money.stream().map(InFlightMessage::sentAt).toList(),
+                money.stream().map(InFlightMessage::sent).toList()));
       }
     });
     return all;
@@ -227,7 +248,13 @@ public final class LogState {
         String snapshot = message.snapshot();
         if (snapshot != null) {
           all.add(
-              new Marker(channel.from(), channel.to(), snapshot, message.id(), message.sentAt()));
+              new Marker(
+                  channel.from(),
+                  channel.to(),
+                  snapshot,
+                  message.id(),
+                  message.sentAt(),
+                  message.sent()));
         }
       }
     });

@@ -61,8 +61,17 @@ final class SnapshotHistory {
     }
   }
 
-  List<UndecidedPart> undecided(long seq) {
-    return tracks.values().stream().flatMap(track -> track.undecided(seq).stream()).toList();
+  /**
+   * Returns what had been recorded after event {@code seq} for the running snapshots, and for the
+   * newest snapshot even if it had ended. The oldest snapshot comes first.
+   */
+  List<RecordedPart> recordedParts(long seq) {
+    List<SnapshotTrack> begun =
+        tracks.values().stream().filter(track -> track.first() <= seq).toList();
+    return begun.stream()
+        .filter(track -> track.equals(begun.getLast()) || !track.hasEnded(seq))
+        .flatMap(track -> track.recordedParts(seq).stream())
+        .toList();
   }
 
   @Nullable SnapshotTrack get(String id) {

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import cutline.bank.archive.SnapshotJson;
 import cutline.bank.domain.BankSnapshot;
-import cutline.console.log.UndecidedPart.RecordedChannel;
+import cutline.console.log.RecordedPart.RecordedChannel;
 import cutline.core.Channel;
 import cutline.trace.Event;
 import cutline.trace.EventDetails;
@@ -177,20 +177,23 @@ public final class SnapshotTrack {
     return parts.values().stream().allMatch(part -> part.completeSeq <= seq);
   }
 
-  List<UndecidedPart> undecided(long seq) {
-    List<UndecidedPart> undecided = new ArrayList<>();
-    if (first > seq || isWhole(seq)) {
-      return undecided;
-    }
+  /** Returns whether the snapshot had been completed or abandoned after event {@code seq}. */
+  boolean hasEnded(long seq) {
+    return isWhole(seq) || parts.values().stream().anyMatch(part -> part.endSeq <= seq);
+  }
+
+  List<RecordedPart> recordedParts(long seq) {
+    List<RecordedPart> found = new ArrayList<>();
+    boolean ended = hasEnded(seq);
     for (Part part : parts.values()) {
       Long recorded = part.recordedSeq;
-      if (recorded != null && recorded <= seq && seq < part.endSeq) {
+      if (recorded != null && recorded <= seq) {
         List<ClosedChannel> closed =
             part.closed.stream().filter(channel -> channel.seq() <= seq).toList();
         List<String> open = new ArrayList<>(shape.senders(part.process));
         closed.forEach(channel -> open.remove(channel.from()));
-        undecided.add(
-            new UndecidedPart(
+        found.add(
+            new RecordedPart(
                 id,
                 part.process,
                 recorded,
@@ -199,10 +202,11 @@ public final class SnapshotTrack {
                 closed.stream()
                     .map(each -> new RecordedChannel(each.from(), each.count(), each.sum()))
                     .toList(),
-                part.completeSeq <= seq));
+                part.completeSeq <= seq,
+                ended));
       }
     }
-    return undecided;
+    return found;
   }
 
   @JsonProperty

@@ -63,6 +63,7 @@ public final class WatchedLog {
   private final SequencedMap<String, BankSnapshot> inconsistent = new LinkedHashMap<>();
 
   private volatile CommandHandler commands = CommandHandler.NONE;
+  private volatile boolean brokenOff;
   private @Nullable EventLog unverified;
 
   private WatchedLog(LogInfo info, LogShape shape, int mostEvents) {
@@ -107,6 +108,15 @@ public final class WatchedLog {
       publish(decided);
     }
     notifyAll();
+  }
+
+  /** Notes that a live log will get no more events, although its bank may still be running. */
+  public void breakOff() {
+    brokenOff = true;
+  }
+
+  public boolean isBrokenOff() {
+    return brokenOff;
   }
 
   private @Nullable NaiveSum naive(SnapshotTrack snapshot) {
@@ -242,8 +252,8 @@ public final class WatchedLog {
     }
   }
 
-  public synchronized List<UndecidedPart> undecided(long seq) {
-    return snapshots.undecided(seq);
+  public synchronized List<RecordedPart> recordedParts(long seq) {
+    return snapshots.recordedParts(seq);
   }
 
   /**

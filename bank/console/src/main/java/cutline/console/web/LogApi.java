@@ -54,7 +54,8 @@ final class LogApi {
 
   private record Range(long first, long last) {}
 
-  private record EventsAnswer(String run, long first, long last, List<Event> events) {}
+  private record EventsAnswer(
+      String run, long first, long last, boolean brokenOff, List<Event> events) {}
 
   LogApi(String run, WatchedLogs logs) {
     this.run = run;
@@ -127,7 +128,7 @@ final class LogApi {
     List<String> wanted = types == null ? List.of() : List.of(types.split(","));
     List<Event> events =
         log.after(after, limit, event -> types == null || wanted.contains(event.details().type()));
-    request.json(new EventsAnswer(run, log.first(), log.last(), events));
+    request.json(new EventsAnswer(run, log.first(), log.last(), log.isBrokenOff(), events));
   }
 
   private void snapshots(Context request) {

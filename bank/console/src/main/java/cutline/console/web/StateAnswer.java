@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import cutline.console.log.Command;
 import cutline.console.log.LogInfo;
 import cutline.console.log.LogState;
-import cutline.console.log.UndecidedPart;
+import cutline.console.log.RecordedPart;
 import cutline.console.log.WatchedLog;
 import cutline.trace.Event;
 import cutline.trace.LogHeader;
@@ -28,9 +28,10 @@ record StateAnswer(
     @JsonUnwrapped LogState state,
     @Nullable Long expected,
     Map<String, String> states,
-    List<UndecidedPart> recordings,
+    List<RecordedPart> recordings,
     Collection<Command.Kind> commands,
     boolean paused,
+    boolean brokenOff,
     List<Event> events) {
 
   static StateAnswer of(
@@ -41,7 +42,7 @@ record StateAnswer(
       Collection<Command.Kind> commands) {
     LogHeader header = log.shape().header();
     var channels = log.shape().channels();
-    List<UndecidedPart> recordings = log.undecided(state.seq());
+    List<RecordedPart> recordings = log.recordedParts(state.seq());
     Map<String, String> states = new LinkedHashMap<>();
     for (String process : header.processes().names()) {
       states.put(process, state.isDown(process) ? "down" : recordingState(process, recordings));
@@ -64,14 +65,17 @@ record StateAnswer(
         recordings,
         commands,
         log.commands().isPaused(),
+        log.isBrokenOff(),
         events);
   }
 
-  private static String recordingState(String process, List<UndecidedPart> recordings) {
-    List<UndecidedPart> parts =
-        recordings.stream().filter(part -> part.process().equals(process)).toList();
+  private static String recordingState(String process, List<RecordedPart> recordings) {
+    List<RecordedPart> parts =
+        recordings.stream()
+            .filter(part -> !part.ended() && part.process().equals(process))
+            .toList();
     return parts.isEmpty()
         ? "up"
-        : parts.stream().allMatch(UndecidedPart::complete) ? "complete" : "recording";
+        : parts.stream().allMatch(RecordedPart::complete) ? "complete" : "recording";
   }
 }

@@ -37,7 +37,7 @@ final class Streams implements AutoCloseable {
   /** The maximum rate of a stream. A whole class may watch a busy bank over the same Wi-Fi. */
   private static final int MAX_BYTES_PER_MILLI = 1_000;
 
-  /** After this time without events, a stream sends a comment to keep the connection alive. */
+  /** After this time without events, a stream sends {@link Alive}. */
   static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(1);
 
   private static final String TYPE = "text/event-stream";
@@ -52,6 +52,9 @@ final class Streams implements AutoCloseable {
    * the events that the client needs.
    */
   private record Resync(String run, long first, long last) {}
+
+  /** Tells a client that the server still answers, and whether more events can come. */
+  private record Alive(boolean brokenOff) {}
 
   Streams(String run, WatchedLogs logs) {
     this.run = run;
@@ -136,7 +139,7 @@ final class Streams implements AutoCloseable {
       Thread.sleep(pause);
       log.await(after, signal, KEEP_ALIVE_INTERVAL.toMillis());
       while (!closed && log.isQuiet(after, signal)) {
-        send(out, ":\n\n");
+        send(out, "alive", null, EventJson.text(new Alive(log.isBrokenOff())));
         log.await(after, signal, KEEP_ALIVE_INTERVAL.toMillis());
       }
     }

@@ -3,6 +3,7 @@
 import { explain, get, post } from "./api.js";
 import { h } from "./dom.js";
 import { Player } from "./player.js";
+import { Recording } from "./recording.js";
 
 /** @typedef {import("./types.js").Snapshot} Snapshot */
 
@@ -32,6 +33,8 @@ export class App extends EventTarget {
   snapshots = [];
   /** @type {string|null} the id of the snapshot that the user chose; null to show the newest */
   pinned = null;
+  /** @type {string|undefined} the id of the snapshot that the user has cleared from the picture */
+  cleared;
   /** @type {string|null} the selected process, to which kill and restart apply */
   chosen = null;
   /** @type {Object<string, number>|null} the answers of the branches that were asked for their balances, one after another */
@@ -67,6 +70,7 @@ export class App extends EventTarget {
     this.player = player;
     this.chosen = null;
     this.pinned = null;
+    this.cleared = undefined;
     this.naive = null;
     this.snapshots = [];
     this.dispatchEvent(new CustomEvent("player"));
@@ -131,17 +135,40 @@ export class App extends EventTarget {
     return this.#candidates.findLast((one) => one.status !== "UNDECIDED") ?? this.newest ?? this.snapshots[0];
   }
 
-  /** The snapshot whose total is shown, which must have been decided before the current position. */
-  get latest() {
-    const { following, seq } = this.player;
-    return this.#candidates.findLast(
-      ({ status, last }) => status !== "UNDECIDED" && (following || Number(last) <= seq),
-    );
+  /** What the pinned snapshot, or else the newest, had recorded at the current position; undefined if it hadn't started. */
+  get recording() {
+    const { state, seq } = this.player;
+    if (this.pinned === null) {
+      return state?.newest;
+    }
+    const begun = this.snapshots.find(({ id, first }) => id === this.pinned && Number(first) <= seq);
+    return state?.recordings.get(this.pinned) ?? (begun && Recording.of(begun));
+  }
+
+  /** The recording, unless the user has cleared it or the bank has been restored since. */
+  get pictured() {
+    const { recording, cleared, player } = this;
+    return recording && recording.id !== cleared && recording.first > Number(player.state?.restoredAt)
+      ? recording
+      : undefined;
+  }
+
+  /** The recording's result, if it was decided before the current position. */
+  get result() {
+    const { recording, player } = this;
+    const result = this.snapshots.find(({ id }) => id === recording?.id);
+    return result?.status !== "UNDECIDED" && Number(result?.last) <= player.seq ? result : undefined;
+  }
+
+  clear() {
+    this.cleared = this.recording?.id;
+    this.dispatchEvent(new CustomEvent("snapshots"));
   }
 
   /** @param {string|null} snapshot */
   pin(snapshot) {
     this.pinned = snapshot;
+    this.cleared = snapshot === null ? this.cleared : undefined;
     this.dispatchEvent(new CustomEvent("snapshots"));
   }
 

@@ -4,12 +4,16 @@ import "./bank-stage.js";
 import "./event-list.js";
 import "./state-table.js";
 import { get } from "./api.js";
-import { h } from "./dom.js";
+import { h, setText } from "./dom.js";
 import { bankLegend } from "./legend.js";
+import { receipt } from "./receipt.js";
 import { snapshotButton } from "./snapshot-button.js";
-import { outcome, summary } from "./snapshots-screen.js";
+import { details } from "./snapshots-screen.js";
 
-/** @typedef {import("./app.js").App} App */
+/**
+ * @typedef {import("./app.js").App} App
+ * @typedef {import("./cut-state.js").CutState} CutState
+ */
 
 const COMMANDS = [
   ["pause", "Pause transfers", "P"],
@@ -24,7 +28,8 @@ class BankScreen extends HTMLElement {
   #table = /** @type {import("./state-table.js").StateTable} */ (h(/** @type {any} */ ("state-table")));
   #paused = h("p", { class: "paused", role: "status" }, "‖ Transfers are paused");
   #commands = h("div", { class: "commands", role: "group", "aria-label": "Commands" });
-  #last = h("div", { class: "last", role: "status" });
+  #last = h("div", { class: "last" });
+  #why = h("p", { class: "why", role: "status" });
   /** @type {App|null} */
   #app = null;
   /** @type {Text|null} */
@@ -38,7 +43,7 @@ class BankScreen extends HTMLElement {
         h("div", { class: "stage" }, this.#stage, this.#table, this.#paused),
         bankLegend(),
       ),
-      h("aside", { "aria-label": "Snapshot and events" }, this.#commands, this.#last, this.#events),
+      h("aside", { "aria-label": "Snapshot and events" }, this.#commands, this.#last, this.#why, this.#events),
     );
     this.#stage.addEventListener("choose", (event) => {
       /** @type {App} */ (this.#app).chosen = /** @type {CustomEvent} */ (event).detail;
@@ -49,7 +54,6 @@ class BankScreen extends HTMLElement {
   /** @param {App} app */
   show(app) {
     this.#app = app;
-    this.#stage.show(app.player);
     this.#commands.replaceChildren(
       snapshotButton(app),
       ...COMMANDS.map(([command, name, key]) =>
@@ -70,11 +74,11 @@ class BankScreen extends HTMLElement {
     this.#pause = /** @type {Text} */ (this.#commands.children[1]?.firstChild);
   }
 
-  /** Shows the latest snapshot or, if there is none, a link to the first lesson. */
-  render() {
+  /** Shows the snapshot's receipt or, if there has been no snapshot, a link to the first lesson. @param {CutState} state */
+  #showSnapshot(state) {
     const app = /** @type {App} */ (this.#app);
-    const { player, newest: last } = app;
-    if (!last) {
+    const { player, pictured, result } = app;
+    if (!state.newest) {
       const begin = async () => {
         const [first] = await get("/api/lessons");
         location.hash = "learn";
@@ -86,25 +90,22 @@ class BankScreen extends HTMLElement {
         h("button", { type: "button", class: "link", onclick: begin }, "Lesson 1"),
         " takes two minutes.",
       );
-      return;
-    }
-    const title = h("h2", {}, `Snapshot ${last.id}`);
-    if (!player.following && Number(last.last) > player.seq) {
-      this.#showResult(`${last.id} begun`, title, h("p", {}, "under way"));
+    } else if (!pictured) {
+      this.#showResult("cleared");
     } else {
-      const waits = last.status === "UNDECIDED" && app.may("cancel");
+      const snapshot = result ?? (player.following ? app.snapshots.find(({ id }) => id === pictured.id) : undefined);
+      const sums = receipt(pictured, state, result);
+      const about = snapshot ? details(snapshot) : "";
+      const cut = h("a", { href: "#space-time" }, "See its cut");
+      const naive = h("a", { href: "#compare" }, "Compare with a naive sum");
+      const waits = snapshot?.status === "UNDECIDED" && app.may("cancel");
       this.#showResult(
-        `${last.id} ${last.status} ${last.last} ${last.durationMicros}`,
-        title,
-        h("p", { class: outcome(last)[1] }, summary(last)),
+        `${pictured.id} ${sums.textContent} ${about} ${waits}`,
+        h("h2", {}, `Snapshot ${pictured.id}`),
+        sums,
+        h("p", {}, about),
         ...(waits ? [h("button", { type: "button", onclick: () => app.command("cancel") }, "Cancel")] : []),
-        ...(last.status === "COMPLETE"
-          ? [
-              h("a", { href: "#space-time" }, "See its cut"),
-              " · ",
-              h("a", { href: "#compare" }, "Compare with a naive sum"),
-            ]
-          : []),
+        ...(result?.status === "COMPLETE" ? [cut, " · ", naive] : []),
       );
     }
   }
@@ -126,10 +127,14 @@ class BankScreen extends HTMLElement {
   update() {
     const app = /** @type {App} */ (this.#app);
     const paused = app.player.json?.paused ?? false;
+    const state = /** @type {CutState} */ (app.player.state);
+    const { pictured } = app;
     this.#stage.chosen = app.chosen;
-    this.#table.show(/** @type {import("./cut-state.js").CutState} */ (app.player.state));
+    this.#stage.show(state, pictured);
+    this.#table.show(state, pictured);
     this.#paused.hidden = !paused;
-    this.render();
+    this.#showSnapshot(state);
+    setText(this.#why, (app.player.leisurely && pictured?.step?.sentence) || "");
     if (this.#pause) {
       this.#pause.data = paused ? "Resume transfers" : "Pause transfers";
     }

@@ -6,29 +6,30 @@
 import { h, s, set, setText, within } from "./dom.js";
 import { dollars, short } from "./format.js";
 import { Dots } from "./dots.js";
-import { key } from "./key.js";
+import { Labels } from "./labels.js";
 import { Layout } from "./layout.js";
+import { snapshotMarks } from "./snapshot-marks.js";
 
 /**
- * @typedef {import("./player.js").Player} Player
  * @typedef {import("./cut-state.js").CutState} CutState
  * @typedef {import("./cut-state.js").Lane} Lane
  * @typedef {import("./cut-state.js").Flight} Flight
+ * @typedef {import("./dots.js").Disc & {lane: Lane, flight: Flight, place: number}} Message
  */
 
 /** If there are more lanes than this, none are drawn. */
 const MAX_LANES = 400;
 const MAX_TOKENS = 240;
-/** If there are more messages than this, their amounts are left out, because they would be unreadable. */
+/** If there are more transfers than this, their amounts are left out, because they would be unreadable. */
 const MAX_AMOUNTS = 30;
-/** How long a branch still looks complete after its snapshot is decided, in milliseconds. */
-const AFTERGLOW = 1_600;
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 const dark = matchMedia("(prefers-color-scheme: dark)");
 
 export class BankStage extends HTMLElement {
-  /** @type {Player|null} */
-  #player = null;
+  /** @type {CutState|null} */
+  #state = null;
+  /** @type {import("./recording.js").Recording|undefined} the snapshot in the picture */
+  #recording;
   /** @type {Layout|null} */
   #layout = null;
   #under = s("svg", { class: "under", "aria-hidden": true });
@@ -38,26 +39,22 @@ export class BankStage extends HTMLElement {
   #dots = new Dots(this.#canvas);
   /** @type {Map<string, {group: SVGGElement, ring: SVGPathElement, name: SVGTextElement, amount: SVGTextElement, note: SVGTextElement}>} */
   #nodes = new Map();
-  /** @type {Map<string, {group: SVGGElement, text: SVGTextElement}>} */
-  #brackets = new Map();
-  /** @type {Map<string, SVGTextElement>} */
-  #counters = new Map();
-  /** @type {{group: SVGGElement, text: SVGTextElement}[]} */
+  /** @type {Message[]} the messages as they were last drawn */
+  #messages = [];
+  /** @type {import("./labels.js").Box[]} the room that branches and marks take */
+  #taken = [];
+  /** Identifies the marks, which are drawn again only if they have changed. */
+  #marked = "";
+  /** @type {{group: SVGGElement, diamond: SVGPathElement, text: SVGTextElement}[]} */
   #tokens = [];
   #lanes = s("g", { class: "lanes" });
-  #bracketGroup = s("g");
+  #marks = s("g");
   #tokenGroup = s("g", { "aria-hidden": true });
   #nodeGroup = s("g");
-  /** @type {Map<string, number>} */
-  #glow = new Map();
-  /** @type {Set<string>} */
-  #wasRecording = new Set();
   #names = "";
-  #changed = true;
   /** @type {{x: number, y: number}|null} */
   #pointer = null;
   #connected = new AbortController();
-  #watch = new AbortController();
   /** @type {string|null} */
   chosen = null;
   /** @type {Object<string, number>|null} the answers of the branches that were asked for their balances */
@@ -68,7 +65,7 @@ export class BankStage extends HTMLElement {
     this.#connected = new AbortController();
     const { signal } = this.#connected;
     this.replaceChildren(this.#under, this.#canvas, this.#over, this.#tip);
-    this.#under.replaceChildren(this.#lanes, this.#bracketGroup);
+    this.#under.replaceChildren(this.#lanes, this.#marks);
     this.#over.replaceChildren(this.#nodeGroup, this.#tokenGroup);
     this.#over.setAttribute("role", "group");
     this.#over.setAttribute("aria-label", "Branches");
@@ -76,7 +73,6 @@ export class BankStage extends HTMLElement {
     sizes.observe(this);
     signal.addEventListener("abort", () => sizes.disconnect());
     dark.addEventListener("change", () => this.#arrange(), { signal });
-    calm.addEventListener("change", () => this.#arrange(), { signal });
     this.addEventListener("pointermove", (event) => (this.#pointer = within(this, event)), { signal });
     this.addEventListener("pointerleave", () => (this.#pointer = null), { signal });
     this.addEventListener("click", (event) => this.#click(event), { signal });
@@ -86,82 +82,60 @@ export class BankStage extends HTMLElement {
     this.#connected.abort();
   }
 
-  /** @param {Player} player */
-  show(player) {
-    this.#player = player;
-    this.#names = "";
-    this.#changed = true;
-    this.chosen = null;
-    this.#watch.abort();
-    this.#watch = new AbortController();
-    const { signal } = this.#watch;
-    this.#jump();
-    player.addEventListener("jump", () => this.#jump(), { signal });
-    player.addEventListener("change", () => (this.#changed = true), { signal });
-    player.addEventListener(
-      "arrive",
-      (event) => {
-        const { flight, event: what } = /** @type {CustomEvent} */ (event).detail;
-        const lane = player.state?.lane(what.from, what.process);
-        if (lane && !calm.matches) {
-          this.#dots.land(lane, flight, (what.recorded ?? []).length > 0);
-        }
-      },
-      { signal },
-    );
-  }
-
-  #jump() {
-    this.#wasRecording.clear();
-    this.#glow.clear();
+  /** @param {CutState} state @param {import("./recording.js").Recording|undefined} recording the snapshot to draw */
+  show(state, recording) {
+    this.#state = state;
+    this.#recording = recording;
+    if (this.#layout && this.#names === [...state.lanes.keys(), ...state.processes].join("\n")) {
+      this.#update(state, this.#layout);
+    } else {
+      this.#arrange();
+    }
   }
 
   frame() {
-    const state = this.#player?.state;
-    if (!this.#player || !state) {
+    const [state, layout, recording] = [this.#state, this.#layout, this.#recording];
+    if (!state || !layout) {
       return;
     }
-    if (!this.#layout || state.processes.join("\n") !== this.#names) {
-      this.#arrange();
-    }
-    if (!this.#layout) {
-      return;
-    }
-    if (this.#changed) {
-      this.#changed = false;
-      this.#update(state);
-    }
-    if (!calm.matches) {
-      this.drawn = this.#dots.draw(state, this.#layout, this.#player.clock);
-      this.#drawTokens(state, this.#layout);
-    }
-    this.#hover(state);
+    this.#messages = [...state.lanes.values()].flatMap((lane) =>
+      lane.queue.map((flight, index) => {
+        const { from, to, queue } = lane;
+        // Without animation, a message's place depends only on its turn.
+        const place = calm.matches ? 1 - (index + 1) / (queue.length + 1) : flight.place;
+        const late = recording?.running && recording.isLate(from, flight);
+        const kind = late ? "late" : recording?.isOpen(from, to) ? "recorded" : "money";
+        return { lane, flight, place, at: Layout.at(layout.path(from, to), place), amount: flight.amount, kind };
+      }),
+    );
+    const discs = this.#messages.filter(({ flight }) => flight.snapshot === null);
+    this.drawn = discs.length;
+    this.#dots.draw(discs, (state.expected ?? 0) / state.processes.length / 10);
+    this.#drawTokens(state, layout);
+    this.#hover();
   }
 
   #arrange() {
-    const state = this.#player?.state;
+    const state = this.#state;
     const width = this.clientWidth;
     const height = this.clientHeight;
     if (!state || width < 50 || height < 50) {
+      this.#layout = null;
       return;
     }
     const names = state.processes;
-    this.#names = names.join("\n");
+    this.#names = [...state.lanes.keys(), ...names].join("\n");
     this.#layout = new Layout(names, width, height);
     for (const svg of [this.#under, this.#over]) {
       set(svg, { width, height, viewBox: `0 0 ${width} ${height}` });
     }
     this.#dots.resize(width, height, Math.max(6, this.#layout.radius * 0.3));
-    this.#brackets.clear();
-    this.#bracketGroup.replaceChildren();
-    this.#counters.clear();
+    this.#marked = "";
     this.#lanes.replaceChildren();
     this.#drawLanes(state, this.#layout);
     this.#nodes.clear();
     this.#nodeGroup.replaceChildren(...names.map((name) => this.#node(name)));
-    this.#tokens = [];
-    this.#tokenGroup.replaceChildren();
-    this.#update(state);
+    this.#update(state, this.#layout);
   }
 
   /** @param {CutState} state @param {Layout} layout */
@@ -169,16 +143,12 @@ export class BankStage extends HTMLElement {
     if (state.lanes.size > MAX_LANES) {
       return;
     }
-    for (const [name, lane] of state.lanes) {
+    for (const lane of state.lanes.values()) {
       const path = layout.path(lane.from, lane.to);
-      if (!path) {
-        continue;
-      }
-      this.#lanes.append(s("path", { class: "lane", d: Layout.data(path) }));
+      this.#lanes.append(s("polyline", { class: "lane", points: Layout.points(path) }));
       if (state.processes.length <= 8) {
         // The arrowhead is nine pixels long, whatever the lane's length.
-        const end = Layout.at(path, 1);
-        const side = Layout.across(path, 0.98);
+        const { side, ...end } = Layout.spot(path, 1);
         const back = { x: end.x - side.y * 9, y: end.y + side.x * 9 };
         this.#lanes.append(
           s("path", {
@@ -187,32 +157,23 @@ export class BankStage extends HTMLElement {
           }),
         );
       }
-      if (calm.matches) {
-        const middle = Layout.at(path, 0.5);
-        const side = Layout.across(path, 0.5);
-        const text = s("text", { class: "counter", x: middle.x + side.x * 12, y: middle.y + side.y * 12 + 4 });
-        this.#counters.set(name, text);
-        this.#lanes.append(text);
-      }
     }
   }
 
   /** @param {string} name */
   #node(name) {
     const layout = /** @type {Layout} */ (this.#layout);
-    const at = /** @type {import("./layout.js").Point} */ (layout.places.get(name));
-    const r = layout.radius;
-    const small = r < 30;
+    const at = layout.center(name);
+    const { radius: r, small } = layout;
     const ring = s("path", { class: "ring" });
-    const text = s("text", { class: "name", y: small ? 4 : -8 }, short(name, small ? 5 : 9));
-    const amount = s("text", { class: "amount", y: small ? r + 24 : 14 });
-    // Put the note outside the circle of branches, where there are no lanes.
-    const above = !small && at.y < layout.height / 2;
-    const note = s("text", { class: "note", y: small ? r + 38 : above ? -r - 16 : r + 26 });
+    const text = s("text", { class: "name", y: small ? 4 : "-0.5em" }, short(name, r < 30 ? 5 : 9));
+    const amount = s("text", { class: "amount", y: small ? r + 18 : "0.85em" });
+    const note = s("text", { class: "note", y: layout.noteOffset(at) });
     const group = s(
       "g",
       {
         class: `node${small ? " small" : ""}`,
+        "font-size": Math.min(17, Math.max(10, r * 0.43)),
         tabindex: 0,
         role: "button",
         transform: `translate(${at.x} ${at.y})`,
@@ -237,27 +198,11 @@ export class BankStage extends HTMLElement {
     return group;
   }
 
-  /** @param {CutState} state */
-  #update(state) {
-    const now = performance.now();
-    const layout = /** @type {Layout} */ (this.#layout);
+  /** @param {CutState} state @param {Layout} layout */
+  #update(state, layout) {
+    const recording = this.#recording;
     for (const [name, node] of this.#nodes) {
-      const part = state.recording(name);
-      if (part) {
-        this.#wasRecording.add(name);
-        this.#glow.delete(name);
-      } else if (this.#wasRecording.delete(name)) {
-        this.#glow.set(name, now + AFTERGLOW);
-        setTimeout(() => (this.#changed = true), AFTERGLOW + 50);
-      }
-      const glows = (this.#glow.get(name) ?? 0) > now;
-      const phase = state.down.has(name)
-        ? "down"
-        : part?.complete || (!part && glows)
-          ? "complete"
-          : part
-            ? "recording"
-            : "up";
+      const phase = state.down.has(name) ? "down" : (recording?.phase(name) ?? "up");
       const balance = dollars(state.balances.get(name));
       if (node.group.dataset.phase !== phase) {
         node.group.dataset.phase = phase;
@@ -266,148 +211,87 @@ export class BankStage extends HTMLElement {
       node.group.classList.toggle("chosen", this.chosen === name);
       setText(node.amount, balance);
       const said = this.said?.[name];
-      setText(
-        node.note,
-        part && part.balance !== null
-          ? `recorded ${dollars(part.balance)}`
-          : phase === "down"
-            ? "killed"
-            : said === undefined
-              ? ""
-              : `answered ${dollars(said)}`,
-      );
+      const note = phase === "down" ? "killed" : said === undefined ? "" : `answered ${dollars(said)}`;
+      setText(node.note, recording?.parts.has(name) ? "" : note);
       const label = `${name}: ${balance}${phase === "up" ? "" : `, ${phase}`}`;
       if (node.group.getAttribute("aria-label") !== label) {
         node.group.setAttribute("aria-label", label);
       }
     }
-    this.#updateBrackets(state, layout);
-    for (const [name, text] of this.#counters) {
-      const lane = state.lanes.get(name);
-      const marker = lane?.queue.some((one) => one.snapshot !== null) ? "◆ " : "";
-      setText(text, marker + (lane && lane.count > 0 ? `${lane.count} · ${dollars(lane.sum)}` : ""));
+    const parts = [...(recording?.parts ?? [])].map(([name, part]) => [name, part.balance, [...part.open]]);
+    const marked = JSON.stringify([recording?.id, recording?.running, parts, recording?.caught]);
+    if (marked !== this.#marked) {
+      this.#marked = marked;
+      const lanes = this.#lanes.querySelectorAll(".lane");
+      const labels = new Labels(recording?.caught.length ? lanes : [], 6, layout.width - 6);
+      layout.places.forEach((center) => labels.avoid(center, layout.radius + 2));
+      this.#marks.replaceChildren(...(recording ? snapshotMarks(recording, layout, labels, lanes.length > 0) : []));
+      this.#taken = labels.taken;
     }
   }
 
-  /** @param {CutState} state @param {Layout} layout */
-  #updateBrackets(state, layout) {
-    const seen = new Set();
-    for (const to of state.lanes.size > MAX_LANES ? [] : state.processes) {
-      const part = state.recording(to);
-      for (const [from, sum] of part?.open ?? []) {
-        const name = key(from, to);
-        seen.add(name);
-        let bracket = this.#brackets.get(name);
-        if (!bracket) {
-          bracket = this.#bracket(from, to, layout);
-          this.#brackets.set(name, bracket);
-        }
-        setText(bracket.text, dollars(sum));
-        bracket.group.classList.toggle("empty", sum === 0);
-      }
-    }
-    for (const [name, bracket] of this.#brackets) {
-      if (!seen.has(name)) {
-        bracket.group.remove();
-        this.#brackets.delete(name);
-      }
-    }
-  }
-
-  /** @param {string} from @param {string} to @param {Layout} layout */
-  #bracket(from, to, layout) {
-    const text = s("text");
-    const group = s("g", { class: "bracket" }, text);
-    const path = layout.path(from, to);
-    if (path) {
-      const [start, end] = [0.62, 0.97];
-      const ends = [start, end].map((place) => {
-        const p = Layout.at(path, place);
-        const side = Layout.across(path, place);
-        return `M${p.x + side.x * 7} ${p.y + side.y * 7}L${p.x - side.x * 7} ${p.y - side.y * 7}`;
-      });
-      group.prepend(s("path", { d: Layout.data(path, start, end) + ends.join("") }));
-      const middle = Layout.at(path, 0.78);
-      const side = Layout.across(path, 0.78);
-      set(text, { x: middle.x + side.x * 20, y: middle.y + side.y * 20 + 4 });
-    }
-    this.#bracketGroup.append(group);
-    return { group, text };
-  }
-
-  /** Draws markers, labeled with their snapshots, and the amounts of transfers. @param {CutState} state @param {Layout} layout */
+  /** Draws the markers, and labels that cover nothing else. @param {CutState} state @param {Layout} layout */
   #drawTokens(state, layout) {
-    let used = 0;
-    const amounts = this.drawn <= MAX_AMOUNTS;
-    for (const lane of state.lanes.values()) {
-      const path = layout.path(lane.from, lane.to);
-      // Messages waiting for a dead branch are crowded together, so show only their sum.
-      const first = state.down.has(lane.to) ? lane.queue.find((one) => one.snapshot === null) : null;
-      for (const flight of path ? lane.queue : []) {
-        const { snapshot, amount, place } = flight;
-        if ((snapshot === null && (first ? flight !== first : !amounts)) || used === MAX_TOKENS) {
-          continue;
-        }
-        const at = Layout.at(/** @type {import("./layout.js").Path} */ (path), place);
-        const token = (this.#tokens[used++] ??= this.#token());
-        token.group.setAttribute("class", snapshot === null ? "token" : "token diamond");
-        token.group.setAttribute("transform", `translate(${at.x.toFixed(1)} ${at.y.toFixed(1)})`);
-        token.text.setAttribute("y", String(snapshot === null ? -this.#dots.radius(amount) - 4 : 21));
-        const sum = first && lane.count > 1 ? `${lane.count} · ${dollars(lane.sum)}` : dollars(amount);
-        setText(token.text, snapshot === null ? sum : state.recordings.size > 1 ? snapshot : "marker");
-      }
-    }
-    for (const { group } of this.#tokens.slice(used)) {
+    const few = this.drawn <= MAX_AMOUNTS;
+    const overlap = [...state.recordings.values()].some((one) => one.running && one !== this.#recording);
+    // Messages waiting for a dead branch are crowded together, so show only their sum.
+    const amounts = this.#messages.filter(({ lane, flight }) =>
+      state.down.has(lane.to)
+        ? flight === lane.queue.find((one) => one.snapshot === null)
+        : few && flight.snapshot === null,
+    );
+    const markers = this.#messages.filter(({ flight }) => flight.snapshot !== null);
+    // Amounts come first, so that they get the best places.
+    const tokens = [...amounts, ...markers].slice(0, MAX_TOKENS);
+    const labels = new Labels([], 0, layout.width);
+    labels.taken = [...this.#taken];
+    tokens.forEach(({ at, flight }) => labels.avoid(at, this.#radius(flight)));
+    tokens.forEach(({ lane, flight, place, at }, index) => {
+      const { group, diamond, text } = (this.#tokens[index] ??= this.#token());
+      const { snapshot, amount } = flight;
+      group.setAttribute("class", snapshot === null ? "token" : "token diamond");
+      const radius = this.#radius(flight);
+      diamond.setAttribute("transform", `translate(${at.x.toFixed(1)} ${at.y.toFixed(1)}) scale(${radius / 10})`);
+      const sum = state.down.has(lane.to) && lane.count > 1 ? `${lane.count} · ${dollars(lane.sum)}` : dollars(amount);
+      setText(text, snapshot === null ? sum : overlap ? snapshot : "marker");
+      const labeled = snapshot === null || overlap || layout.roomy;
+      labels.beside(text, labeled ? [Layout.spot(layout.path(lane.from, lane.to), place)] : [], radius + 2);
+    });
+    for (const { group } of this.#tokens.slice(tokens.length)) {
       group.setAttribute("class", "unused");
     }
   }
 
+  /** @param {Flight} flight */
+  #radius({ snapshot, amount }) {
+    return snapshot === null ? this.#dots.radius(amount) : this.#layout?.roomy ? 10 : 7;
+  }
+
   #token() {
     const text = s("text");
-    const group = s("g", {}, s("path", { d: "M0 -10L10 0L0 10L-10 0Z" }), text);
+    const diamond = s("path", { d: "M0 -10L10 0L0 10L-10 0Z" });
+    const group = s("g", {}, diamond, text);
     this.#tokenGroup.append(group);
-    return { group, text };
+    return { group, diamond, text };
   }
 
-  /**
-   * Finds the message at a point in the picture.
-   *
-   * @param {CutState} state
-   * @param {{x: number, y: number}} at
-   * @returns {{lane: Lane, flight: Flight}|null}
-   */
-  #hit(state, at) {
-    let best = null;
-    let distance = Infinity;
-    for (const lane of state.lanes.values()) {
-      const path = this.#layout?.path(lane.from, lane.to);
-      if (!path || lane.queue.length === 0) {
-        continue;
-      }
-      for (const flight of lane.queue) {
-        const p = Layout.at(path, flight.place);
-        const off = Math.hypot(p.x - at.x, p.y - at.y) - (flight.snapshot ? 12 : this.#dots.radius(flight.amount));
-        if (off < 5 && off < distance) {
-          best = { lane, flight };
-          distance = off;
-        }
-      }
-    }
-    return best;
+  /** Finds the message at a point in the picture. @param {{x: number, y: number}} point */
+  #hit({ x, y }) {
+    const off = (/** @type {Message} */ { at, flight }) => Math.hypot(at.x - x, at.y - y) - this.#radius(flight);
+    return this.#messages.filter((one) => off(one) < 6).sort((a, b) => off(a) - off(b))[0];
   }
 
-  /** @param {CutState} state */
-  #hover(state) {
+  #hover() {
     const at = this.#pointer;
-    const hit = at && !calm.matches ? this.#hit(state, at) : null;
+    const hit = at && this.#hit(at);
     this.#tip.hidden = !hit;
     if (hit && at) {
-      const { lane, flight } = hit;
+      const { lane, flight, kind } = hit;
       setText(
         this.#tip,
         flight.snapshot
           ? `marker for ${flight.snapshot}, ${lane.from} → ${lane.to}`
-          : `${dollars(Math.round(flight.amount))}, ${lane.from} → ${lane.to}${flight.late ? ", sent after the cut" : ""}`,
+          : `${dollars(Math.round(flight.amount))}, ${lane.from} → ${lane.to}${kind === "late" ? ", sent after the cut" : ""}`,
       );
       this.#tip.style.left = `${Math.min(at.x + 14, this.clientWidth - 180)}px`;
       this.#tip.style.top = `${at.y + 14}px`;
@@ -416,11 +300,7 @@ export class BankStage extends HTMLElement {
 
   /** @param {MouseEvent} event */
   #click(event) {
-    const state = this.#player?.state;
-    if (!state) {
-      return;
-    }
-    const hit = this.#hit(state, within(this, event));
+    const hit = this.#hit(within(this, event));
     if (hit) {
       const { lane, flight } = hit;
       const detail = {
@@ -438,8 +318,6 @@ export class BankStage extends HTMLElement {
 
   /** @param {string|null} process */
   #choose(process) {
-    this.chosen = process;
-    this.#changed = true;
     this.dispatchEvent(new CustomEvent("choose", { detail: process }));
   }
 }

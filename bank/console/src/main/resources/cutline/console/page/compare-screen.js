@@ -213,7 +213,7 @@ function difference(off) {
 /** @param {string} name @param {string} right the verdict if the total is correct */
 function panel(name, right) {
   const title = h("h2", {}, name);
-  const sum = h("output");
+  const sum = h("output", { "aria-live": "off" });
   const verdict = h("span", { class: "verdict" });
   const story = h("p", { class: "story" });
   const strip = /** @type {RunStrip} */ (h(/** @type {any} */ ("run-strip")));

@@ -1,14 +1,14 @@
 /** Shows sums: the money in the bank, which never changes, and what the last snapshot and the last naive sum found. */
 
 import { h, setText } from "./dom.js";
-import { dollars, whole } from "./format.js";
+import { dollars, miss } from "./format.js";
 import { outcome } from "./snapshots-screen.js";
 
 /** @typedef {{box: HTMLElement, name: HTMLElement, sum: HTMLElement, verdict: HTMLElement}} Figure */
 
 export class ConservationBar extends HTMLElement {
-  #balances = figure("balances", "balances");
-  #flight = figure("in flight", "in-flight");
+  #balances = figure("balances now", "balances");
+  #flight = figure("in flight now", "in-flight");
   #total = figure("total", "total");
   #snapshot = figure("", "snapshot");
   #naive = figure("naive sum (balances only)", "naive");
@@ -34,13 +34,12 @@ export class ConservationBar extends HTMLElement {
           h("div", { class: "bar", "aria-hidden": true }, this.#held, this.#moving, this.#missing),
         ),
       ),
-      this.#snapshot.box,
-      this.#naive.box,
+      h("div", { class: "results", "aria-live": "polite" }, this.#snapshot.box, this.#naive.box),
     );
   }
 
   /** @param {import("./app.js").App} app */
-  show({ player, latest, naive }) {
+  show({ player, recording, result, naive }) {
     const state = /** @type {import("./cut-state.js").CutState} */ (player.state);
     const { total, expected, uncertain, balanceTotal: held, inFlightTotal: moving } = state;
     setText(this.#balances.sum, dollars(held));
@@ -56,17 +55,14 @@ export class ConservationBar extends HTMLElement {
     this.#held.style.flexGrow = String((held ?? 0) / all);
     this.#moving.style.flexGrow = String(moving / all);
     this.#missing.style.flexGrow = String(Math.max(0, (expected ?? 0) - (total ?? Infinity)) / all);
-    this.#snapshot.box.hidden = !latest;
-    if (latest) {
-      setText(this.#snapshot.name, `snapshot ${latest.id}`);
-      const [sign, tone, words] = outcome(latest);
-      judge(
-        this.#snapshot,
-        latest.total,
-        latest.expected,
-        latest.consistent === false && latest.total !== latest.expected ? null : tone ? `${sign} ${words}` : words,
-        tone,
-      );
+    this.#snapshot.box.hidden = !recording;
+    setText(this.#snapshot.name, `snapshot ${recording?.id}`);
+    if (result) {
+      const [sign, tone, words] = outcome(result);
+      const isOff = result.consistent === false && result.total !== result.expected;
+      judge(this.#snapshot, result.total, result.expected, isOff ? null : tone ? `${sign} ${words}` : words, tone);
+    } else {
+      judge(this.#snapshot, null, null, recording?.running ? "under way" : recording?.aborted ? "aborted" : "");
     }
     this.#naive.box.hidden = !naive;
     if (naive) {
@@ -83,14 +79,23 @@ export class ConservationBar extends HTMLElement {
 
 /** @param {string} name @param {string} id */
 function figure(name, id) {
-  const [label, sum, verdict] = [h("span", {}, name), h("output", { id }), h("span", { class: "verdict" })];
-  return { box: h("div", { class: `figure ${id}` }, label, h("div", {}, sum, verdict)), name: label, sum, verdict };
+  const [label, sum, verdict] = [
+    h("span", {}, name),
+    h("span", { id, class: "amount" }),
+    h("span", { class: "verdict" }),
+  ];
+  return {
+    box: h("div", { class: `figure ${id}`, "aria-atomic": true }, label, h("div", {}, sum, verdict)),
+    name: label,
+    sum,
+    verdict,
+  };
 }
 
 /** @param {Figure} figure @param {number|null} sum @param {number|null} expected @param {string|null} instead what to say instead of a verdict @param {string} [tone] */
 function judge(figure, sum, expected, instead, tone = "") {
   const off = Number(sum) - Number(expected);
-  const verdict = off === 0 ? "right, by luck" : `✗ $${whole(Math.abs(off))} ${off < 0 ? "missing" : "too much"}`;
+  const verdict = off === 0 ? "right, by luck" : miss(off);
   const said = expected === null ? (instead ?? "") : instead;
   setText(figure.sum, sum === null ? "–" : dollars(sum));
   setText(figure.verdict, said ?? verdict);

@@ -6,13 +6,12 @@
  *
  * @typedef {object} Flight a message in flight
  * @property {string} id
+ * @property {string} key its channel and id
  * @property {number} amount 0 for a marker
  * @property {string|null} snapshot the marker's snapshot; null for money
- * @property {number|null} sentAt
- * @property {number|null} end when it will be received; null if not yet known
- * @property {boolean} late whether its sender had already recorded its state for a snapshot that is under way
- * @property {number} reach the farthest place at which it may be drawn yet; below 1 only in slow motion
- * @property {number} place where it was last drawn, from 0 at the sender to 1 at the receiver
+ * @property {number} seq the event that sent it
+ * @property {number} sentAt
+ * @property {number} place where it is, from 0 at the sender to 1 at the receiver
  *
  * @typedef {object} Lane a channel
  * @property {string} from
@@ -20,45 +19,27 @@
  * @property {Flight[]} queue money and markers, in the order sent
  * @property {number} count number of transfers in flight
  * @property {number} sum their total
- * @property {number} pace average time that a message takes, in microseconds; a guess until a message has arrived
- *
- * @typedef {object} Recording a process's part in a snapshot that is under way
- * @property {string} snapshot
- * @property {number|null} balance
- * @property {Map<string, number>} open the money recorded so far, by sender
- * @property {boolean} complete
  */
 
 import { key } from "./key.js";
+import { Recording } from "./recording.js";
+import { step } from "./steps.js";
 
-/** The travel time to assume before any message has arrived, in microseconds. */
-const FIRST_GUESS = 1_000_000;
+/** How many snapshots are kept before those that have ended are forgotten. */
+const MAX_RECORDINGS = 16;
 
 export class CutState {
   /** Whether the log is from real branches. A simulation may have a planted bug, so only its events count. */
   #real;
-  /**
-   * The sender and snapshot of each process's last marker that overtook nothing. If that marker makes the process
-   * record, its channel is empty and is never recorded. But a real branch logs that only after sending its own markers.
-   *
-   * @type {Map<string, string>}
-   */
-  #marked = new Map();
-
   #lost;
-  #ends;
 
-  /**
-   * @param {import("./types.js").StateJson} json
-   * @param {string[]} lost ids of dropped messages, which are not shown
-   * @param {Map<string, number>} ends when messages will be received, by their keys; unknown messages are left out
-   */
-  constructor(json, lost, ends) {
+  /** @param {import("./types.js").StateJson} json @param {string[]} lost ids of dropped messages, which are not shown */
+  constructor(json, lost) {
     this.#real = json.mode !== "simulation";
     this.#lost = lost;
-    this.#ends = ends;
     this.seq = json.seq;
     this.at = json.at;
+    this.restoredAt = json.restoredAt;
     this.processes = json.processes;
     this.expected = json.expected;
     this.uncertain = json.uncertain;
@@ -73,30 +54,32 @@ export class CutState {
     for (const [from, to] of json.channels ?? pairs(json.processes)) {
       this.#lane(from, to);
     }
-    for (const channel of json.inFlight) {
-      const lane = this.#lane(channel.from, channel.to);
-      channel.amounts.forEach((amount, index) => {
-        this.#add(lane, flight(channel.ids[index] ?? "", amount, null, channel.sentAt?.[index] ?? null));
-      });
+    for (const { from, to, amounts, ids, sent, sentAt } of json.inFlight) {
+      ids.forEach((id, i) => this.#add(from, to, id, Number(amounts[i]), null, Number(sent[i]), Number(sentAt[i])));
     }
-    for (const marker of json.markers) {
-      this.#add(this.#lane(marker.from, marker.to), flight(marker.id, 0, marker.snapshot, marker.sentAt ?? null));
+    for (const { from, to, id, snapshot, sent, sentAt } of json.markers) {
+      this.#add(from, to, id, 0, snapshot, sent, sentAt);
     }
+    this.lanes.forEach(({ queue }) => queue.sort((a, b) => a.seq - b.seq));
     this.down = new Set(json.processes.filter((name) => json.states[name] === "down"));
-    /** @type {Map<string, Map<string, Recording>>} by snapshot, then by process */
+    /** @type {Map<string, Recording>} the running snapshots and some that have ended, by id, newest last */
     this.recordings = new Map();
-    for (const part of json.recordings) {
-      this.#part(part.snapshot).set(part.process, {
-        snapshot: part.snapshot,
-        balance: part.balance,
-        open: new Map(part.open.map(({ from, sum }) => [from, sum])),
-        complete: part.complete,
-      });
+    for (const { snapshot, process, recordedAt: seq, balance, open, closed, complete, ended } of json.recordings) {
+      const recording = this.#begin(snapshot);
+      const caught = new Map([...closed, ...open].filter(({ count }) => count > 0).map(({ from, sum }) => [from, sum]));
+      recording.parts.set(process, { seq, balance, open: new Set(open.map(({ from }) => from)), caught, complete });
+      recording.running = !ended;
+      recording.aborted = ended && recording.finished < recording.size;
     }
-    for (const lane of this.lanes.values()) {
-      lane.queue.sort(inOrder);
-      this.#findLate(lane);
-    }
+  }
+
+  get flights() {
+    return [...this.lanes.values()].flatMap(({ queue }) => queue);
+  }
+
+  /** The snapshot that started last, if any. */
+  get newest() {
+    return [...this.recordings.values()].at(-1);
   }
 
   get balanceTotal() {
@@ -118,140 +101,78 @@ export class CutState {
     return this.lanes.get(key(from, to));
   }
 
-  /** The message in flight that an event has sent or will receive, if any. @param {TraceEvent} event */
-  flight({ process, from = process, to = process, message }) {
-    return this.lane(from, to)?.queue.find((one) => one.id === message);
+  /** The message in flight that an event receives, if any. @param {TraceEvent} event */
+  flight({ type, process, from = "", message }) {
+    return type.endsWith("receive") ? this.lane(from, process)?.queue.find(({ id }) => id === message) : undefined;
   }
 
-  /**
-   * The process's part in the newest snapshot under way, or null.
-   *
-   * @param {string} process
-   * @returns {Recording|null}
-   */
-  recording(process) {
-    let newest = null;
-    for (const parts of this.recordings.values()) {
-      newest = parts.get(process) ?? newest;
+  /** The step that the next event is in a snapshot, if it is one. @param {TraceEvent} event */
+  step(event) {
+    return this.#concerned(event).reduce(
+      (found, recording) => step(event, recording, this) ?? found,
+      /** @type {import("./steps.js").Step|null} */ (null),
+    );
+  }
+
+  /** The snapshots that an event is about. A transfer matters to all that are running. @param {TraceEvent} event */
+  #concerned({ type, snapshot = "", recorded = [] }) {
+    if (type === "receive") {
+      return [...this.recordings.values()].filter(({ id, running }) => running || recorded.includes(id));
     }
-    return newest;
+    const known = this.recordings.get(snapshot);
+    return known ? [known] : type === "record" ? [new Recording(snapshot, this.processes.length)] : [];
   }
 
-  /** @param {TraceEvent} event @returns {Flight|null} the message that the event has delivered, if any */
+  /** @param {TraceEvent} event */
   apply(event) {
-    this.seq = event.seq;
-    this.at = event.at;
-    const { process, type } = event;
-    if (event.balance !== undefined && type !== "record") {
+    const { seq, at, process, type, from = "", to = "", message = "", snapshot = "" } = event;
+    this.seq = seq;
+    this.at = at;
+    if (type === "record") {
+      this.#begin(snapshot);
+    } else if (event.balance !== undefined) {
       this.balances.set(process, event.balance);
     }
+    for (const recording of this.#concerned(event)) {
+      recording.step = step(event, recording, this) ?? recording.step;
+      if (type !== "receive" || event.recorded?.includes(recording.id)) {
+        recording.apply(event);
+      }
+    }
     switch (type) {
-      case "send": {
-        const lane = this.#lane(process, String(event.to));
-        const amount = event.amount ?? 0;
-        const sent = flight(String(event.message), amount, null, event.at);
-        sent.late = this.recording(process) !== null;
-        this.#add(lane, sent);
-        return null;
-      }
-      case "receive": {
-        const lane = this.#lane(String(event.from), process);
-        const arrived = take(lane, event);
-        if (arrived) {
-          lane.sum -= arrived.amount;
-          lane.count--;
-        }
-        for (const snapshot of event.recorded ?? []) {
-          const open = this.recordings.get(snapshot)?.get(process)?.open;
-          if (open?.has(lane.from)) {
-            open.set(lane.from, Number(open.get(lane.from)) + (event.amount ?? 0));
-          }
-        }
-        return learn(lane, arrived, event.at);
-      }
+      case "send":
       case "marker-send":
-        this.#add(
-          this.#lane(process, String(event.to)),
-          flight(String(event.message), 0, String(event.snapshot), event.at),
-        );
-        return null;
-      case "marker-receive": {
-        const lane = this.#lane(String(event.from), process);
-        if (this.#real && lane.queue[0]?.id === event.message) {
-          this.#marked.set(process, key(lane.from, String(event.snapshot)));
-        }
-        return learn(lane, take(lane, event), event.at);
-      }
+        this.#add(process, to, message, event.amount ?? 0, event.snapshot ?? null, seq, at);
+        break;
+      case "receive":
+      case "marker-receive":
+        this.#take(this.#lane(from, process), message);
+        break;
       case "record":
-        this.#part(String(event.snapshot)).set(process, {
-          snapshot: String(event.snapshot),
-          balance: event.balance ?? null,
-          open: new Map(
-            (this.into.get(process) ?? [])
-              .filter(({ from }) => this.#marked.get(process) !== key(from, String(event.snapshot)))
-              .map(({ from }) => [from, 0]),
-          ),
-          complete: false,
-        });
-        return null;
-      case "channel-closed":
-        this.recordings.get(String(event.snapshot))?.get(process)?.open.delete(String(event.from));
-        return null;
-      case "complete": {
-        const parts = this.recordings.get(String(event.snapshot));
-        const part = parts?.get(process);
-        if (parts && part) {
-          part.complete = true;
-          if (parts.size === this.processes.length && [...parts.values()].every((p) => p.complete)) {
-            this.decided(String(event.snapshot));
-          }
-        } else {
-          // The decision has overtaken this event, and perhaps another process's "record", too.
-          this.decided(String(event.snapshot));
-        }
-        return null;
-      }
-      case "abort": {
-        const parts = this.recordings.get(String(event.snapshot));
-        parts?.delete(process);
-        if (parts?.size === 0) {
-          this.decided(String(event.snapshot));
-        }
-        return null;
-      }
+        this.#record(this.#begin(snapshot), event);
+        break;
       case "kill":
         this.down.add(process);
-        return null;
+        break;
       case "restart":
         this.down.delete(process);
-        return null;
+        break;
       case "restore":
         // Only the server knows which money is in flight after a restore, so the state must be fetched again.
         this.known = false;
-        this.recordings.clear();
-        return null;
-      default:
-        return null;
+        this.restoredAt = seq;
     }
   }
 
-  /** Removes a decided snapshot, because no process is still recording for it. @param {string} snapshot */
-  decided(snapshot) {
-    this.recordings.delete(snapshot);
-    for (const lane of this.lanes.values()) {
-      for (const money of lane.queue) {
-        money.late &&= this.recordings.size > 0;
-      }
-    }
-  }
-
-  /** Marks the money that was sent after its sender's cut, which is the money behind the marker. @param {Lane} lane */
-  #findLate(lane) {
-    const part = this.recording(lane.from);
-    if (part) {
-      const marker = lane.queue.findIndex((one) => one.snapshot === part.snapshot);
-      lane.queue.forEach((one, index) => (one.late = one.snapshot === null && index > marker));
-    }
+  /** @param {Recording} recording @param {TraceEvent} event */
+  #record(recording, { process, seq, balance }) {
+    // The first marker's channel is empty, unless the marker has overtaken money. A real branch never records such a
+    // channel, but logs that only after sending its own markers.
+    const isEmpty = (/** @type {Lane} */ { from, queue }) =>
+      this.#real && recording.firstMarkers.get(process) === from && queue.every((one) => recording.isLate(from, one));
+    const open = new Set(this.into.get(process)?.flatMap((lane) => (isEmpty(lane) ? [] : [lane.from])));
+    const caught = recording.parts.get(process)?.caught ?? new Map();
+    recording.parts.set(process, { seq, balance: balance ?? null, open, caught, complete: false });
   }
 
   /** @param {string} from @param {string} to @returns {Lane} */
@@ -259,70 +180,44 @@ export class CutState {
     const name = key(from, to);
     let lane = this.lanes.get(name);
     if (!lane) {
-      lane = { from, to, queue: [], count: 0, sum: 0, pace: FIRST_GUESS };
+      lane = { from, to, queue: [], count: 0, sum: 0 };
       this.lanes.set(name, lane);
       this.into.get(to)?.push(lane);
     }
     return lane;
   }
 
-  /** @param {Lane} lane @param {Flight} sent */
-  #add(lane, sent) {
-    if (this.#lost.includes(sent.id)) {
-      return;
-    }
-    sent.end = this.#ends.get(key(lane.from, lane.to, sent.id)) ?? null;
-    lane.queue.push(sent);
-    if (sent.snapshot === null) {
-      lane.count++;
-      lane.sum += sent.amount;
+  /**
+   * @param {string} from @param {string} to @param {string} id @param {number} amount
+   * @param {string|null} snapshot @param {number} seq @param {number} sentAt
+   */
+  #add(from, to, id, amount, snapshot, seq, sentAt) {
+    const lane = this.#lane(from, to);
+    if (!this.#lost.includes(id)) {
+      lane.queue.push({ id, key: key(from, to, id), amount, snapshot, seq, sentAt, place: 0 });
+      lane.count += snapshot === null ? 1 : 0;
+      lane.sum += amount;
     }
   }
 
-  /** @param {string} snapshot */
-  #part(snapshot) {
-    let parts = this.recordings.get(snapshot);
-    if (!parts) {
-      parts = new Map();
-      this.recordings.set(snapshot, parts);
+  /** Takes a received message out of its lane, unless it arrives for the second time. @param {Lane} lane @param {string} message */
+  #take(lane, message) {
+    const index = lane.queue.findIndex(({ id }) => id === message);
+    for (const { amount, snapshot } of index < 0 ? [] : lane.queue.splice(index, 1)) {
+      lane.count -= snapshot === null ? 1 : 0;
+      lane.sum -= amount;
     }
-    return parts;
   }
-}
 
-/**
- * @param {string} id
- * @param {number} amount
- * @param {string|null} snapshot
- * @param {number|null} sentAt
- * @returns {Flight}
- */
-function flight(id, amount, snapshot, sentAt) {
-  return { id, amount, snapshot, sentAt, end: null, late: false, reach: 1, place: 0 };
-}
-
-/** Takes the received message out of its lane, unless it arrives for the second time. @param {Lane} lane @param {TraceEvent} event @returns {Flight|null} */
-function take(lane, { message }) {
-  const index = lane.queue.findIndex((one) => one.id === message);
-  return index < 0 ? null : (lane.queue.splice(index, 1)[0] ?? null);
-}
-
-/** Compares messages by the time they were sent, then by the number at the end of their ids. @param {Flight} a @param {Flight} b */
-function inOrder(a, b) {
-  return (a.sentAt ?? 0) - (b.sentAt ?? 0) || number(a.id) - number(b.id);
-}
-
-/** @param {string} id */
-function number(id) {
-  return Number(/\d+$/.exec(id)?.[0] ?? 0);
-}
-
-/** @param {Lane} lane @param {Flight|null} arrived @param {number} at */
-function learn(lane, arrived, at) {
-  if (arrived && arrived.sentAt !== null && at > arrived.sentAt) {
-    lane.pace += (at - arrived.sentAt - lane.pace) * (lane.pace === FIRST_GUESS ? 1 : 0.2);
+  /** Returns a snapshot's recording, which is new if the snapshot is. @param {string} id */
+  #begin(id) {
+    const recording = this.recordings.get(id) ?? new Recording(id, this.processes.length);
+    this.recordings.forEach(
+      (old) => this.recordings.size > MAX_RECORDINGS && !old.running && this.recordings.delete(old.id),
+    );
+    this.recordings.set(id, recording);
+    return recording;
   }
-  return arrived;
 }
 
 /** @param {string[]} names @returns {[string, string][]} */

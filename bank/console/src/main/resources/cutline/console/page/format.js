@@ -10,6 +10,11 @@ export function dollars(amount) {
   return amount < 0 ? `−$${WHOLE.format(-amount)}` : `$${WHOLE.format(amount)}`;
 }
 
+/** The verdict on a wrong total. @param {number} off how much too large it is */
+export function miss(off) {
+  return `✗ ${dollars(Math.abs(off))} ${off < 0 ? "missing" : "too much"}`;
+}
+
 /** @param {number} count */
 export function whole(count) {
   return WHOLE.format(count);

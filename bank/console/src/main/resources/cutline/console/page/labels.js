@@ -1,4 +1,4 @@
-/** Places a diagram's amounts so that they don't overlap and, where there is room, no line crosses them. */
+/** Places a picture's amounts so that they don't overlap and, where there is room, no line crosses them. */
 
 import { set } from "./dom.js";
 
@@ -11,18 +11,18 @@ const MAX_LINES = 400;
 
 /**
  * @typedef {{x1: number, y1: number, x2: number, y2: number}} Line
- * @typedef {{x: number, y: number, half: number}} Box a label's center, and half its width
+ * @typedef {{x: number, y: number, half: number, tall?: number}} Box a center, half a width, and half a height if it isn't a label's
  */
 
 export class Labels {
-  /** @type {Box[]} */
-  #taken = [];
+  /** @type {Box[]} the room that is no longer free */
+  taken = [];
   #lines;
   #left;
   #right;
 
   /**
-   * @param {NodeListOf<Element>} lines the diagram's lines and polylines
+   * @param {NodeListOf<Element>|Element[]} lines the picture's lines and polylines
    * @param {number} left the left edge of the room for labels
    * @param {number} right its right edge
    */
@@ -30,6 +30,30 @@ export class Labels {
     this.#lines = lines.length > MAX_LINES ? [] : [...lines].flatMap(segments);
     this.#left = left;
     this.#right = right;
+  }
+
+  /** Keeps labels off a circle. @param {{x: number, y: number}} center @param {number} radius */
+  avoid({ x, y }, radius) {
+    this.taken.push({ x, y, half: radius - 7, tall: radius });
+  }
+
+  /** Puts a label at a point, or as near as the edges allow. @param {Element} label @param {number} x @param {number} y */
+  at(label, x, y) {
+    const half = halfWidth(label);
+    return this.#take(label, { x: Math.max(this.#left + half, Math.min(x, this.#right - half)), y, half, tall: 10 });
+  }
+
+  /** Puts a label to the right or left of a lane. @param {Element} label @param {import("./layout.js").Spot[]} spots @param {number} gap */
+  beside(label, spots, gap) {
+    const half = halfWidth(label);
+    const places = [1, -1, 1.7, -1.7].flatMap((factor) =>
+      spots.map((spot) => {
+        const { x, y } = spot.side;
+        const by = factor * Math.min((half + gap + 2) / Math.abs(x), (HEIGHT / 2 + gap) / Math.abs(y));
+        return { x: spot.x + x * by, y: spot.y + y * by, half, tall: 8, spot };
+      }),
+    );
+    return this.#put(label, places);
   }
 
   /** Puts a label at one of a point's corners. @param {Element} label @param {number} x @param {number} y */
@@ -53,20 +77,30 @@ export class Labels {
     this.#put(label, sides);
   }
 
-  /** Takes the first place with the fewest lines in or near it. A label without room is hidden. @param {Element} label @param {Box[]} places */
+  /**
+   * Takes the first place with the fewest lines in or near it. A label without room is hidden.
+   *
+   * @template {Box} B
+   * @param {Element} label
+   * @param {B[]} places
+   */
   #put(label, places) {
     const count = (/** @type {Box} */ box, /** @type {number} */ margin) =>
       this.#lines.filter((line) => crosses(line, box, margin)).length;
     const [best] = places
       .filter(({ x, half }) => x - half >= this.#left && x + half <= this.#right)
-      .filter((box) => !this.#taken.some((one) => overlap(one, box)))
+      .filter((box) => !this.taken.some((one) => overlap(one, box)))
       .map((box) => ({ box, cost: 4 * count(box, 0) + count(box, 7) }))
       .sort((a, b) => a.cost - b.cost);
     label.toggleAttribute("hidden", !best);
-    if (best) {
-      this.#taken.push(best.box);
-      set(label, { x: best.box.x, y: best.box.y + 4, "text-anchor": "middle" });
-    }
+    return best && this.#take(label, best.box);
+  }
+
+  /** @template {Box} B @param {Element} label @param {B} box */
+  #take(label, box) {
+    this.taken.push(box);
+    set(label, { x: box.x, y: box.y + 4, "text-anchor": "middle" });
+    return box;
   }
 }
 
@@ -77,7 +111,9 @@ function halfWidth(label) {
 
 /** @param {Box} a @param {Box} b */
 function overlap(a, b) {
-  return Math.abs(a.x - b.x) < a.half + b.half + 8 && Math.abs(a.y - b.y) <= HEIGHT;
+  return (
+    Math.abs(a.x - b.x) < a.half + b.half + 8 && Math.abs(a.y - b.y) <= (a.tall ?? HEIGHT / 2) + (b.tall ?? HEIGHT / 2)
+  );
 }
 
 /** @param {Element} element a line or a polyline @returns {Line[]} */

@@ -6,6 +6,7 @@ const POINTS = 40;
 
 /**
  * @typedef {{x: number, y: number}} Point
+ * @typedef {Point & {side: Point}} Spot a point on a lane, and the unit vector that points to the lane's right
  * @typedef {object} Path a lane's curve
  * @property {Float32Array} xs
  * @property {Float32Array} ys
@@ -26,14 +27,18 @@ export class Layout {
     this.height = height;
     this.radius = Math.max(
       9,
-      Math.min(54, n <= 4 ? Math.min(width * 0.1, height * 0.13) : (Math.min(width, height) * 0.62) / n),
+      Math.min(54, n <= 4 ? Math.min(width * 0.085, height * 0.115) : (Math.min(width, height) * 0.62) / n),
     );
+    /** Whether a branch is too small to contain its balance. */
+    this.small = this.radius < 18;
+    /** Whether there is room for words beside the amounts. */
+    this.roomy = n <= 6 && width >= 500;
     const turn = n === 2 ? Math.PI : n === 4 ? -Math.PI * 0.75 : -Math.PI / 2;
     const unit = names.map((_, i) => {
       const angle = turn + (2 * Math.PI * i) / n;
       return { x: n === 1 ? 0 : Math.cos(angle), y: n === 1 ? 0 : Math.sin(angle) };
     });
-    const margin = this.radius + 36;
+    const margin = this.radius + (this.small ? 42 : 36);
     const [left, across] = extent(unit.map((p) => p.x));
     const [top, down] = extent(unit.map((p) => p.y));
     const high = (height - 2 * margin) / down;
@@ -48,19 +53,21 @@ export class Layout {
     );
   }
 
-  /** @param {string} from @param {string} to @returns {Path|null} */
+  /** How far below a branch's center its note is: outside the circle of branches, where there are no lanes. @param {Point} at */
+  noteOffset({ y }) {
+    return y < this.height / 2 ? -this.radius - 16 : this.radius + (this.small ? 36 : 26);
+  }
+
+  /** A branch's center. @param {string} name */
+  center(name) {
+    return /** @type {Point} */ (this.places.get(name));
+  }
+
+  /** @param {string} from @param {string} to @returns {Path} */
   path(from, to) {
     const name = key(from, to);
-    let path = this.#paths.get(name);
-    if (!path) {
-      const a = this.places.get(from);
-      const b = this.places.get(to);
-      if (!a || !b) {
-        return null;
-      }
-      path = curve(a, b, this.radius + 14);
-      this.#paths.set(name, path);
-    }
+    const path = this.#paths.get(name) ?? curve(this.center(from), this.center(to), this.radius + 14);
+    this.#paths.set(name, path);
     return path;
   }
 
@@ -77,28 +84,18 @@ export class Layout {
     };
   }
 
-  /** The distance between the two ends, in pixels. @param {Path} path */
-  static span(path) {
-    const [a, b] = [Layout.at(path, 0), Layout.at(path, 1)];
-    return Math.hypot(b.x - a.x, b.y - a.y);
+  /** The points of a polyline along a part of the lane. @param {Path} path @param {number} [start] @param {number} [end] */
+  static points(path, start = 0, end = 1) {
+    const points = Array.from({ length: 17 }, (_, i) => Layout.at(path, start + ((end - start) * i) / 16));
+    return points.map(({ x, y }) => `${x.toFixed(1)},${y.toFixed(1)}`).join(" ");
   }
 
-  /** SVG path data for a part of the lane. @param {Path} path @param {number} [start] @param {number} [end] */
-  static data(path, start = 0, end = 1) {
-    let text = "";
-    for (let i = 0; i <= 16; i++) {
-      const p = Layout.at(path, start + ((end - start) * i) / 16);
-      text += `${i === 0 ? "M" : "L"}${p.x.toFixed(1)} ${p.y.toFixed(1)}`;
-    }
-    return text;
-  }
-
-  /** A unit vector perpendicular to the lane, pointing to its right. @param {Path} path @param {number} place @returns {Point} */
-  static across(path, place) {
+  /** @param {Path} path @param {number} place @returns {Spot} */
+  static spot(path, place) {
     const a = Layout.at(path, place - 0.02);
     const b = Layout.at(path, place + 0.02);
     const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-    return { x: -(b.y - a.y) / length, y: (b.x - a.x) / length };
+    return { ...Layout.at(path, place), side: { x: -(b.y - a.y) / length, y: (b.x - a.x) / length } };
   }
 }
 

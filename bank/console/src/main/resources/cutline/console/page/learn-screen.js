@@ -171,7 +171,6 @@ class LearnScreen extends HTMLElement {
     this.#shownStep = -1;
     this.#drawn = null;
     setText(this.#title, run.title);
-    this.#stage.show(app.player);
     app.dispatchEvent(
       new CustomEvent("guide", {
         detail: { place: () => this.#position, next: () => this.#go(1), back: () => this.#go(-1) },
@@ -225,6 +224,13 @@ class LearnScreen extends HTMLElement {
       return false;
     }
     return true;
+  }
+
+  update() {
+    const { player, pictured } = /** @type {App} */ (this.#app);
+    if (player.state && !this.#lesson.hidden) {
+      this.#stage.show(player.state, pictured);
+    }
   }
 
   frame() {

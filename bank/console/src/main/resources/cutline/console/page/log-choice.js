@@ -41,8 +41,9 @@ export class LogChoice extends HTMLElement {
     if (!this.#app) {
       return;
     }
-    const { mode, following, slow, lag, json } = this.#app.player;
-    const shown = this.#offline ? "offline" : slow ? "slow motion" : mode === "live" && !following ? "past" : mode;
+    const { mode, following, slow, lag, json, brokenOff } = this.#app.player;
+    const playing = slow ? "slow motion" : mode === "live" && !following ? "past" : mode;
+    const shown = brokenOff ? "ended" : this.#offline ? "offline" : playing;
     setText(this.#mode, shown.toUpperCase());
     setText(this.#title, slow ? `${whole(Math.round(lag / 1_000_000))} s behind` : (json?.title ?? ""));
     this.#mode.dataset.mode = shown;

@@ -51,7 +51,7 @@ let changed = true;
 let fetchedAt = -Infinity;
 /** Whether the open log's snapshots are known. */
 let fetched = false;
-/** @type {string|null|undefined} the id of the newest snapshot that slow motion has reached */
+/** @type {string|null|undefined} the id of the newest snapshot that the view has reached */
 let reached;
 
 const tabs = SCREENS.map(([id, name], index) =>
@@ -138,6 +138,8 @@ const actions = [
   { key: "Space", name: "Play or pause the view", group: "Playback", act: () => timeline.toggle() },
   { key: "→", name: "Step forward (also Page Down)", group: "Playback", act: () => timeline.step() },
   { key: "←", name: "Step back (also Page Up)", group: "Playback", act: () => timeline.back() },
+  { key: "-", name: "Slower", group: "Playback", act: () => timeline.changeSpeed(-1) },
+  { key: "+", name: "Faster", group: "Playback", act: () => timeline.changeSpeed(1) },
   { key: "End", name: "Back to now", group: "Playback", act: () => app.player.follow() },
   ...SCREENS.map(([id, name], index) => ({
     key: String(index + 1),
@@ -152,6 +154,7 @@ const actions = [
     act: () => screen()?.key?.("x"),
     possible: () => current === "space-time",
   },
+  { key: "Esc", name: "Clear the snapshot", group: "View", act: () => current === "bank" && app.clear() },
   { key: "T", name: "Show as a table", group: "View", act: table },
   { key: "F", name: "Show only the picture", group: "View", act: () => void document.body.classList.toggle("bare") },
   ...exports(app),
@@ -198,7 +201,8 @@ document.addEventListener("keydown", (event) => {
     return;
   }
   const key =
-    { " ": "SPACE", ArrowRight: "→", PageDown: "→", ArrowLeft: "←", PageUp: "←" }[pressed] ?? pressed.toUpperCase();
+    { " ": "SPACE", ArrowRight: "→", PageDown: "→", ArrowLeft: "←", PageUp: "←", "=": "+", Escape: "ESC" }[pressed] ??
+    pressed.toUpperCase();
   const action = actions.find((one) => one.key.toUpperCase() === key);
   if (action && !(onButton && event.key === " ")) {
     event.preventDefault();
@@ -217,7 +221,6 @@ main.addEventListener("message", (event) => offerChange(app, /** @type {CustomEv
 app.addEventListener("player", () => {
   const { player } = app;
   player.addEventListener("change", () => (changed = true));
-  player.addEventListener("jump", () => (changed = true));
   choice.show(app);
   timeline.show(player);
   screen()?.show(app);
@@ -248,14 +251,19 @@ function frame(now) {
   app.player.tick(millis);
   if (changed && app.player.state) {
     changed = false;
+    if (reached !== app.player.state.newest?.id) {
+      reached = app.player.state.newest?.id;
+      if (app.player.mode === "live") {
+        app.naive = null; // It would look like part of the new snapshot.
+      }
+      if (app.player.slow) {
+        screen()?.render?.();
+      }
+    }
     bar.show(app);
     timeline.update();
     choice.update();
     screen()?.update?.();
-    if (app.player.slow && reached !== app.newest?.id) {
-      reached = app.newest?.id;
-      screen()?.render?.();
-    }
   }
   if (now - fetchedAt > FETCH_INTERVAL && (!fetched || app.player.mode === "live")) {
     fetchedAt = Infinity;

@@ -3,14 +3,12 @@
  * playing, stepping or jumping to the slider's position. The server provides a state and the events after it, so
  * that most steps need no request. Slow motion is playing the past, while the bank's new events queue up.
  *
- * Fires `change` (the state has changed), `jump` (the state was replaced), `event` (an event was applied),
- * `arrive` (a message was received), `snapshot`, `notice` and `online`.
+ * Fires `change` (the state has changed), `event` (an event was applied), `snapshot`, `notice` and `online`.
  */
 
 import { ApiError, explain, get } from "./api.js";
 import { CutState } from "./cut-state.js";
-import { messageOf } from "./key.js";
-import { SlowMotion } from "./slow-motion.js";
+import { Motion } from "./motion.js";
 import { EventStream } from "./stream.js";
 
 /**
@@ -31,6 +29,8 @@ const INVISIBLE = ["connect", "disconnect"];
 const OPAQUE = ["restore", "gap"];
 /** How often the state is fetched again while the total is uncertain and seems wrong, in milliseconds. */
 const RECHECK_INTERVAL = 2_000;
+/** How long a live bank's server may be silent, in milliseconds. It answers every second, even if nothing happens. */
+const SILENCE_TIMEOUT = 4_000;
 
 export class Player extends EventTarget {
   /** @type {StateJson|null} the last state from the server */
@@ -45,19 +45,19 @@ export class Player extends EventTarget {
   last = 0;
   /** Whether the log's time is counted in ticks. */
   ticks = false;
+  /** Whether a live log will get no more events. */
+  brokenOff = false;
   #speed = 1;
   /** Time of the newest event that the stream has delivered, in microseconds since the log's start. */
   #lastAt = 0;
   /** @type {((event: TraceEvent) => boolean)|undefined} recognizes the event that slow motion will skip to */
   #awaited;
-  #slowMotion = new SlowMotion();
+  #motion = new Motion();
   /** @type {TraceEvent[]} consecutive events, of which `#next` come before the position shown */
   #events = [];
   #next = 0;
   /** Whether `#events` are all events after `json`. */
   #whole = false;
-  /** @type {Map<string, number>} when each message is received, by its key */
-  #ends = new Map();
   /** @type {number|null} the position to show next, which is still being fetched; Infinity for the newest */
   #wanted = null;
   /** @type {Promise<void>|null} the request that is running; there is never more than one */
@@ -74,6 +74,8 @@ export class Player extends EventTarget {
   #stream = null;
   #closed = false;
   #followedAt = 0;
+  /** @type {number|undefined} the timer that reports a silent server */
+  #silence;
 
   /** @param {string} log @param {string[]} [lost] ids of dropped messages */
   constructor(log, lost = []) {
@@ -97,6 +99,11 @@ export class Player extends EventTarget {
   /** Whether a live bank is shown in slow motion. */
   get slow() {
     return this.mode === "live" && this.playing && this.#speed < 1;
+  }
+
+  /** Whether the view is slow enough for the user to read about each step. */
+  get leisurely() {
+    return !this.playing || this.#speed < 1;
   }
 
   /** How far the view is behind the newest event, in microseconds. */
@@ -135,6 +142,7 @@ export class Player extends EventTarget {
 
   close() {
     this.#closed = true;
+    clearTimeout(this.#silence);
     this.#stream?.close();
   }
 
@@ -173,9 +181,8 @@ export class Player extends EventTarget {
     this.pause();
     const next = this.#events[this.#next];
     if (next && this.#wanted === null) {
-      this.#slowMotion.release();
       this.#apply(next);
-      this.clock = this.#rest;
+      this.#settle(null);
       this.#fire("change");
     } else {
       await this.seek(this.#place + 1);
@@ -225,6 +232,7 @@ export class Player extends EventTarget {
   /** Stops the stream while the page is hidden. @param {boolean} visible */
   async show(visible) {
     if (!visible) {
+      clearTimeout(this.#silence);
       this.#stream?.close();
       this.#stream = null;
     } else if (this.json && this.mode === "live" && !this.#stream) {
@@ -241,15 +249,18 @@ export class Player extends EventTarget {
     if (!this.state || !this.playing || this.#wanted !== null) {
       return;
     }
+    const elapsed = Math.min(millis, 500);
+    this.#motion.speed = this.following ? 1 : this.#speed;
+    this.#motion.isLesson = this.mode === "simulation";
+    const changed = !this.following && this.#advance(elapsed * this.#speed);
+    // Messages move after the events, so that a message is drawn at its lane's end before it is received.
+    const next = this.#events[this.#next];
+    const pace = this.#pace() * this.#speed;
+    this.#motion.move(this.state, elapsed, this.#isDone ? undefined : next, (at) => (at - this.clock) / pace);
     if (this.following) {
-      // The clock runs smoothly, and is pulled toward the time of the newest event.
-      this.clock += millis * 1_000;
-      this.clock += (this.state.at - this.clock) * Math.min(1, millis / 1_000) * (this.clock > this.state.at ? 0.1 : 2);
+      this.clock = this.state.at;
       return;
     }
-    const elapsed = Math.min(millis, 500);
-    this.#slowMotion.tick(elapsed, this.#speed);
-    const changed = this.#advance(elapsed * this.#speed);
     if (this.playing && this.#next === this.#events.length && this.#wanted === null) {
       if (!this.atEnd) {
         this.#show(this.seq);
@@ -271,11 +282,11 @@ export class Player extends EventTarget {
     let changed = false;
     for (let left = millis; this.playing && this.#wanted === null; changed = true) {
       const event = this.#events[this.#next];
-      const done = this.#until !== null && this.seq >= this.#until;
+      const done = this.#isDone;
       if (!event && !done) {
         break;
       }
-      const pace = event ? this.#pace() : 1;
+      const pace = this.#pace();
       const next = done ? this.#rest : /** @type {TraceEvent} */ (event).at;
       if (next > this.clock + left * pace) {
         this.clock += left * pace;
@@ -285,22 +296,24 @@ export class Player extends EventTarget {
       this.clock = Math.max(this.clock, next);
       if (done) {
         this.#setPlaying(false);
-      } else if (!this.#playEvent(/** @type {TraceEvent} */ (event))) {
+      } else if (event && !this.#motion.holds(event, /** @type {CutState} */ (this.state))) {
+        this.#apply(event);
+      } else {
         break;
       }
     }
     return changed;
   }
 
-  /** Applies the next event, unless it has to wait. @param {TraceEvent} event @returns {boolean} whether it was applied */
-  #playEvent(event) {
-    const state = /** @type {CutState} */ (this.state);
-    if (this.#slowMotion.holds(event, state)) {
-      return false;
-    }
-    this.#apply(event);
-    this.#slowMotion.played(event, state);
-    return true;
+  /** Whether playing has reached the event after which it stops. */
+  get #isDone() {
+    return this.#until !== null && this.seq >= this.#until;
+  }
+
+  /** Sets the clock and the messages' places after a jump. @param {CutState|null} before the replaced state, if the jump shouldn't show */
+  #settle(before) {
+    this.clock = this.#rest;
+    this.#motion.jump(/** @type {CutState} */ (this.state), this.clock, this.#events.slice(this.#next), before);
   }
 
   /** The time to show while a simulation stands still: halfway to the next event, where messages are seen in flight. */
@@ -313,9 +326,8 @@ export class Player extends EventTarget {
   /** How many microseconds of the log pass in a millisecond on screen. */
   #pace() {
     const next =
-      this.#events.find(({ type }, index) => index >= this.#next && !INVISIBLE.includes(type)) ??
-      /** @type {TraceEvent} */ (this.#events.at(-1));
-    const gap = Math.max(1, next.at - this.#seenAt);
+      this.#events.find(({ type }, index) => index >= this.#next && !INVISIBLE.includes(type)) ?? this.#events.at(-1);
+    const gap = Math.max(1, (next?.at ?? 0) - this.#seenAt);
     return (gap / this.#pause(gap)) * this.#hurry;
   }
 
@@ -355,14 +367,13 @@ export class Player extends EventTarget {
     }
     this.#wanted = null;
     this.#next = next;
-    this.#slowMotion.release();
-    this.state = new CutState(json, this.lost, this.#ends);
+    const before = this.following || this.seq === seq ? this.state : null;
+    this.state = new CutState(json, this.lost);
     for (const event of this.#events.slice(0, next)) {
       this.state.apply(event);
     }
-    this.clock = this.#rest;
+    this.#settle(before);
     this.#seenAt = this.state.at;
-    this.#fire("jump");
     this.#fire("change");
     return true;
   }
@@ -383,12 +394,10 @@ export class Player extends EventTarget {
       this.json = json;
       this.#events = json.events;
       this.#whole = true;
-      this.#ends = new Map();
-      this.#noteArrivals(json.events);
       if (this.#wanted === seq && seq > json.last) {
         this.#wanted = this.last = json.seq + json.events.length;
       }
-      this.#fire("online", { online: true, reason: "" });
+      this.#answered(json.brokenOff);
     } catch (error) {
       const gone = error instanceof ApiError && [400, 404, 409].includes(error.status);
       if (gone && !newest && this.#wanted === seq) {
@@ -399,7 +408,7 @@ export class Player extends EventTarget {
         }
         return;
       }
-      this.#fire("online", { online: false, reason: explain(error) });
+      this.#unanswered(error);
       if (error instanceof ApiError && error.status === 401 && this.json === null) {
         throw error;
       }
@@ -407,16 +416,21 @@ export class Player extends EventTarget {
     }
   }
 
-  /** Notes when messages will be received, so that they can move at an even pace. @param {TraceEvent[]} events */
-  #noteArrivals(events) {
-    for (const event of events.filter(({ type }) => type.endsWith("receive"))) {
-      this.#ends.set(messageOf(event), event.at);
-      // A transfer keeps its guessed pace, because it would jump. A marker would vanish in the middle of its lane.
-      const marker = event.type === "marker-receive" && this.state?.flight(event);
-      if (marker) {
-        marker.end = event.at;
-      }
+  /** @param {boolean} [brokenOff] whether the log has broken off, if the answer says so */
+  #answered(brokenOff = this.brokenOff) {
+    this.brokenOff = brokenOff;
+    clearTimeout(this.#silence);
+    if (this.mode === "live" && !this.#closed && !document.hidden) {
+      this.#silence = setTimeout(() => this.#unanswered(null), SILENCE_TIMEOUT);
     }
+    const reason = "The bank's log has ended, so this page gets no more events. The terminal says why.";
+    this.#fire("online", { online: !brokenOff, reason: brokenOff ? reason : "" });
+  }
+
+  /** @param {unknown} error */
+  #unanswered(error) {
+    clearTimeout(this.#silence);
+    this.#fire("online", { online: false, reason: explain(error) });
   }
 
   /** Finds out whether a simulation's time is counted in ticks, and how long the usual gap between its events is. */
@@ -431,13 +445,11 @@ export class Player extends EventTarget {
   /** @param {TraceEvent} event the next event */
   #apply(event) {
     const state = /** @type {CutState} */ (this.state);
-    const arrived = state.apply(event);
+    this.#motion.play(event, state);
+    state.apply(event);
     this.#next++;
     if (!INVISIBLE.includes(event.type)) {
       this.#seenAt = event.at;
-    }
-    if (arrived) {
-      this.#fire("arrive", { flight: arrived, event });
     }
     this.#fire("event", event);
     // A restore consists of one event for each branch. Only after the last of them is the money in flight known again.
@@ -455,14 +467,17 @@ export class Player extends EventTarget {
       batch: (batch) => this.#batch(batch),
       resync: () => this.#resync(),
       snapshot: (snapshot) => {
-        if (this.following && snapshot.id !== null) {
-          this.state?.decided(snapshot.id);
+        // The decision counts even if the log lacks the last events of a killed branch.
+        const recording = this.state?.recordings.get(String(snapshot.id));
+        if (this.following && recording) {
+          recording.running = false;
         }
         this.#fire("snapshot", snapshot);
         this.#fire("change");
       },
       notice: (notice) => this.#fire("notice", notice),
-      online: (online, reason) => this.#fire("online", { online, reason }),
+      answered: (brokenOff) => this.#answered(brokenOff),
+      unanswered: (error) => this.#unanswered(error),
     });
     return this.#stream.ready;
   }
@@ -486,8 +501,10 @@ export class Player extends EventTarget {
       this.#events.push(...batch.events);
       if (batch.state) {
         this.#whole = false;
-        this.state = new CutState(batch.state, this.lost, this.#ends);
+        const before = this.state;
+        this.state = new CutState(batch.state, this.lost);
         this.#next = this.#events.length;
+        this.#settle(before);
         batch.events.forEach((event) => this.#fire("event", event));
       } else {
         batch.events.forEach((event) => this.#apply(event));
@@ -510,7 +527,7 @@ export class Player extends EventTarget {
     const fits = after === (this.#events.at(-1)?.seq ?? this.seq) && this.#events.length < 2 * AFTER;
     if (fits && !state) {
       this.#events.push(...events);
-      this.#noteArrivals(events);
+      this.#motion.expect(events);
     }
     const awaited = this.#awaited && events.find(this.#awaited);
     if (awaited) {

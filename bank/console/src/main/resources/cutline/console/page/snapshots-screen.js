@@ -40,13 +40,18 @@ function recordingOrder({ members = [] }) {
 }
 
 /** The snapshot's result, or what it is waiting for, in one line. @param {Snapshot} snapshot */
-export function summary(snapshot) {
+function summary(snapshot) {
   const [sign, , words] = outcome(snapshot);
-  const { total, balanceTotal, inFlightTotal, durationMicros, slowest, reason, violations, status } = snapshot;
+  const { total, balanceTotal, inFlightTotal } = snapshot;
+  const sum =
+    total === null ? "" : `${dollars(balanceTotal)} + ${dollars(inFlightTotal)} in flight = ${dollars(total)}, `;
+  return [`${sign} ${sum}${words}`, details(snapshot)].filter(Boolean).join(" · ");
+}
+
+/** How the snapshot went, or what it is waiting for. @param {Snapshot} snapshot */
+export function details(snapshot) {
+  const { durationMicros, slowest, reason, violations, status } = snapshot;
   return [
-    total === null
-      ? `${sign} ${words}`
-      : `${sign} ${dollars(balanceTotal)} + ${dollars(inFlightTotal)} in flight = ${dollars(total)}, ${words}`,
     !durationMicros ? "" : duration(durationMicros),
     status === "COMPLETE" ? recordingOrder(snapshot) : "",
     !slowest ? "" : status === "UNDECIDED" ? `waiting for ${slowest}` : `${slowest} finished last`,

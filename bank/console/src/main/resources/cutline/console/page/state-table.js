@@ -18,17 +18,17 @@ export class StateTable extends HTMLElement {
     );
   }
 
-  /** @param {CutState} state */
-  show(state) {
+  /** @param {CutState} state @param {import("./recording.js").Recording|undefined} recording the snapshot in the picture */
+  show(state, recording) {
     rows(
       this.#branches,
       state.processes.slice(0, MAX_ROWS).map((name) => {
-        const part = state.recording(name);
+        const part = recording?.parts.get(name);
         return [
           name,
           dollars(state.balances.get(name)),
-          state.down.has(name) ? "killed" : part ? (part.complete ? "part complete" : "recording") : "up",
-          part ? `${dollars(part.balance)} for ${part.snapshot}` : "–",
+          state.down.has(name) ? "killed" : (recording?.phase(name) ?? "up"),
+          part ? `${dollars(part.balance)} for ${recording?.id}` : "–",
         ];
       }),
     );

@@ -3,7 +3,7 @@
  * connection. Only four pages may therefore use a stream, and all other pages poll. Hidden pages do neither.
  */
 
-import { ApiError, explain, get, withKey } from "./api.js";
+import { ApiError, get, withKey } from "./api.js";
 
 const MAX_STREAMS = 4;
 const POLL_INTERVAL = 500;
@@ -16,7 +16,8 @@ const MAX_EVENTS = 2_000;
  * @property {() => void} resync called when the state must be fetched again; the stream has then ended
  * @property {(snapshot: import("./types.js").Snapshot) => void} snapshot
  * @property {(notice: import("./types.js").Notice) => void} notice
- * @property {(online: boolean, reason: string) => void} online whether the server answers and, if not, a sentence
+ * @property {(brokenOff?: boolean) => void} answered called at least every second while the server answers
+ * @property {(error: unknown) => void} unanswered
  */
 
 export class EventStream {
@@ -91,23 +92,25 @@ export class EventStream {
     const on = (/** @type {string} */ name, /** @type {(data: any) => void} */ take) =>
       source.addEventListener(name, (event) => {
         if (!this.#closed) {
+          this.listener.answered();
           take(JSON.parse(/** @type {MessageEvent} */ (event).data));
         }
       });
     source.onopen = () => {
       this.#settle();
-      this.listener.online(true, "");
+      this.listener.answered();
     };
     source.onerror = () => {
       this.#settle();
       if (!this.#closed) {
-        this.listener.online(false, explain(null));
+        this.listener.unanswered(null);
         if (source.readyState === EventSource.CLOSED) {
           this.#timer = setTimeout(() => this.#resync(), RETRY_DELAY);
         }
       }
     };
     on("batch", (batch) => this.#batch(batch));
+    on("alive", ({ brokenOff }) => this.listener.answered(brokenOff));
     on("resync", () => this.#resync());
     on("snapshot", (snapshot) => this.listener.snapshot(snapshot));
     on("notice", (notice) => this.listener.notice(notice));
@@ -120,7 +123,7 @@ export class EventStream {
       if (this.#closed) {
         return;
       }
-      this.listener.online(true, "");
+      this.listener.answered(answer.brokenOff);
       if (answer.run !== this.run) {
         return this.#resync();
       }
@@ -138,7 +141,7 @@ export class EventStream {
       if (error instanceof ApiError && error.status === 409) {
         return this.#resync();
       }
-      this.listener.online(false, explain(error));
+      this.listener.unanswered(error);
     }
     if (!this.#closed) {
       this.#timer = setTimeout(() => this.#poll(), POLL_INTERVAL);

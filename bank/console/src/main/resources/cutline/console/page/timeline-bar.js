@@ -28,9 +28,17 @@ export class TimelineBar extends HTMLElement {
   #step = button(icon(STEP), "Step (→)", () => this.step());
   #newest = button("Back to now", "Jump to the newest event (End)", () => this.#player?.follow());
   #slider = h("input", { type: "range", min: 0, value: 0, "aria-label": "Position in the log" });
-  #place = h("output", { class: "place" });
-  #time = h("output", { class: "time" });
-  #speed = h("input", { type: "range", min: -4, max: 4, step: 1, value: 0, "aria-label": "Speed" });
+  #place = h("output", { class: "place", "aria-live": "off" });
+  #time = h("output", { class: "time", "aria-live": "off" });
+  #speed = h("input", {
+    type: "range",
+    min: -4,
+    max: 4,
+    step: 1,
+    value: 0,
+    "aria-label": "Speed",
+    title: "Speed (- and +)",
+  });
   #factor = h("output", { class: "factor" }, "1×");
 
   connectedCallback() {
@@ -93,6 +101,12 @@ export class TimelineBar extends HTMLElement {
     } else {
       this.#player?.back();
     }
+  }
+
+  /** @param {number} steps each doubles the speed, or halves it if it is negative */
+  changeSpeed(steps) {
+    this.#speed.value = String(Number(this.#speed.value) + steps);
+    this.#setSpeed();
   }
 
   update() {

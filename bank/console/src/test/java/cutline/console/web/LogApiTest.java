@@ -30,7 +30,7 @@ class LogApiTest {
           .contains("\"markers\":[{\"from\":\"B\",\"to\":\"A\",\"snapshot\":\"B.1.1\"");
       assertThat(console.get("/api/state?at=1").body())
           .contains(
-              "\"inFlight\":[{\"from\":\"A\",\"to\":\"B\",\"amounts\":[40],\"ids\":[\"m1\"],\"sentAt\":[10]}]");
+              "\"inFlight\":[{\"from\":\"A\",\"to\":\"B\",\"amounts\":[40],\"ids\":[\"m1\"],\"sentAt\":[10],\"sent\":[1]}]");
       assertThat(console.get("/api/state?at=14").statusCode()).isEqualTo(409);
       assertThat(console.json("/api/state?at=-1").get("seq").longValue()).isEqualTo(12);
       assertThat(console.get("/api/state?at=x").statusCode()).isEqualTo(400);
@@ -44,7 +44,7 @@ class LogApiTest {
     try (TestConsole console = TestConsole.launched(log)) {
       String line = EventJson.text(log.between(3, 3).getFirst());
       assertThat(console.get("/api/log?after=2&limit=1").body())
-          .endsWith("\"first\":1,\"last\":13,\"events\":[" + line + "]}");
+          .endsWith("\"first\":1,\"last\":13,\"brokenOff\":false,\"events\":[" + line + "]}");
       assertThat(console.get("/api/log?after=0&types=record,complete").body())
           .contains("\"seq\":2,", "\"seq\":12,")
           .doesNotContain("\"seq\":1,");

@@ -61,7 +61,7 @@ class StreamsTest {
             event = line.substring(7);
           } else if (line.startsWith("id: ")) {
             id = line.substring(4);
-          } else if (line.startsWith("data: ")) {
+          } else if (line.startsWith("data: ") && !event.equals("alive")) {
             return new ServerEvent(event, id, TestConsole.JSON.readTree(line.substring(6)));
           }
         }

@@ -1,5 +1,7 @@
 package cutline.console.browser;
 
+import cutline.cli.testing.Program;
+import cutline.cli.testing.Tmux;
 import cutline.console.Console;
 import cutline.console.ConsoleAddress;
 import cutline.console.log.LogInfo;
@@ -18,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,29 @@ final class Consoles {
 
   private static final Path LOG = Path.of("../../teaching/scenarios/bank.ndjson");
 
+  private static final String LINK = "Page: ";
+
   private Consoles() {}
+
+  /** Starts {@code cutline demo} in a terminal. */
+  static Tmux demo(Path directory, String... options) throws Exception {
+    List<String> command = new ArrayList<>(Program.command("demo", "--web", "0"));
+    command.addAll(List.of(options));
+    Map<String, String> environment =
+        Map.of("CUTLINE_RUNTIME_DIR", directory.resolve("run").toString());
+    return Tmux.start(120, 24, directory, environment, command);
+  }
+
+  /** Waits for a demo's prompt, and returns the link to its page. */
+  static String link(Tmux demo) throws Exception {
+    demo.awaitLine("^" + LINK + "http");
+    demo.awaitLine("^>$");
+    return demo.screen().stream()
+        .filter(line -> line.startsWith(LINK))
+        .map(line -> line.substring(LINK.length()))
+        .findFirst()
+        .orElseThrow();
+  }
 
   /** Returns the log of a demo with four branches. */
   static EventLog log() {

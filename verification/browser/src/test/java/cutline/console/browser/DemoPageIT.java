@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import cutline.cli.testing.Program;
 import cutline.cli.testing.Tmux;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,8 +20,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("long")
 class DemoPageIT {
 
-  private static final String LINK = "Page: ";
-
   @TempDir private Path directory;
 
   private final Browser browser = new Browser();
@@ -35,22 +31,8 @@ class DemoPageIT {
 
   @Test
   void allScreensAgreeAfterTheKeysOfTheReadme() throws Exception {
-    Map<String, String> all = Map.of("CUTLINE_RUNTIME_DIR", directory.resolve("run").toString());
-    try (Tmux tmux =
-        Tmux.start(
-            120,
-            24,
-            directory,
-            all,
-            Program.command("demo", "--web", "0", "--every", "50ms", "--delay", "0s..1s"))) {
-      tmux.awaitLine("^" + LINK + "http");
-      tmux.awaitLine("^>$");
-      String link =
-          tmux.screen().stream()
-              .filter(line -> line.startsWith(LINK))
-              .map(line -> line.substring(LINK.length()))
-              .findFirst()
-              .orElseThrow();
+    try (Tmux tmux = Consoles.demo(directory, "--every", "50ms", "--delay", "0s..1s")) {
+      String link = Consoles.link(tmux);
       Page page = browser.page();
       page.setViewportSize(1280, 720);
       page.navigate(link);
@@ -60,7 +42,7 @@ class DemoPageIT {
 
       page.keyboard().press("s");
       page.locator("g.node[data-phase=recording]").first().waitFor();
-      Browser.awaitText(page.locator(".last"), ".*= \\$4,000, exact.*");
+      Browser.awaitText(page.locator(".last"), ".*= \\$4,000 ✓ exact.*");
 
       page.keyboard().press("n");
       Browser.awaitText(page.locator("#naive"), "\\$[\\d,]+");
@@ -87,7 +69,7 @@ class DemoPageIT {
       page.keyboard().press("r");
       Browser.awaitText(page.locator(".mode"), "LIVE");
       page.waitForCondition(() -> page.locator("g.node[data-phase=down]").count() == 0);
-      Browser.awaitText(page.locator(".last"), ".*= \\$4,000, exact.*");
+      Browser.awaitText(page.locator(".last"), ".*= \\$4,000 ✓ exact.*");
       Browser.awaitText(page.locator("#total"), "\\$4,000");
 
       page.keyboard().press("2");
@@ -145,7 +127,7 @@ class DemoPageIT {
 
     String sum = "%s + %s in flight = $4,000".formatted(balances, inFlight);
     assertShows(page, "2", "space-time-screen", sum.replace(" +", " recorded +"), "snapshot " + id);
-    assertShows(page, "1", ".last", id, sum);
+    assertShows(page, "1", ".last", id, sum.replace(" in flight", ""));
     assertShows(page, "3", ".titles", id, sum);
     assertShows(page, "4", ".figure.snapshot", id, "$4,000");
     assertShows(

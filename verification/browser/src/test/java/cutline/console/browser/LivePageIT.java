@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,24 +115,39 @@ class LivePageIT {
   }
 
   @Test
-  void aRecordingEndsEvenIfTheDecisionHasOvertakenIt() {
+  void aQuietBankStaysLiveUntilItsLogEnds() {
     Page page = browser.page();
     page.navigate(console.launchLink());
-    Browser.awaitText(page.locator("#total"), "\\$4,000");
-    String script =
+    Browser.awaitText(page.locator(".mode"), "LIVE");
+    page.evaluate(
         """
-        async (json) => {
-          const { CutState } = await import(new URL("cut-state.js", location.href));
-          const state = new CutState(JSON.parse(json), [], new Map());
-          const snapshot = "A.1.1";
-          state.apply({ type: "record", process: "A", snapshot });
-          state.decided(snapshot);
-          state.apply({ type: "record", process: "D", snapshot });
-          state.apply({ type: "complete", process: "A", snapshot });
-          return state.recording("D");
-        }\
-        """;
-    assertThat(page.evaluate(script, state(page).toString())).isNull();
+        () => new Promise(done => {
+          const key = localStorage.getItem("cutline.key");
+          const stream = new EventSource("/api/events?key=" + key);
+          let signs = 0;
+          stream.addEventListener("alive", () => ++signs === 5 && done(stream.close()));
+        })
+        """);
+    Browser.awaitText(page.locator(".mode"), "LIVE");
+    console.log().breakOff();
+    Browser.awaitText(page.locator(".mode"), "ENDED");
+    page.reload();
+    Browser.awaitText(page.locator("#offline"), "The bank's log has ended.*");
+  }
+
+  @Test
+  void aSilentServerIsNotLive() {
+    Page page = browser.page();
+    page.navigate(console.launchLink());
+    Browser.awaitText(page.locator(".mode"), "LIVE");
+    // The server can't answer while its log is locked, but its connections stay open.
+    console
+        .log()
+        .read(() -> {
+          Browser.awaitText(page.locator(".mode"), "OFFLINE");
+          return true;
+        });
+    Browser.awaitText(page.locator(".mode"), "LIVE");
   }
 
   /**
@@ -397,12 +413,21 @@ class LivePageIT {
   }
 
   @Test
-  void reducedMotionShowsFiguresInsteadOfAnimations() {
+  void reducedMotionShowsTheSameMessagesStandingStill() {
     Page page = browser.page(browser.context(1280, 800, ColorScheme.DARK, ReducedMotion.REDUCE));
-    page.navigate(console.launchLink());
-    try (Trade _ = new Trade(console.log(), 1_000, 100, DELAY)) {
-      Browser.awaitText(page.locator("bank-stage .counter").first(), "\\d+ · \\$\\d+");
-      assertThat(page.evaluate("() => document.querySelector('bank-stage').drawn")).isEqualTo(0);
-    }
+    Frames frames = new Frames(page, console.launchLink());
+    ScriptedBank bank = new ScriptedBank(console.log());
+    bank.send("AB", 2);
+    bank.record("A", "A.1.1");
+    bank.send("AB", 3);
+    frames.drawUntil(0, seen -> seen.seq() == console.log().last());
+    String picture = page.locator("bank-stage").innerHTML();
+    frames.draw(500);
+    assertThat(page.locator("bank-stage").innerHTML()).isEqualTo(picture);
+    List<Double> fromTheLeft =
+        Stream.of("$3", "marker", "$2")
+            .map(text -> page.locator(".token:has-text('" + text + "')").first().boundingBox().x)
+            .toList();
+    assertThat(fromTheLeft).isSorted().doesNotHaveDuplicates();
   }
 }

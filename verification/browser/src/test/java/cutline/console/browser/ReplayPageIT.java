@@ -129,7 +129,7 @@ class ReplayPageIT {
     LogHeader header = new LogHeader(known.bank(), known.processes(), null, null, known.order());
     try (Console other = Consoles.replay(new EventLog(header, log.events()))) {
       Page page = browser.page();
-      page.navigate(other.launchLink() + "&t=350");
+      page.navigate(other.launchLink() + "&t=135");
       Browser.awaitText(page.locator("#snapshot + .verdict"), "complete");
       assertThat(page.locator("#total + .verdict").textContent()).isEmpty();
     }

@@ -46,7 +46,7 @@ class SnapshotPageIT {
         const since = new Map();
         window.steps = [];
         requestAnimationFrame(function frame(now) {
-          const lanes = [...stage.querySelectorAll(".token.diamond")].map(token =>
+          const lanes = [...stage.querySelectorAll(".token.diamond path")].map(token =>
             ["AB", "AC", "BA", "BC", "CA", "CB"].find(lane => isOn(lane, token.transform.baseVal[0].matrix)));
           for (const [lane, start] of since) {
             if (!lanes.includes(lane)) {
@@ -181,7 +181,7 @@ class SnapshotPageIT {
     page.waitForCondition(() -> page.evaluate("steps.length >= 9").equals(true));
     assertThat(page.evaluate("steps"))
         .isEqualTo(List.of("A", "AC", "AB", "C", "B", "BC", "BA", "CB", "CA"));
-    Browser.awaitText(page.locator(".last"), ".*= \\$3,000, exact.*order A, C, B.*");
+    Browser.awaitText(page.locator(".last"), ".*= \\$3,000 ✓ exact.*order A, C, B.*");
   }
 
   @Test
@@ -199,7 +199,7 @@ class SnapshotPageIT {
     receiveMarker("A", "C", "A.1.1");
     record("C", "A.1.1", 1_000);
     page.locator("[data-process=C][data-phase=recording]").waitFor();
-    assertThat(page.locator("g.bracket").count()).as("B to A, C to A, and B to C").isEqualTo(3);
+    assertThat(page.locator(".bracket").count()).as("B to A, C to A, and B to C").isEqualTo(3);
   }
 
   @Test

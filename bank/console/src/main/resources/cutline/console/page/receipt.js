@@ -1,0 +1,47 @@
+/** Lists what a snapshot has recorded so far, and adds it up. */
+
+import { h } from "./dom.js";
+import { dollars, miss, short } from "./format.js";
+import { sum } from "./recording.js";
+import { outcome } from "./snapshots-screen.js";
+
+/**
+ * @param {import("./recording.js").Recording} recording
+ * @param {import("./cut-state.js").CutState} state
+ * @param {import("./types.js").Snapshot|undefined} result the snapshot, once it is decided
+ */
+export function receipt({ parts, caught, finished, size, aborted }, { processes, expected }, result) {
+  const balances = sum([...parts.values()].map(({ balance }) => balance ?? 0));
+  const inFlight = sum(caught.map(({ amount }) => amount));
+  const total = balances + inFlight;
+  const [sign, tone, word] = result ? outcome(result) : [];
+  const bottom = h("p", { class: "sum" }, `${dollars(balances)} + ${dollars(inFlight)} = `, h("b", {}, dollars(total)));
+  if (result ? result.total === null : aborted) {
+    bottom.replaceChildren(`No total: ${word ?? "aborted"}`);
+  } else if (finished < size) {
+    bottom.append(" so far");
+  } else if (expected !== null && total !== expected) {
+    bottom.append(h("b", { class: "bad" }, ` ${miss(total - expected)}`));
+  } else if (result) {
+    bottom.append(h("b", { class: tone }, ` ${sign} ${word}`));
+  }
+  const branches = processes.map((name) => row(short(name), parts.get(name)?.balance ?? null));
+  const channels = caught.map(({ from, to, amount }) => row(`${short(from)} → ${short(to)}`, amount));
+  return h(
+    "div",
+    { class: "receipt" },
+    column("Recorded balances", branches),
+    column("Caught in flight", channels),
+    bottom,
+  );
+}
+
+/** @param {string} title @param {Element[]} rows */
+function column(title, rows) {
+  return h("div", {}, h("h3", {}, title), h("ol", {}, ...rows));
+}
+
+/** @param {string} name @param {number|null} amount null until it is recorded */
+function row(name, amount) {
+  return h("li", {}, name, amount === null ? h("span", {}, "…") : h("b", {}, dollars(amount)));
+}

@@ -1,0 +1,178 @@
+package cutline.console.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.BoundingBox;
+import cutline.console.Console;
+import cutline.console.log.Notice;
+import cutline.console.web.AccessKeys;
+import cutline.trace.EventDetails;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What the Bank screen says about a snapshot: in the picture, the receipt and the sentence. */
+@Tag("long")
+class ReceiptPageIT {
+
+  private static final String EXACT = "\\$1,973 \\+ \\$27 = \\$2,000 ✓ exact";
+
+  private final Browser browser = new Browser();
+  private final Console console = Consoles.live(0, new AccessKeys(), List.of("A", "B"));
+  private final ScriptedBank bank = new ScriptedBank(console.log());
+  private final Page page = browser.page();
+
+  @BeforeEach
+  void open() {
+    page.navigate(console.launchLink());
+    page.locator("g.node").first().waitFor();
+    bank.send("BA", 27);
+    bank.record("A", "A.1.1");
+  }
+
+  @AfterEach
+  void close() {
+    console.close();
+    browser.close();
+  }
+
+  private void await(String where, String pattern) {
+    Browser.awaitText(page.locator(where), pattern);
+  }
+
+  private void awaitMarks(String... texts) {
+    page.waitForCondition(() -> page.locator(".mark").allTextContents().equals(List.of(texts)));
+  }
+
+  private void seek(long seq) {
+    await("timeline-bar .place", ".* of " + console.log().last());
+    page.getByLabel("Position in the log").fill(String.valueOf(seq));
+    await("timeline-bar .place", "event %d of .*".formatted(seq));
+  }
+
+  private void pause() {
+    page.keyboard().press(" ");
+    await(".mode", "PAST");
+  }
+
+  @Test
+  void theSnapshotStaysUntilEscOrARestore() {
+    String[] all = {"snapshot A.1.1", "recorded $1,000", "recorded $973", "caught $27"};
+    bank.deliverAll();
+    for (int i = 0; i < 200; i++) { // The page fetches fewer events than these.
+      bank.send("AB", 1);
+      bank.deliver("AB");
+    }
+    page.reload();
+    awaitMarks(all);
+    await(".sum", EXACT);
+    page.keyboard().press("Escape");
+    awaitMarks();
+    assertThat(page.locator(".receipt").count()).isZero();
+    page.reload();
+    awaitMarks(all);
+    bank.add("A", new EventDetails.Restore("A.1.1", 1_027L));
+    bank.add("B", new EventDetails.Restore("A.1.1", 973L));
+    awaitMarks();
+    page.reload();
+    await("#balances", "\\$2,000");
+    awaitMarks();
+    pause();
+    seek(3);
+    awaitMarks("snapshot A.1.1", "recorded $1,000");
+    await(".sum", "\\$1,000 \\+ \\$0 = \\$1,000 so far");
+  }
+
+  @Test
+  void eachStepIsExplainedWhileStepping() {
+    bank.send("AB", 99);
+    bank.deliver("AB AB BA BA");
+    await(".sum", EXACT);
+    assertThat(page.locator(".why").textContent()).as("at normal speed").isEmpty();
+    pause();
+    seek(2);
+    await(".why", "A started the snapshot: it recorded its balance, \\$1,000.");
+    seek(6);
+    await(".why", "B got its first marker, from A, so it recorded its balance, \\$973.");
+    seek(10);
+    await(".why", "\\$99 reached B, but isn't caught: A sent it after recording, .*");
+    page.locator("h1").click();
+    page.keyboard().press("ArrowRight");
+    await(
+        ".why",
+        "\\$27 reached A after A had recorded, but before B's marker, so it was in flight.");
+    seek(13);
+    await(".why", "B's marker reached A, so A stopped recording that channel, with \\$27 caught.");
+  }
+
+  @Test
+  void moneyThatItsMarkerHasOvertakenIsExplainedWithoutTheMarker() {
+    bank.deliver("AB");
+    bank.add("A", new EventDetails.MarkerReceive("B", "0.3", "A.1.1"));
+    bank.deliver("BA");
+    await(".sum", ".*\\$2,000 so far");
+    pause();
+    await(".why", "\\$27 reached A after A had recorded, but had left B before B recorded, .*");
+  }
+
+  @Test
+  void anAbortedSnapshotHasNoTotal() {
+    bank.add("A", new EventDetails.Abort("A.1.1", "it took too long"));
+    await(".sum", "No total: aborted");
+  }
+
+  @Test
+  void aWrongTotalShowsAsWrong() {
+    bank.deliver("AB");
+    bank.add("A", new EventDetails.Complete("A.1.1"));
+    await(".sum", "\\$1,973 \\+ \\$0 = \\$1,973 ✗ \\$27 missing");
+  }
+
+  @Test
+  void aNewSnapshotEndsTheOldSums() {
+    bank.deliverAll();
+    await(".sum", EXACT);
+    console.log().notice(new Notice("", null, true, Map.of("A", 1_000L, "B", 973L)));
+    await(".results", ".*✓ exact.*\\$27 missing");
+    bank.record("B", "B.1.1");
+    await(".results", "snapshot B.1.1\\s+–\\s*under way");
+  }
+
+  @Test
+  void transfersChangeNoLiveRegion() {
+    bank.deliverAll();
+    await(".results", ".*✓ exact");
+    page.evaluate(
+        """
+        () => {
+          window.changes = 0;
+          document.querySelectorAll(":is(output, [aria-live], [role=status]):not([aria-live=off])").forEach(region =>
+            new MutationObserver(() => changes++).observe(region, { subtree: true, childList: true }));
+        }
+        """);
+    bank.pass(1_000);
+    bank.send("AB", 5);
+    await("#in-flight", "\\$5");
+    assertThat(page.evaluate("changes")).isEqualTo(0);
+  }
+
+  @Test
+  void aPhoneShowsTheBankTheSentenceAndTheButtonTogether() {
+    page.setViewportSize(390, 664);
+    bank.send("AB", 99);
+    bank.deliver("AB AB");
+    await("#in-flight", "\\$27");
+    page.keyboard().press("-");
+    await(".factor", "1/2×");
+    await(".why", "\\$99 reached B.*");
+    BoundingBox main = page.locator("main").boundingBox();
+    for (String selector : List.of("bank-stage", ".why", "button.first")) {
+      BoundingBox box = page.locator(selector).boundingBox();
+      assertThat(box.y).as(selector).isBetween(main.y, main.y + main.height - box.height);
+    }
+  }
+}
