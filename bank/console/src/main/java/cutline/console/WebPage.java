@@ -5,9 +5,13 @@ import cutline.console.web.AccessKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Leads the user to a running console: with links to print, or by opening a browser. */
 public final class WebPage implements AutoCloseable {
+
+  private static final String NO_BROWSER =
+      "--open found no browser. Open the \"Page:\" link yourself.";
 
   private final ConsoleAddress wanted;
   private final Console console;
@@ -38,7 +42,8 @@ public final class WebPage implements AutoCloseable {
     return lines;
   }
 
-  public void open() {
+  /** Starts a browser. If that fails, {@code warnings} gets a sentence, perhaps only later. */
+  public void open(Consumer<String> warnings) {
     String link = console.launchLink();
     String system = System.getProperty("os.name", "");
     List<String> opener =
@@ -49,12 +54,19 @@ public final class WebPage implements AutoCloseable {
                 link)
             : List.of(system.startsWith("Mac") ? "open" : "xdg-open", link);
     try {
-      new ProcessBuilder(opener)
-          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-          .redirectError(ProcessBuilder.Redirect.DISCARD)
-          .start();
+      var _ =
+          new ProcessBuilder(opener)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start()
+              .onExit()
+              .thenAccept(ended -> {
+                if (ended.exitValue() != 0) {
+                  warnings.accept(NO_BROWSER);
+                }
+              });
     } catch (IOException e) {
-      // If no browser opens, the user can still click the link.
+      warnings.accept(NO_BROWSER);
     }
   }
 

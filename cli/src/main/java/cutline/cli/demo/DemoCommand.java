@@ -154,13 +154,16 @@ public final class DemoCommand implements Callable<Integer> {
     try (EventLogWriter file = logFile == null ? null : new EventLogWriter(logFile, header, lines);
         MergedBranchLogs logs =
             new MergedBranchLogs(
-                header, file == null ? shown::add : file.andThen(shown::add), lines);
+                header,
+                file == null ? shown::add : file.andThen(shown::add),
+                lines,
+                shown::breakOff);
         LocalBank processes =
             new LocalBank(
                 bank, ThisProgram.command(), MergedBranchLogs.OPTIONS, logs::follow, tls);
         WebPage page = address.serve((at, keys) -> Console.of(at, keys, shown))) {
       if (page != null && open) {
-        page.open();
+        page.open(lines);
       } else if (open) {
         lines.accept(
             "--open has no page to open: without a terminal, or with --count or --json, the page is off. Try --web 8080 --count 1000.");

@@ -62,7 +62,7 @@ public final class WebOptions {
   public void announce(WebPage page, Consumer<String> out) {
     page.lines().forEach(out);
     if (open) {
-      page.open();
+      page.open(out);
     }
   }
 

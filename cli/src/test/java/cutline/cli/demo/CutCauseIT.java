@@ -159,7 +159,7 @@ class CutCauseIT {
             taken.add(snapshot);
           }
         };
-    try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, _ -> {});
+    try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, _ -> {}, () -> {});
         LocalBank bank =
             new LocalBank(
                 definition, Program.command(), MergedBranchLogs.OPTIONS, logs::follow, false)) {

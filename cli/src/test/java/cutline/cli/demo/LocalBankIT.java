@@ -91,7 +91,7 @@ class LocalBankIT implements BankCommands.Listener {
   void carriesOutCommandsAndLogsConsistentSnapshots() throws Exception {
     BankDefinition definition = BankDefinition.ofBranches(2_000, LocalBank.members(2), BUSY);
     LogHeader header = definition.address().logHeader();
-    try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, notices::add);
+    try (MergedBranchLogs logs = new MergedBranchLogs(header, events::add, notices::add, () -> {});
         LocalBank bank =
             new LocalBank(
                 definition, Program.command(), MergedBranchLogs.OPTIONS, logs::follow, false)) {

@@ -17,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +31,24 @@ public final class MergedBranchLogs implements AutoCloseable {
 
   private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
+  /** How each line of a branch's log starts. Anything else was printed with {@code System.out}. */
+  private static final Pattern LOG_LINE = Pattern.compile("\\{\"(schema|number|at)\":");
+
   private final LiveLog log;
-  private final Consumer<String> warnings;
+  private final Consumer<String> terminal;
+  private final Runnable brokenOff;
   private final Map<String, Thread> followers = new HashMap<>();
   private final Map<String, LocalLogReader> readers = new HashMap<>();
 
-  public MergedBranchLogs(LogHeader header, Consumer<Event> out, Consumer<String> warnings) {
+  /**
+   * {@code terminal} gets warnings, and whatever else the branches print. {@code brokenOff} runs if
+   * the log ends early, because a branch's log is invalid.
+   */
+  public MergedBranchLogs(
+      LogHeader header, Consumer<Event> out, Consumer<String> terminal, Runnable brokenOff) {
     this.log = new LiveLog(header, out);
-    this.warnings = warnings;
+    this.terminal = terminal;
+    this.brokenOff = brokenOff;
     for (String name : header.processes().names()) {
       readers.put(name, new LocalLogReader(name, header));
     }
@@ -58,13 +70,25 @@ public final class MergedBranchLogs implements AutoCloseable {
         earlier.join();
       }
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        take(branch.name(), line);
+        read(branch.name(), line);
       }
       if (branch.awaitKill()) {
         log.take(new LocalEvent(branch.name(), MemberEventWriter.now(), new EventDetails.Kill()));
       }
     } catch (IOException | InterruptedException e) {
       // Stop reading. If events are missing, there will be a gap in the sequence numbers.
+    }
+  }
+
+  /** A line can have both text and an event, because {@code System.out.print} doesn't end it. */
+  void read(String process, String line) {
+    Matcher logged = LOG_LINE.matcher(line);
+    int start = logged.find() ? logged.start() : line.length();
+    if (start > 0) {
+      terminal.accept(process + ": " + line.substring(0, start));
+    }
+    if (start < line.length()) {
+      take(process, line.substring(start));
     }
   }
 
@@ -78,7 +102,8 @@ public final class MergedBranchLogs implements AutoCloseable {
     } catch (EventLogException e) {
       readers.clear();
       log.end();
-      warnings.accept("The log ends here: " + e.getMessage());
+      brokenOff.run();
+      terminal.accept("The log ends here: " + e.getMessage());
     }
   }
 
@@ -92,7 +117,7 @@ public final class MergedBranchLogs implements AutoCloseable {
     try {
       for (Thread follower : last) {
         if (!follower.join(END_TIMEOUT)) {
-          warnings.accept("The log may be incomplete at the end");
+          terminal.accept("The log may be incomplete at the end");
         }
       }
     } catch (InterruptedException e) {
