@@ -2,19 +2,22 @@ package cutline.console.browser;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import cutline.console.Console;
+import cutline.console.log.WatchedLog;
+import cutline.console.web.AccessKeys;
+import cutline.trace.EventLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Takes the screenshots in docs/images from a recorded demo. CONTRIBUTING.md says how to run it.
- */
+/** Makes the pictures of the page in docs/images. CONTRIBUTING.md says how to run it. */
 class Screenshots {
 
   private static final Path DIRECTORY = Path.of("../../docs/images");
@@ -25,6 +28,11 @@ class Screenshots {
 
   /** How long animations take to finish, in milliseconds. */
   private static final long ANIMATION_TIME = 1_200;
+
+  /** How long the README's animation shows each frame, and its last, in milliseconds. */
+  private static final int FRAME_TIME = 70;
+
+  private static final int LAST_FRAME_TIME = 3_000;
 
   private final Browser browser = new Browser();
 
@@ -60,6 +68,48 @@ class Screenshots {
     }
     shoot(page, ".answers", "lesson-light-1280");
     console.close();
+  }
+
+  @Test
+  void animate() throws IOException {
+    try (Console console = Consoles.replay(oneSnapshot());
+        Gif gif = new Gif(DIRECTORY.resolve("snapshot.gif"))) {
+      Page page = browser.page();
+      page.setViewportSize(1_020, 680);
+      Frames frames = new Frames(page, console.guestLink() + "&t=2");
+      frames.draw(LAST_FRAME_TIME); // The list of events takes a moment.
+      page.keyboard().type("-- ");
+      Locator screen = page.locator("main");
+      while (frames.draw(FRAME_TIME).finished().isEmpty()) {
+        gif.add(page.screenshot(clip(screen)), FRAME_TIME);
+      }
+      frames.draw(LAST_FRAME_TIME);
+      gif.add(page.screenshot(clip(screen)), LAST_FRAME_TIME);
+    }
+  }
+
+  private static Page.ScreenshotOptions clip(Locator element) {
+    BoundingBox box = element.boundingBox();
+    return new Page.ScreenshotOptions().setClip(box.x, box.y, box.width, box.height);
+  }
+
+  /** Returns a log in which $70 is caught, and $40 follows a marker. */
+  private static EventLog oneSnapshot() {
+    try (Console console = Consoles.live(0, new AccessKeys(), List.of("A", "B", "C"))) {
+      WatchedLog log = console.log();
+      ScriptedBank bank = new ScriptedBank(log);
+      bank.send("BA", 70);
+      bank.pass(150);
+      bank.record("A", "A.1.1");
+      bank.pass(100);
+      bank.send("AC", 40);
+      bank.deliver("AB AC");
+      bank.pass(400);
+      bank.deliver("BC CB CA");
+      bank.pass(300);
+      bank.deliver("AC BA BA");
+      return new EventLog(log.shape().header(), log.between(1, log.last()));
+    }
   }
 
   private Page bank(Console console, int width, int height, ColorScheme colors) throws IOException {
