@@ -2,6 +2,7 @@ package cutline.operations.supervisor;
 
 import cutline.operations.log.LiveLog;
 import cutline.operations.log.MemberEventWriter;
+import cutline.runtime.Untrusted;
 import cutline.trace.Event;
 import cutline.trace.EventDetails;
 import cutline.trace.EventLogException;
@@ -85,7 +86,7 @@ public final class MergedBranchLogs implements AutoCloseable {
     Matcher logged = LOG_LINE.matcher(line);
     int start = logged.find() ? logged.start() : line.length();
     if (start > 0) {
-      terminal.accept(process + ": " + line.substring(0, start));
+      terminal.accept(process + ": " + Untrusted.line(line.substring(0, start)));
     }
     if (start < line.length()) {
       take(process, line.substring(start));

@@ -32,10 +32,10 @@ class MergedBranchLogsTest {
   void whatABranchPrintsGoesToTheTerminal() {
     logs.read("A", EventJson.line("A", HEADER));
     logs.read("A", "recording A.1.1");
-    logs.read("A", "{B=5}");
+    logs.read("A", "{B=5}\033[2J");
     logs.read("A", "no line break" + send(1));
     logs.read("A", EventJson.line(0, 0, new EventDetails.Connect("B")));
-    assertThat(terminal).containsExactly("A: recording A.1.1", "A: {B=5}", "A: no line break");
+    assertThat(terminal).containsExactly("A: recording A.1.1", "A: {B=5} [2J", "A: no line break");
     assertThat(events).hasSize(2);
     assertThat(brokenOff).isFalse();
   }
