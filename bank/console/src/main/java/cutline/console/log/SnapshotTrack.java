@@ -179,7 +179,9 @@ public final class SnapshotTrack {
 
   /** Returns whether the snapshot had been completed or abandoned after event {@code seq}. */
   boolean hasEnded(long seq) {
-    return isWhole(seq) || parts.values().stream().anyMatch(part -> part.endSeq <= seq);
+    return isWhole(seq)
+        || (decision != null && !isComplete() && last <= seq)
+        || parts.values().stream().anyMatch(part -> part.endSeq <= seq);
   }
 
   List<RecordedPart> recordedParts(long seq) {

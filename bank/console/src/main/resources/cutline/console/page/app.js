@@ -155,9 +155,18 @@ export class App extends EventTarget {
 
   /** The recording's result, if it was decided before the current position. */
   get result() {
-    const { recording, player } = this;
-    const result = this.snapshots.find(({ id }) => id === recording?.id);
-    return result?.status !== "UNDECIDED" && Number(result?.last) <= player.seq ? result : undefined;
+    return this.#resultOf(this.recording?.id);
+  }
+
+  /** @param {string|undefined} snapshot */
+  #resultOf(snapshot) {
+    const result = this.snapshots.find(({ id }) => id === snapshot);
+    return result?.status !== "UNDECIDED" && Number(result?.last) <= this.player.seq ? result : undefined;
+  }
+
+  /** Ends the recordings that have a result, even if the log lacks the last events of a killed branch. */
+  endDecided() {
+    this.player.state?.recordings.forEach((recording) => (recording.running &&= !this.#resultOf(recording.id)));
   }
 
   clear() {

@@ -37,7 +37,7 @@ export class BankStage extends HTMLElement {
   #over = s("svg", { class: "over" });
   #tip = h("div", { class: "tip", hidden: true });
   #dots = new Dots(this.#canvas);
-  /** @type {Map<string, {group: SVGGElement, ring: SVGPathElement, name: SVGTextElement, amount: SVGTextElement, note: SVGTextElement}>} */
+  /** @type {Map<string, {group: SVGGElement, ring: SVGPathElement, name: SVGTextElement, amount: SVGTextElement}>} */
   #nodes = new Map();
   /** @type {Message[]} the messages as they were last drawn */
   #messages = [];
@@ -168,7 +168,6 @@ export class BankStage extends HTMLElement {
     const ring = s("path", { class: "ring" });
     const text = s("text", { class: "name", y: small ? 4 : "-0.5em" }, short(name, r < 30 ? 5 : 9));
     const amount = s("text", { class: "amount", y: small ? r + 18 : "0.85em" });
-    const note = s("text", { class: "note", y: layout.noteOffset(at) });
     const group = s(
       "g",
       {
@@ -187,14 +186,13 @@ export class BankStage extends HTMLElement {
       ring,
       text,
       amount,
-      note,
       s("path", {
         class: "cross",
         d: `M${-r * 0.5} ${-r * 0.5}L${r * 0.5} ${r * 0.5}M${r * 0.5} ${-r * 0.5}L${-r * 0.5} ${r * 0.5}`,
       }),
     );
     group.dataset.process = name;
-    this.#nodes.set(name, { group, ring, name: text, amount, note });
+    this.#nodes.set(name, { group, ring, name: text, amount });
     return group;
   }
 
@@ -210,22 +208,37 @@ export class BankStage extends HTMLElement {
       }
       node.group.classList.toggle("chosen", this.chosen === name);
       setText(node.amount, balance);
-      const said = this.said?.[name];
-      const note = phase === "down" ? "killed" : said === undefined ? "" : `answered ${dollars(said)}`;
-      setText(node.note, recording?.parts.has(name) ? "" : note);
       const label = `${name}: ${balance}${phase === "up" ? "" : `, ${phase}`}`;
       if (node.group.getAttribute("aria-label") !== label) {
         node.group.setAttribute("aria-label", label);
       }
     }
     const parts = [...(recording?.parts ?? [])].map(([name, part]) => [name, part.balance, [...part.open]]);
-    const marked = JSON.stringify([recording?.id, recording?.running, parts, recording?.caught]);
+    const marked = JSON.stringify([
+      recording?.id,
+      recording?.running,
+      parts,
+      recording?.caught,
+      [...state.down],
+      this.said,
+    ]);
     if (marked !== this.#marked) {
       this.#marked = marked;
       const lanes = this.#lanes.querySelectorAll(".lane");
       const labels = new Labels(recording?.caught.length ? lanes : [], 6, layout.width - 6);
       layout.places.forEach((center) => labels.avoid(center, layout.radius + 2));
       this.#marks.replaceChildren(...(recording ? snapshotMarks(recording, layout, labels, lanes.length > 0) : []));
+      for (const name of new Set([...state.down, ...Object.keys(this.said ?? {})])) {
+        const text = state.down.has(name) ? "killed" : `answered ${dollars(this.said?.[name])}`;
+        const note = this.#marks.appendChild(s("text", { class: "note" }, text));
+        const at = layout.center(name);
+        const spot = { x: at.x, y: at.y + layout.noteOffset(at) - 4, side: { x: 1, y: 0 } };
+        if (recording?.parts.has(name)) {
+          labels.beside(note, [spot, { ...spot, y: at.y }], layout.roomy ? 62 : 46);
+        } else {
+          labels.at(note, spot.x, spot.y);
+        }
+      }
       this.#taken = labels.taken;
     }
   }
@@ -291,7 +304,7 @@ export class BankStage extends HTMLElement {
         this.#tip,
         flight.snapshot
           ? `marker for ${flight.snapshot}, ${lane.from} → ${lane.to}`
-          : `${dollars(Math.round(flight.amount))}, ${lane.from} → ${lane.to}${kind === "late" ? ", sent after the cut" : ""}`,
+          : `${dollars(Math.round(flight.amount))}, ${lane.from} → ${lane.to}${kind === "late" ? ", sent after recording" : ""}`,
       );
       this.#tip.style.left = `${Math.min(at.x + 14, this.clientWidth - 180)}px`;
       this.#tip.style.top = `${at.y + 14}px`;

@@ -39,7 +39,7 @@ export class ConservationBar extends HTMLElement {
   }
 
   /** @param {import("./app.js").App} app */
-  show({ player, recording, result, naive }) {
+  show({ player, recording: chosen, result, naive }) {
     const state = /** @type {import("./cut-state.js").CutState} */ (player.state);
     const { total, expected, uncertain, balanceTotal: held, inFlightTotal: moving } = state;
     setText(this.#balances.sum, dollars(held));
@@ -55,9 +55,10 @@ export class ConservationBar extends HTMLElement {
     this.#held.style.flexGrow = String((held ?? 0) / all);
     this.#moving.style.flexGrow = String(moving / all);
     this.#missing.style.flexGrow = String(Math.max(0, (expected ?? 0) - (total ?? Infinity)) / all);
+    const recording = state.newest?.running ? state.newest : chosen;
     this.#snapshot.box.hidden = !recording;
     setText(this.#snapshot.name, `snapshot ${recording?.id}`);
-    if (result) {
+    if (result && !recording?.running) {
       const [sign, tone, words] = outcome(result);
       const isOff = result.consistent === false && result.total !== result.expected;
       judge(this.#snapshot, result.total, result.expected, isOff ? null : tone ? `${sign} ${words}` : words, tone);

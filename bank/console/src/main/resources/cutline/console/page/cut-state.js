@@ -65,7 +65,7 @@ export class CutState {
     /** @type {Map<string, Recording>} the running snapshots and some that have ended, by id, newest last */
     this.recordings = new Map();
     for (const { snapshot, process, recordedAt: seq, balance, open, closed, complete, ended } of json.recordings) {
-      const recording = this.#begin(snapshot);
+      const recording = this.recordings.get(snapshot) ?? this.#keep(new Recording(snapshot, this.processes.length));
       const caught = new Map([...closed, ...open].filter(({ count }) => count > 0).map(({ from, sum }) => [from, sum]));
       recording.parts.set(process, { seq, balance, open: new Set(open.map(({ from }) => from)), caught, complete });
       recording.running = !ended;
@@ -115,27 +115,30 @@ export class CutState {
   }
 
   /** The snapshots that an event is about. A transfer matters to all that are running. @param {TraceEvent} event */
-  #concerned({ type, snapshot = "", recorded = [] }) {
+  #concerned({ type, process, snapshot = "", recorded = [] }) {
     if (type === "receive") {
       return [...this.recordings.values()].filter(({ id, running }) => running || recorded.includes(id));
     }
     const known = this.recordings.get(snapshot);
-    return known ? [known] : type === "record" ? [new Recording(snapshot, this.processes.length)] : [];
+    // A restarted branch may record for a snapshot that ended long ago. Only the initiator's record starts one.
+    const initiator = (this.#real && /^(.+)\.\d+\.\d+$/.exec(snapshot)?.[1]) || process;
+    const starts = type === "record" && process === initiator;
+    return known ? [known] : starts ? [new Recording(snapshot, this.processes.length)] : [];
   }
 
   /** @param {TraceEvent} event */
   apply(event) {
-    const { seq, at, process, type, from = "", to = "", message = "", snapshot = "" } = event;
+    const { seq, at, process, type, from = "", to = "", message = "" } = event;
     this.seq = seq;
     this.at = at;
-    if (type === "record") {
-      this.#begin(snapshot);
-    } else if (event.balance !== undefined) {
+    if (type !== "record" && event.balance !== undefined) {
       this.balances.set(process, event.balance);
     }
     for (const recording of this.#concerned(event)) {
       recording.step = step(event, recording, this) ?? recording.step;
-      if (type !== "receive" || event.recorded?.includes(recording.id)) {
+      if (type === "record") {
+        this.#record(this.#keep(recording), event);
+      } else if (type !== "receive" || event.recorded?.includes(recording.id)) {
         recording.apply(event);
       }
     }
@@ -147,9 +150,6 @@ export class CutState {
       case "receive":
       case "marker-receive":
         this.#take(this.#lane(from, process), message);
-        break;
-      case "record":
-        this.#record(this.#begin(snapshot), event);
         break;
       case "kill":
         this.down.add(process);
@@ -209,13 +209,12 @@ export class CutState {
     }
   }
 
-  /** Returns a snapshot's recording, which is new if the snapshot is. @param {string} id */
-  #begin(id) {
-    const recording = this.recordings.get(id) ?? new Recording(id, this.processes.length);
+  /** Keeps a recording, and forgets old ones. @param {Recording} recording */
+  #keep(recording) {
     this.recordings.forEach(
       (old) => this.recordings.size > MAX_RECORDINGS && !old.running && this.recordings.delete(old.id),
     );
-    this.recordings.set(id, recording);
+    this.recordings.set(recording.id, recording);
     return recording;
   }
 }

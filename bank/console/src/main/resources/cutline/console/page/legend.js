@@ -8,8 +8,8 @@ const BANK = [
   ["marker", "marker"],
   ["half", "branch recording"],
   ["channel", "channel being recorded"],
-  ["recorded", "counted as in flight"],
-  ["late", "sent after the cut"],
+  ["recorded", "will be caught"],
+  ["late", "sent after recording"],
   ["full", "branch done"],
 ];
 
@@ -24,7 +24,7 @@ const DIAGRAMS = [
   ["asked", "balance asked for", "circle.read"],
   ["line money", "transfer", `.message:is(.before, .future, .plain, ${UNJUDGED}):not(.marker, ${UNDERWAY})`],
   ["line pending", "transfer that hasn't arrived", `:is(${UNDERWAY}):is(:not(.guilty), ${UNJUDGED}):not(.marker)`],
-  ["line recorded", "counted as in flight", `.message.forward:not(.guilty, ${UNJUDGED})`],
+  ["line recorded", "caught in flight", `.message.forward:not(.guilty, ${UNJUDGED})`],
   ["line wrong", "missed or counted twice", `.message:is(.lost, .twice, .backward, .guilty):not(${UNJUDGED})`],
   ["line marker", "marker", ".message.marker"],
   ["beyond", "time outside the picture", ".message.outside"],

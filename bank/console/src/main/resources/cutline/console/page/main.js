@@ -251,6 +251,7 @@ function frame(now) {
   app.player.tick(millis);
   if (changed && app.player.state) {
     changed = false;
+    app.endDecided();
     if (reached !== app.player.state.newest?.id) {
       reached = app.player.state.newest?.id;
       if (app.player.mode === "live") {

@@ -236,6 +236,7 @@ export class Player extends EventTarget {
       this.#stream?.close();
       this.#stream = null;
     } else if (this.json && this.mode === "live" && !this.#stream) {
+      this.#awaitAnswer();
       if (this.following) {
         await this.follow();
       } else {
@@ -416,13 +417,17 @@ export class Player extends EventTarget {
     }
   }
 
-  /** @param {boolean} [brokenOff] whether the log has broken off, if the answer says so */
-  #answered(brokenOff = this.brokenOff) {
-    this.brokenOff = brokenOff;
+  #awaitAnswer() {
     clearTimeout(this.#silence);
     if (this.mode === "live" && !this.#closed && !document.hidden) {
       this.#silence = setTimeout(() => this.#unanswered(null), SILENCE_TIMEOUT);
     }
+  }
+
+  /** @param {boolean} [brokenOff] whether the log has broken off, if the answer says so */
+  #answered(brokenOff = this.brokenOff) {
+    this.brokenOff = brokenOff;
+    this.#awaitAnswer();
     const reason = "The bank's log has ended, so this page gets no more events. The terminal says why.";
     this.#fire("online", { online: !brokenOff, reason: brokenOff ? reason : "" });
   }
@@ -466,15 +471,7 @@ export class Player extends EventTarget {
     this.#stream = new EventStream(this.log, json.run, after, {
       batch: (batch) => this.#batch(batch),
       resync: () => this.#resync(),
-      snapshot: (snapshot) => {
-        // The decision counts even if the log lacks the last events of a killed branch.
-        const recording = this.state?.recordings.get(String(snapshot.id));
-        if (this.following && recording) {
-          recording.running = false;
-        }
-        this.#fire("snapshot", snapshot);
-        this.#fire("change");
-      },
+      snapshot: (snapshot) => this.#fire("snapshot", snapshot),
       notice: (notice) => this.#fire("notice", notice),
       answered: (brokenOff) => this.#answered(brokenOff),
       unanswered: (error) => this.#unanswered(error),

@@ -15,7 +15,12 @@ export function receipt({ parts, caught, finished, size, aborted }, { processes,
   const inFlight = sum(caught.map(({ amount }) => amount));
   const total = balances + inFlight;
   const [sign, tone, word] = result ? outcome(result) : [];
-  const bottom = h("p", { class: "sum" }, `${dollars(balances)} + ${dollars(inFlight)} = `, h("b", {}, dollars(total)));
+  const bottom = h(
+    "p",
+    { class: "sum" },
+    `${dollars(balances)} + ${dollars(inFlight)} caught = `,
+    h("b", {}, dollars(total)),
+  );
   if (result ? result.total === null : aborted) {
     bottom.replaceChildren(`No total: ${word ?? "aborted"}`);
   } else if (finished < size) {
@@ -31,7 +36,7 @@ export function receipt({ parts, caught, finished, size, aborted }, { processes,
     "div",
     { class: "receipt" },
     column("Recorded balances", branches),
-    column("Caught in flight", channels),
+    column("Caught on channels", channels),
     bottom,
   );
 }

@@ -1,7 +1,7 @@
 /** Draws a snapshot into the bank's picture: brackets on the channels being recorded, and a tag for each recorded amount. */
 
 import { s } from "./dom.js";
-import { dollars } from "./format.js";
+import { dollars, short } from "./format.js";
 import { Layout } from "./layout.js";
 
 /** The part of a lane that a bracket covers, and the places in it for a tag, best place first. */
@@ -15,27 +15,35 @@ const TAG_PLACES = [0.78, 0.7, 0.86, 0.62];
  * @param {boolean} hasLanes false if the bank is too large for lanes
  */
 export function snapshotMarks(recording, layout, labels, hasLanes) {
-  const text = (/** @type {string} */ verb, /** @type {number|null} */ amount) =>
-    s("text", {}, layout.roomy ? `${verb} ${dollars(amount)}` : dollars(amount));
+  const { width, height, roomy } = layout;
+  const verb = roomy ? "recorded " : layout.radius > 28 ? "was " : "";
+  const square = layout.places.size === 4;
   const title = s("text", {}, `snapshot ${recording.id}`);
-  const marks = [tag(title, labels.at(title, layout.places.size === 4 ? layout.width / 2 : 70, 16))];
+  const marks = [tag(title, labels.at(title, square ? width / 2 : 70, 16))];
   for (const [to, { balance, open }] of recording.parts) {
     const at = layout.center(to);
-    const label = text("recorded", balance);
+    const label = s("text", {}, verb + dollars(balance));
     marks.push(tag(label, labels.at(label, at.x, at.y + layout.noteOffset(at) - 4)));
     for (const from of recording.running && hasLanes ? open : []) {
       marks.unshift(bracket(layout.path(from, to)));
     }
   }
-  for (const { from, to, amount } of hasLanes ? recording.caught : []) {
-    const spots = TAG_PLACES.map((place) => Layout.spot(layout.path(from, to), place));
-    const label = text("caught", amount);
+  let unplaced = 0;
+  for (const { from, to, amount } of recording.caught) {
+    const spots = hasLanes ? TAG_PLACES.map((place) => Layout.spot(layout.path(from, to), place)) : [];
+    const label = s("text", {}, roomy ? `${short(from)}→${short(to)} caught ${dollars(amount)}` : dollars(amount));
     const box = labels.beside(label, spots, 16);
     if (box) {
       const { x, y } = box.spot;
       marks.push(s("path", { class: "stem", d: `M${box.x} ${box.y}L${x} ${y}m-2 0a2 2 0 0 0 4 0a2 2 0 0 0 -4 0` }));
       marks.push(tag(label, box));
+    } else {
+      unplaced += amount;
     }
+  }
+  if (unplaced > 0) {
+    const label = s("text", {}, `${dollars(unplaced)} more caught`);
+    marks.push(tag(label, square ? labels.at(label, width / 2, height - 16) : labels.at(label, width, 16)));
   }
   return marks;
 }

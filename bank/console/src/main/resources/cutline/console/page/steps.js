@@ -21,6 +21,9 @@ import { dollars } from "./format.js";
  * @returns {Step|null} null if the event isn't one of the snapshot's steps
  */
 export function step(event, recording, state) {
+  if (recording.aborted) {
+    return null;
+  }
   const { type, process, from } = event;
   const previous = recording.step?.event.process === process ? recording.step.event : null;
   const afterMarker = previous?.type === "marker-receive";
@@ -30,11 +33,11 @@ export function step(event, recording, state) {
   switch (type) {
     case "record":
       return said(`${cause(event, recording)} recorded its balance, ${dollars(event.balance)}.`, afterMarker);
-    case "marker-send":
-      return said(
-        previous?.type === "record" && `${recording.step?.sentence.slice(0, -1)}, and is sending markers.`,
-        true,
-      );
+    case "marker-send": {
+      const purpose = recording.parts.size === 1 ? " to separate its earlier transfers from later ones" : "";
+      const recorded = previous?.type === "record" && recording.step?.sentence.slice(0, -1);
+      return said(recorded ? `${recorded}, and is sending markers${purpose}.` : false, true);
+    }
     case "marker-receive":
       return said(`${from}'s marker reached ${process}.`);
     case "channel-closed": {
@@ -48,12 +51,9 @@ export function step(event, recording, state) {
     case "receive":
       return said(transfer(event, recording, state));
     case "complete":
-      return said(
-        recording.finished === recording.size - 1 &&
-          "Every branch has finished: the recorded balances and the money caught in flight make the total.",
-      );
+      return said(recording.finished === recording.size - 1 && "Every branch has finished recording.");
     case "abort":
-      return said(!recording.aborted && `${process} aborted the snapshot, so it has no total.`);
+      return said(`${process} aborted the snapshot, so it has no total.`);
     default:
       return null;
   }
@@ -77,15 +77,15 @@ function transfer(event, recording, state) {
   const caught = recorded.includes(recording.id);
   const reached = `${dollars(amount)} reached ${to}`;
   if (!flight || caught !== (recording.parts.has(to) && !recording.isLate(from, flight))) {
-    return caught && `${reached}, which counted it as in flight.`;
+    return caught && `${reached}, and was caught in flight.`;
   }
-  if (recording.isLate(from, flight)) {
+  if (recording.parts.has(to) && !caught) {
     return `${reached}, but isn't caught: ${from} sent it after recording, so the snapshot has counted that money already.`;
   }
   if (!caught) {
     return `${reached} before ${to} had recorded, so it isn't caught: it is part of ${to}'s balance.`;
   }
   return !recording.parts.has(from) || state.lane(from, to)?.queue.some(({ snapshot }) => snapshot === recording.id)
-    ? `${reached} after ${to} had recorded, but before ${from}'s marker, so it was in flight.`
-    : `${reached} after ${to} had recorded, but had left ${from} before ${from} recorded, so it was in flight.`;
+    ? `${reached} after ${to} had recorded, but before ${from}'s marker, so it was caught in flight.`
+    : `${reached} after ${to} had recorded, but had left ${from} before ${from} recorded, so it was caught in flight.`;
 }

@@ -14,9 +14,9 @@ export function words(event) {
     case "send":
       return `${process} sends ${dollars(event.amount)} to ${to}`;
     case "receive":
-      return `${process} receives ${dollars(event.amount)} from ${from}${event.recorded ? ", recorded as in flight" : ""}`;
+      return `${process} receives ${dollars(event.amount)} from ${from}${event.recorded ? ", caught in flight" : ""}`;
     case "record":
-      return `${process} records its balance for ${snapshot}: ${dollars(event.balance)}${from ? `, before it receives a transfer that ${from} sent after its cut` : ""}`;
+      return `${process} records its balance for ${snapshot}: ${dollars(event.balance)}${from ? `, before it receives a transfer that ${from} sent after recording` : ""}`;
     case "marker-send":
       return `${process} sends a marker for ${snapshot} to ${to}`;
     case "marker-receive":

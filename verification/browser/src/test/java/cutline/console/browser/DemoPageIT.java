@@ -127,7 +127,7 @@ class DemoPageIT {
 
     String sum = "%s + %s in flight = $4,000".formatted(balances, inFlight);
     assertShows(page, "2", "space-time-screen", sum.replace(" +", " recorded +"), "snapshot " + id);
-    assertShows(page, "1", ".last", id, sum.replace(" in flight", ""));
+    assertShows(page, "1", ".last", id, sum.replace("in flight", "caught"));
     assertShows(page, "3", ".titles", id, sum);
     assertShows(page, "4", ".figure.snapshot", id, "$4,000");
     assertShows(

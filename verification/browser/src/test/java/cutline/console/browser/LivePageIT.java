@@ -121,7 +121,8 @@ class LivePageIT {
     Browser.awaitText(page.locator(".mode"), "LIVE");
     page.evaluate(
         """
-        () => new Promise(done => {
+        () => new Promise((done, fail) => {
+          setTimeout(() => fail(new Error("the server gave too few signs of life")), 60_000);
           const key = localStorage.getItem("cutline.key");
           const stream = new EventSource("/api/events?key=" + key);
           let signs = 0;
@@ -140,10 +141,24 @@ class LivePageIT {
     Page page = browser.page();
     page.navigate(console.launchLink());
     Browser.awaitText(page.locator(".mode"), "LIVE");
+    assertOfflineWhileSilent(page, () -> {});
+    String hide =
+        """
+        hidden => {
+          Object.defineProperty(document, "hidden", { value: hidden, configurable: true });
+          document.dispatchEvent(new Event("visibilitychange"));
+        }
+        """;
+    page.evaluate(hide, true);
+    assertOfflineWhileSilent(page, () -> page.evaluate(hide, false));
+  }
+
+  private void assertOfflineWhileSilent(Page page, Runnable meanwhile) {
     // The server can't answer while its log is locked, but its connections stay open.
     console
         .log()
         .read(() -> {
+          meanwhile.run();
           Browser.awaitText(page.locator(".mode"), "OFFLINE");
           return true;
         });

@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
+import cutline.bank.domain.BankSnapshot;
 import cutline.console.Console;
 import cutline.console.log.Notice;
 import cutline.console.web.AccessKeys;
+import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
+import cutline.core.SnapshotStatus;
 import cutline.trace.EventDetails;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ReceiptPageIT {
 
-  private static final String EXACT = "\\$1,973 \\+ \\$27 = \\$2,000 ✓ exact";
+  private static final String EXACT = "\\$1,973 \\+ \\$27 caught = \\$2,000 ✓ exact";
 
   private final Browser browser = new Browser();
   private final Console console = Consoles.live(0, new AccessKeys(), List.of("A", "B"));
@@ -54,6 +61,15 @@ class ReceiptPageIT {
     await("timeline-bar .place", "event %d of .*".formatted(seq));
   }
 
+  /** Reloads the page after more events than it fetches. */
+  private void reloadMuchLater(String channel) {
+    for (int i = 0; i < 200; i++) {
+      bank.send(channel, 1);
+      bank.deliver(channel);
+    }
+    page.reload();
+  }
+
   private void pause() {
     page.keyboard().press(" ");
     await(".mode", "PAST");
@@ -61,13 +77,9 @@ class ReceiptPageIT {
 
   @Test
   void theSnapshotStaysUntilEscOrARestore() {
-    String[] all = {"snapshot A.1.1", "recorded $1,000", "recorded $973", "caught $27"};
+    String[] all = {"snapshot A.1.1", "recorded $1,000", "recorded $973", "B→A caught $27"};
     bank.deliverAll();
-    for (int i = 0; i < 200; i++) { // The page fetches fewer events than these.
-      bank.send("AB", 1);
-      bank.deliver("AB");
-    }
-    page.reload();
+    reloadMuchLater("AB");
     awaitMarks(all);
     await(".sum", EXACT);
     page.keyboard().press("Escape");
@@ -84,7 +96,7 @@ class ReceiptPageIT {
     pause();
     seek(3);
     awaitMarks("snapshot A.1.1", "recorded $1,000");
-    await(".sum", "\\$1,000 \\+ \\$0 = \\$1,000 so far");
+    await(".sum", "\\$1,000 \\+ \\$0 caught = \\$1,000 so far");
   }
 
   @Test
@@ -104,7 +116,7 @@ class ReceiptPageIT {
     page.keyboard().press("ArrowRight");
     await(
         ".why",
-        "\\$27 reached A after A had recorded, but before B's marker, so it was in flight.");
+        "\\$27 reached A after A had recorded, but before B's marker, so it was caught in flight.");
     seek(13);
     await(".why", "B's marker reached A, so A stopped recording that channel, with \\$27 caught.");
   }
@@ -122,14 +134,87 @@ class ReceiptPageIT {
   @Test
   void anAbortedSnapshotHasNoTotal() {
     bank.add("A", new EventDetails.Abort("A.1.1", "it took too long"));
+    bank.deliver("AB BA");
+    await("#in-flight", "\\$0");
     await(".sum", "No total: aborted");
+    pause();
+    await(".why", "A aborted the snapshot, so it has no total.");
+  }
+
+  @Test
+  void aLateRecordDoesNotStartAForgottenSnapshotAgain() {
+    bank.add("A", new EventDetails.Abort("A.1.1", "it took too long"));
+    bank.record("A", "A.1.2");
+    bank.deliver("BA");
+    reloadMuchLater("BA");
+    await(".sum", ".* so far");
+    bank.deliver("AB");
+    await("timeline-bar .place", ".* of " + console.log().last());
+    assertThat(page.locator(".last h2").textContent()).isEqualTo("Snapshot A.1.2");
+  }
+
+  @Test
+  void theDecisionEndsASnapshotWhoseLastEventsAreMissing() {
+    page.locator(".bracket").waitFor();
+    bank.add("A", new EventDetails.Kill());
+    console
+        .log()
+        .decided(
+            new BankSnapshot(
+                new SnapshotResult<>(
+                    SnapshotId.parse("A.1.1"),
+                    "A",
+                    SnapshotStatus.INCOMPLETE,
+                    "A was killed",
+                    new TreeMap<>(),
+                    new TreeMap<>(),
+                    0),
+                2_000,
+                Instant.EPOCH,
+                Duration.ZERO,
+                0));
+    page.waitForCondition(() -> page.locator(".bracket").count() == 0);
+    page.reload();
+    await(".sum", "No total: incomplete");
+    assertThat(page.locator(".bracket").count()).isZero();
+    awaitMarks("snapshot A.1.1", "recorded $1,000");
+    assertThat(page.locator("bank-stage .note:text('killed')").isVisible()).isTrue();
+  }
+
+  @Test
+  void moneyThatIsCountedTwiceIsNotExplainedAsRight() {
+    bank.send("AB", 99);
+    bank.add("B", new EventDetails.Receive("A", "0.3", 99, 1_072L, List.of()));
+    await("#balances", "\\$1,973");
+    pause();
+    await(".why", "\\$99 reached B before B had recorded, .*");
+  }
+
+  @Test
+  void aCrowdedPictureStillAddsUp() {
+    List<String> names = List.of("ABCDEFGHI".split(""));
+    try (Console nine = Consoles.live(0, new AccessKeys(), names)) {
+      ScriptedBank crowd = new ScriptedBank(nine.log());
+      names.forEach(from ->
+          names.stream().filter(to -> !to.equals(from)).forEach(to -> crowd.send(from + to, 10)));
+      names.forEach(name -> crowd.record(name, "A.1.1"));
+      crowd.deliverAll();
+      page.setViewportSize(390, 664);
+      page.navigate(nine.launchLink());
+      await(".sum", ".*\\$9,000 ✓ exact");
+      assertThat(
+              page.locator(".mark:has-text('$')").allTextContents().stream()
+                  .mapToInt(text -> Integer.parseInt(text.replaceAll("\\D", "")))
+                  .sum())
+          .isEqualTo(9_000);
+    }
   }
 
   @Test
   void aWrongTotalShowsAsWrong() {
     bank.deliver("AB");
     bank.add("A", new EventDetails.Complete("A.1.1"));
-    await(".sum", "\\$1,973 \\+ \\$0 = \\$1,973 ✗ \\$27 missing");
+    await(".sum", "\\$1,973 \\+ \\$0 caught = \\$1,973 ✗ \\$27 missing");
   }
 
   @Test
@@ -138,6 +223,8 @@ class ReceiptPageIT {
     await(".sum", EXACT);
     console.log().notice(new Notice("", null, true, Map.of("A", 1_000L, "B", 973L)));
     await(".results", ".*✓ exact.*\\$27 missing");
+    page.keyboard().press("3");
+    page.locator("[role=option]").first().click(); // This pins the old snapshot.
     bank.record("B", "B.1.1");
     await(".results", "snapshot B.1.1\\s+–\\s*under way");
   }

@@ -1,5 +1,7 @@
 package cutline.console.browser;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
@@ -80,7 +82,8 @@ class Screenshots {
       frames.draw(LAST_FRAME_TIME); // The list of events takes a moment.
       page.keyboard().type("-- ");
       Locator screen = page.locator("main");
-      while (frames.draw(FRAME_TIME).finished().isEmpty()) {
+      for (int time = 0; frames.draw(FRAME_TIME).finished().isEmpty(); time += FRAME_TIME) {
+        assertThat(time + LAST_FRAME_TIME).as("the animation's length").isLessThan(15_000);
         gif.add(page.screenshot(clip(screen)), FRAME_TIME);
       }
       frames.draw(LAST_FRAME_TIME);

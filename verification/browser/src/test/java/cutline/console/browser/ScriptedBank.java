@@ -32,7 +32,7 @@ final class ScriptedBank {
   private int messages;
 
   ScriptedBank(WatchedLog log) {
-    this.collector = new Collector(log.shape().processes(), ChannelOrder.FIFO, 100, log::add);
+    this.collector = new Collector(log.shape().processes(), ChannelOrder.FIFO, 1_000, log::add);
     this.names = log.shape().processes().names();
     names.forEach(name -> balances.put(name, 1_000L));
   }

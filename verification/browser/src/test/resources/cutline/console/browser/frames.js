@@ -13,7 +13,7 @@
 
   const fault = (kind, example) => seen.faults.has(kind) || seen.faults.set(kind, `${kind}: ${example}`);
   const name = (from, to, id) => `${id} from ${from} to ${to}`;
-  const dollars = (text) => Number(text.replace(/\D/g, ""));
+  const dollars = (text) => Number(text.replace(/.*\$|\D/g, ""));
   const all = (selector) => [...document.querySelectorAll(selector)].filter((one) => one.checkVisibility());
 
   /** Calls `spy` before each call of a method of one of the page's classes. */
@@ -88,12 +88,12 @@
   function checkTotal(texts) {
     const [, id, total] = /^snapshot (\S+?)(\$[\d,]+)✓/.exec(document.querySelector(".figure.snapshot").textContent) ?? [];
     if (id) {
-      const amounts = texts.filter((text) => /^(recorded|caught) /.test(text));
+      const amounts = texts.filter((text) => /recorded|caught/.test(text));
       const sum = amounts.reduce((sum, text) => sum + dollars(text), 0);
       if (sum !== dollars(total) || !texts.includes(`snapshot ${id}`)) {
         fault("the picture doesn't add up", `${id} has ${total}, but shows [${amounts.join("; ")}]`);
       }
-      seen.finished[id] = amounts.filter((text) => text.startsWith("caught")).map(dollars);
+      seen.finished[id] = amounts.filter((text) => text.includes("caught")).map(dollars);
     }
   }
 
