@@ -15,7 +15,7 @@ record Failure(String kind, List<String> place, AssertionError error) {
   static Failure of(String kind, AssertionError error) {
     Throwable thrown = error.getCause();
     if (thrown == null) {
-      return new Failure(kind, List.of(), error);
+      return new Failure(kind, List.of("no exception"), error);
     }
     List<String> place =
         Stream.of(thrown.getStackTrace())
