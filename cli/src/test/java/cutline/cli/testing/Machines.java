@@ -128,9 +128,9 @@ public final class Machines implements AutoCloseable {
             printf "CREATE ROLE bank LOGIN\\nCREATE DATABASE bank OWNER bank\\n" | %1$s/postgres --single -D data postgres
           fi
           exec %1$s/postgres -D data -h 0.0.0.0 -k ""'\
-        """;
-    return on("three", line.formatted(PostgresCluster.installed().orElseThrow()))
-        .awaitErr(".* ready to accept connections");
+        """
+            .formatted(PostgresCluster.installed().orElseThrow());
+    return on("three", line).awaitErr(".* ready to accept connections");
   }
 
   public void writeEverywhere(String file, String text) throws IOException {

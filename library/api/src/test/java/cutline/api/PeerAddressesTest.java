@@ -7,6 +7,7 @@ import cutline.runtime.Network;
 import cutline.runtime.node.Endpoint;
 import cutline.tcp.TcpNetwork;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,8 @@ class PeerAddressesTest {
 
   private void listen(int index) throws IOException {
     network.listen(
-        new InetSocketAddress("127.0.0.1", parsed.get(index).getPort()), Endpoint.forPeers());
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), parsed.get(index).getPort()),
+        Endpoint.forPeers());
   }
 
   private String dial() {

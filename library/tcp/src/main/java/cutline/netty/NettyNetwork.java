@@ -202,6 +202,7 @@ public abstract class NettyNetwork implements Network {
   }
 
   /** Ends the connections that exist now, without waiting. New ones can still be made. */
+  @SuppressWarnings("FutureReturnValueIgnored")
   public final void disconnectAll() {
     servers.forEach(NettyServer::disconnectAll);
     dialed.forEach(Channel::close);

@@ -35,6 +35,7 @@ public final class NettyServer implements Network.Server {
     return admission.rejections.of(reason);
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored")
   void disconnectAll() {
     admission.connections.forEach(Channel::close);
   }

@@ -142,13 +142,14 @@ class StandbyIT {
   @Tag("endurance")
   void fiftyTakeoversOfRandomKinds() throws Exception {
     long seed = Long.getLong("cutline.seed", 1);
+    List<Fault> faults = List.of(Fault.values());
     Random random = new Random(seed);
     for (int end = drill.takeovers + 50; drill.takeovers < end; ) {
       if (random.nextInt(10) == 0) {
         drill.restartServer();
         drill.audit();
       }
-      Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
+      Fault fault = faults.get(random.nextInt(faults.size()));
       String node = Teller.NODES.get(random.nextInt(Teller.NODES.size()));
       System.out.printf("%s of %s: %d ms%n", fault, node, fault.strike(drill, node).toMillis());
       drill.audit();

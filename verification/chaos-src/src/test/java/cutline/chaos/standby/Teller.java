@@ -11,6 +11,7 @@ import cutline.cli.testing.Machines;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,7 +95,7 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
   }
 
   public static void main(String[] unused) throws Exception {
-    new Teller().run(new Scanner(System.in));
+    new Teller().run(new Scanner(System.in, StandardCharsets.UTF_8));
   }
 
   private void run(Scanner input) throws Exception {
