@@ -96,10 +96,15 @@ final class Lane {
   /** Delivers the pieces that are due, and returns whether the lane is empty. */
   boolean deliver() {
     while (!queue.isEmpty() && due(queue.getFirst()) <= recording.now) {
+      if (!queue.getFirst().target().connect()) {
+        break;
+      }
       int next = round == Round.OVERTAKING ? overtakingMarker() : 0;
       // Connections open in order, because a branch may rely on the order in which it accepts them.
+      // If one doesn't open, the branch may be waiting for the first one's bytes, so these go
+      // first.
       if (!queue.subList(0, next + 1).stream().allMatch(each -> each.target().connect())) {
-        break;
+        next = 0;
       }
 
       if (round == Round.OVERTAKING

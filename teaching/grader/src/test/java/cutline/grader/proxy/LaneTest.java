@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,13 +32,17 @@ class LaneTest {
   }
 
   private Flow connect(String from, String to) {
+    return connect(from, to, () -> true);
+  }
+
+  private Flow connect(String from, String to, BooleanSupplier isAccepted) {
     Route route = new Route(from, to);
     Lane lane = lanes.computeIfAbsent(from, _ -> new Lane(schedule, recording, route.isChannel()));
     Piece.Target target =
         new Piece.Target() {
           @Override
           public boolean connect() {
-            return true;
+            return isAccepted.getAsBoolean();
           }
 
           @Override
@@ -120,6 +125,15 @@ class LaneTest {
     schedule = schedule(round);
     assertThat(snapshot(connect("B", "A"), connect("B", "A")))
         .containsExactly(Kind.INIT_SNAPSHOT, first, second, Kind.RETRIEVE_SNAPSHOT);
+  }
+
+  @Test
+  void aMarkerDoesNotOvertakeIfTheBranchAcceptsItOnlyAfterTheMoney() {
+    schedule = schedule(Round.OVERTAKING);
+    Flow money = connect("B", "A");
+    Flow marker = connect("B", "A", () -> written.contains(message(Kind.TRANSFER, 40)));
+    assertThat(snapshot(money, marker))
+        .containsExactly(Kind.INIT_SNAPSHOT, Kind.TRANSFER, Kind.MARKER, Kind.RETRIEVE_SNAPSHOT);
   }
 
   @ParameterizedTest
