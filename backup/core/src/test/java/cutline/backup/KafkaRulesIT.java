@@ -406,6 +406,30 @@ class KafkaRulesIT {
     assertThat(unread(name, name)).containsExactly("b", "c");
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, false, c", "3, true, ''"})
+  void recordsThatOnlyAGroupWithALossNeedsMayExpireDuringTheCopy(
+      int start, boolean isRepeated, String left) throws Exception {
+    String old = name + "-old";
+    commit(old, name, 0, 0);
+    commit(name, name, 0, 2);
+    expireBefore(name, 1);
+    Backup backup = app.takeWith(() -> expireBefore(name, start));
+    assertThat(app.said.stream().anyMatch(line -> line.contains("expired before they were read")))
+        .isEqualTo(isRepeated);
+    assertThat(backup.manifest().losses())
+        .anyMatch(
+            line -> line.contains("%s read them (offsets 0 to %d ".formatted(old, start - 1)));
+    assertThat(backup.manifest().coverage()).noneMatch(line -> line.contains("finished one"));
+    deleteTopics(name);
+    app.extra =
+        ", 'groups': {'%s': {'auto.offset.reset': 'earliest'}, '%s': {'auto.offset.reset': 'earliest'}}"
+            .formatted(name, old);
+    app.restore(backup);
+    assertThat(String.join("", unread(name, name))).isEqualTo(left);
+    assertThat(String.join("", unread(old, name))).isEqualTo(left);
+  }
+
   @Test
   void recordsThatExpireHalfwayLeaveNoHole(@TempDir Path directory) throws Exception {
     String large = "x".repeat(900_000); // One fetch has room for only one of these.

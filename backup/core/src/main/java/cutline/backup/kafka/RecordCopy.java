@@ -7,7 +7,6 @@ import cutline.backup.model.Manifest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,23 +99,34 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
         copy.moveTo(Manifest.RECORDS_FILE);
         records += copy.records();
       } else if (range.from() < range.end()) {
-        boolean savesFinished = topic.whole() && !range.groups().isEmpty();
-        long needed = savesFinished ? Collections.min(range.groups().values()) : range.from();
         reader().open(partition, range.from(), range.end());
-        records += RecordFile.append(reader(), needed, spool, Manifest.RECORDS_FILE);
-        ranges.set(
-            partition.partition(),
-            new Manifest.Partition(
-                range.start(),
-                reader().from(),
-                range.end(),
-                range.groups(),
-                range.unsettled(),
-                range.lost()));
+        records += RecordFile.append(reader(), firstNeeded(range), spool, Manifest.RECORDS_FILE);
+        ranges.set(partition.partition(), copiedFrom(reader().from(), range));
       }
     }
     return new Manifest.Topic(
         topic.id(), topic.replicas(), topic.whole(), records, topic.settings(), ranges);
+  }
+
+  /**
+   * Returns the first offset that must not expire during the copy. A group that has lost records
+   * doesn't count: it needs the oldest record, which on a busy topic is always about to expire.
+   */
+  private static long firstNeeded(Manifest.Partition range) {
+    return range.groups().entrySet().stream()
+        .filter(group -> !range.lost().containsKey(group.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .min()
+        .orElse(range.groups().isEmpty() ? range.from() : range.end());
+  }
+
+  /** If a group has lost records, those that have expired during the copy add to its loss. */
+  private static Manifest.Partition copiedFrom(long from, Manifest.Partition range) {
+    long start = range.lost().isEmpty() ? range.start() : from;
+    Map<String, Long> groups = new HashMap<>(range.groups());
+    groups.replaceAll((_, offset) -> Math.max(offset, from));
+    return new Manifest.Partition(
+        start, from, range.end(), groups, range.unsettled(), range.lost());
   }
 
   private PartitionReader reader() {
