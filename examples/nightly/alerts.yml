@@ -15,6 +15,15 @@ groups:
         expr: cutline_backup_last_run_success == 0
         annotations:
           summary: The latest backup has failed. Its log says why.
+      # This fires for a day when a loss is new or has grown, so that an old one doesn't alarm forever.
+      - alert: RecordsAreLost
+        expr: >
+          cutline_backup_lost_offsets
+          > (cutline_backup_lost_offsets offset 1d or cutline_backup_lost_offsets * 0)
+        annotations:
+          summary: >-
+            Records of topic {{ $labels.topic }} expired before group {{ $labels.group }} read them.
+            Older backups may have them. To stop --keep from deleting one, rename its directory.
       # This also fires if no rehearsal has ever run.
       - alert: RehearsalIsMissing
         expr: >

@@ -116,14 +116,15 @@ final class BackupCommand implements Runnable {
     out.print(
         "Saved %s, as if these had all crashed at one instant:".formatted(backup.directory()),
         backup.manifest());
+    if (!backup.manifest().losses().isEmpty()) {
+      out.progress(
+          "Older backups may have the lost records. To stop --keep from deleting one, rename its directory (see docs/backup/kafka.md).");
+    }
     writeMetrics(metrics, to, true, out);
     if (keep != null) {
       backup.keep(keep).forEach(old -> out.progress("Deleted " + old.directory()));
       int left = Backup.list(to).size();
-      if (!backup.manifest().losses().isEmpty()) {
-        out.progress(
-            "--keep has deleted nothing, because only older backups can have the lost records. It resumes when each group named above has caught up, or is deleted or excluded (see docs/backup/kafka.md).");
-      } else if (left > keep) {
+      if (left > keep) {
         out.progress(
             "%s still has %d backups: --keep deletes only signed ones that the new one replaces (see docs/backup/reference.md)."
                 .formatted(to, left));

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -64,14 +65,19 @@ class NightlyScriptsIT {
                 Map.<String, Object>of("bootstrap.servers", kafka.address()),
                 new StringSerializer(),
                 new StringSerializer())) {
+      producer.send(new ProducerRecord<>("orders", "expired")).get();
       producer.send(new ProducerRecord<>("orders", "in flight")).get();
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
-        var invalid = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(7));
-        admin.alterConsumerGroupOffsets("stray", invalid).all().get();
+        var orders = new TopicPartition("orders", 0);
+        admin
+            .alterConsumerGroupOffsets("stray", Map.of(orders, new OffsetAndMetadata(0)))
+            .all()
+            .get();
+        admin.deleteRecords(Map.of(orders, RecordsToDelete.beforeOffset(1))).all().get();
       }
-      take(
-          ", 'kafka': {'bootstrap.servers': '%s'}, 'topics': ['orders']"
-              .formatted(kafka.address()));
+      String topics =
+          ", 'kafka': {'bootstrap.servers': '%s'}, 'topics': ['orders']".formatted(kafka.address());
+      assertThat(take(topics)).contains("Older backups may have the lost records");
     }
     String source = server.url("postgres", PostgresCluster.SUPERUSER);
     script(
@@ -121,14 +127,20 @@ class NightlyScriptsIT {
         .contains("4711");
   }
 
+  @Test
+  void onlyANewOrGrowingLossRaisesAnAlert() throws Exception {
+    Prerequisite.program("promtool", "prometheus");
+    shell("promtool test rules '%s'".formatted(PROJECT.resolve("backup/cli/src/test/alerts.yml")));
+  }
+
   private static void requireSandbox() {
     Prerequisite.program("bwrap", "bubblewrap");
     Prerequisite.program("jq", "jq");
   }
 
-  private void take(String more) throws Exception {
+  private String take(String more) throws Exception {
     configure(server.url("postgres", PostgresCluster.BACKUP), more);
-    shell("cutline-backup take --config config.json --to backups");
+    return shell("cutline-backup take --config config.json --to backups");
   }
 
   private void configure(String url, String more) throws Exception {

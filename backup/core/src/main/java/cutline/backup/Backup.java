@@ -115,9 +115,8 @@ public record Backup(Path directory) {
   /**
    * Deletes old backups beside this one that it replaces. They have the same databases, {@link
    * BackupMethod}, excluded tables and connectors. This one has all their topics, and has those
-   * whole that they have whole. Ignores backups that were renamed, lack files, or aren't signed
-   * with the user's key. Deletes nothing if this one has {@link Manifest#losses}, because older
-   * backups may be all that is left of those records.
+   * whole that they have whole, and none of those was deleted and created again. Ignores backups
+   * that were renamed, lack files, or aren't signed with the user's key.
    *
    * @param count how many to keep, counting back from this one; at least 1
    * @return the deleted backups
@@ -128,9 +127,6 @@ public record Backup(Path directory) {
       throw new IllegalArgumentException("at least one backup must be kept, not " + count);
     }
     Manifest newest = manifest();
-    if (!newest.losses().isEmpty()) {
-      return List.of();
-    }
     List<Backup> old =
         list(directory.resolveSibling("")).stream()
             .filter(each -> each.isSupersededBy(newest))
@@ -165,8 +161,14 @@ public record Backup(Path directory) {
     return older.topics().entrySet().stream()
         .allMatch(old -> {
           Manifest.Topic topic = newer.topics().get(old.getKey());
-          return topic != null && (topic.whole() || !old.getValue().whole());
+          return topic != null && replaces(topic, old.getValue());
         });
+  }
+
+  /** A topic that was deleted and created again has another id, and lacks the old one's history. */
+  private static boolean replaces(Manifest.Topic newer, Manifest.Topic older) {
+    boolean hasHistory = older.whole() || older.groups().isEmpty();
+    return (newer.whole() || !older.whole()) && (!hasHistory || newer.id().equals(older.id()));
   }
 
   /**

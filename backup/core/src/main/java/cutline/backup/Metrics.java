@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Describes a directory of backups for the textfile collector of Prometheus's node exporter. */
 public final class Metrics {
@@ -18,6 +20,17 @@ public final class Metrics {
       # HELP cutline_backup_%1$s %2$s
       # TYPE cutline_backup_%1$s gauge
       cutline_backup_%1$s{directory="%3$s"} %4$s
+      """;
+
+  private static final String LOST_HEADER =
+      """
+      # HELP cutline_backup_lost_offsets How many offsets expired before the group read them, according to the newest backup.
+      # TYPE cutline_backup_lost_offsets gauge
+      """;
+
+  private static final String LOST_SAMPLE =
+      """
+      cutline_backup_lost_offsets{directory="%s",group="%s",topic="%s"} %s
       """;
 
   private Metrics() {}
@@ -31,7 +44,7 @@ public final class Metrics {
    * @throws BackupException if the file can't be written
    */
   public static void write(Path file, Path parent, boolean hasSucceeded) throws BackupException {
-    String label = parent.toAbsolutePath().normalize().toString().replaceAll("[\\\\\"\n]", "_");
+    String label = escape(parent.toAbsolutePath().normalize().toString());
     Optional<Manifest> newest = newest(parent);
     String text =
         GAUGE.formatted(
@@ -48,7 +61,8 @@ public final class Metrics {
                 "duration_seconds",
                 "How long the newest backup took.",
                 label,
-                newest.map(Manifest::durationMicros).orElse(0L) / 1e6);
+                newest.map(Manifest::durationMicros).orElse(0L) / 1e6)
+            + newest.map(each -> losses(each, label)).orElse("");
     try {
       Path draft =
           Files.writeString(
@@ -59,6 +73,25 @@ public final class Metrics {
     } catch (IOException e) {
       throw BackupException.ofFile("the metrics can't be written to " + file, e);
     }
+  }
+
+  private static String losses(Manifest manifest, String directory) {
+    StringBuilder text = new StringBuilder(LOST_HEADER);
+    manifest
+        .topics()
+        .forEach((name, topic) -> {
+          Map<String, Long> counts = new TreeMap<>();
+          for (Manifest.Partition each : topic.partitions()) {
+            each.lost().forEach((group, at) -> counts.merge(group, each.start() - at, Long::sum));
+          }
+          counts.forEach((group, count) ->
+              text.append(LOST_SAMPLE.formatted(directory, escape(group), escape(name), count)));
+        });
+    return text.toString();
+  }
+
+  private static String escape(String label) {
+    return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
   }
 
   private static Optional<Manifest> newest(Path parent) {

@@ -161,6 +161,40 @@ class BackupDirectoryTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"true, true, 0", "false, false, 0", "false, true, 1"})
+  void keepsTheHistoryOfATopicThatWasCreatedAgain(boolean isWhole, boolean isRead, int deleted)
+      throws Exception {
+    Map<String, Long> groups = isRead ? Map.of("billing", 0L) : Map.of();
+    var partitions = List.of(new Manifest.Partition(0, 0, 0, groups, List.of(), Map.of()));
+    var before = new Manifest.Topic("before", 1, isWhole, 0, Map.of(), partitions);
+    var after = new Manifest.Topic("after", 1, isWhole, 0, Map.of(), partitions);
+    write(1, List.of(), Map.of("audit", before));
+    assertThat(write(2, List.of(), Map.of("audit", after)).keep(1)).hasSize(deleted);
+    assertThat(write(3, List.of(), Map.of("audit", after)).keep(1)).hasSize(1);
+  }
+
+  @Test
+  void theMetricsCountEachGroupsLostOffsetsInTheNewestBackup(@TempDir Path other) throws Exception {
+    var partitions =
+        List.of(
+            new Manifest.Partition(50, 50, 60, Map.of(), List.of(), Map.of("mail", 10L)),
+            new Manifest.Partition(7, 7, 9, Map.of(), List.of(), Map.of("mail", 5L, "\"\\\n", 6L)));
+    write(
+        1, List.of(), Map.of("sales", new Manifest.Topic("id", 1, false, 0, Map.of(), partitions)));
+    Path file = other.resolve("cutline.prom");
+    Metrics.write(file, directory, true);
+    String series = "cutline_backup_lost_offsets{directory=\"" + directory + "\",";
+    assertThat(Files.readAllLines(file))
+        .endsWith(
+            series + "group=\"\\\"\\\\\\n\",topic=\"sales\"} 1",
+            series + "group=\"mail\",topic=\"sales\"} 42");
+
+    write(2, List.of(), topic("sales", false, "mail"));
+    Metrics.write(file, directory, true);
+    assertThat(file).content().doesNotContain(series);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"cutline.backup/1", "cutline.backup/3"})
   void namesBothVersionsOfAnotherFormat(String schema) throws Exception {
     Backup backup = change(write(1, "db"), Manifest.SCHEMA, schema);

@@ -349,9 +349,9 @@ class KafkaRulesIT {
   }
 
   @Test
-  void aGroupThatHasLostRecordsIsNamedAndSparesOlderBackups() throws Exception {
+  void aGroupThatHasLostRecordsIsNamed() throws Exception {
     app.extra = ", 'wholeTopics': ['%s']".formatted(name);
-    app.take();
+    Backup older = app.take();
     Backup backup = app.takeWith(() -> expireBefore(name, 2));
     assertThat(app.said).anyMatch(sentence -> sentence.contains("expired before they were read"));
     String loss =
@@ -359,11 +359,11 @@ class KafkaRulesIT {
             .formatted(name);
     assertThat(backup.manifest().coverage()).contains("lost       " + loss);
     assertThat(Check.of(app.source(), BackupMethod.DUMP).findings()).contains("warning: " + loss);
-    assertThat(backup.keep(1)).isEmpty();
+    assertThat(backup.keep(1)).containsExactly(older);
 
     expireBefore(name, 3);
     commit(name, name, 0, 2); // For a running group, the last offset would be a marker's.
-    assertThat(app.take().keep(1)).isEmpty();
+    assertThat(app.take().manifest().losses()).hasSize(1);
     try (var member = Fixture.consumer(name)) {
       member.subscribe(List.of(name));
       Fixture.until(

@@ -1,0 +1,51 @@
+# For `promtool test rules`. A day has 288 samples, and _ is a missing one.
+rule_files: [../../../../examples/nightly/alerts.yml]
+evaluation_interval: 1h
+tests:
+  - name: the first backup has a loss, which then stays the same
+    interval: 5m
+    input_series:
+      - series: cutline_backup_lost_offsets{group="mail", topic="sales"}
+        values: 40x864
+    promql_expr_test:
+      - eval_time: 1h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: [{labels: '{group="mail"}', value: 1}]
+      - eval_time: 25h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: []
+      - eval_time: 71h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: []
+  - name: a loss is new, and later grows
+    interval: 5m
+    input_series:
+      - series: cutline_backup_lost_offsets{group="mail", topic="sales"}
+        values: _x576 40x575 41x288
+    promql_expr_test:
+      - eval_time: 47h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: []
+      - eval_time: 49h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: [{labels: '{group="mail"}', value: 1}]
+      - eval_time: 73h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: []
+      - eval_time: 97h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: [{labels: '{group="mail"}', value: 1}]
+  - name: a loss follows another group's larger one
+    interval: 5m
+    input_series:
+      - series: cutline_backup_lost_offsets{group="trial", topic="sales"}
+        values: 1000x864
+      - series: cutline_backup_lost_offsets{group="mail", topic="sales"}
+        values: _x576 1x288
+    promql_expr_test:
+      - eval_time: 47h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: []
+      - eval_time: 49h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: [{labels: '{group="mail"}', value: 1}]
