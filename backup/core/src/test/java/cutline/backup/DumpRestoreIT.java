@@ -163,7 +163,7 @@ class DumpRestoreIT {
     servers.restore(first, SUPERUSER);
     Configuration byHand =
         Configuration.parse(
-            "{\"databases\": {\"shop\": {\"url\": \"%s\", \"accept\": [\"loadedByHand\"]}}}"
+            "{\"databases\": {\"shop\": {\"url\": \"%s\", \"accept\": [\"unchecked\"]}}}"
                 .formatted(servers.target.url("shop", SUPERUSER)));
     Backup second = servers.take();
     assertThatThrownBy(() -> second.restore(byHand, Trust.SIGNED, _ -> {}))

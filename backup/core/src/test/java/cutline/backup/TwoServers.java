@@ -108,7 +108,7 @@ final class TwoServers implements AutoCloseable {
 
   /** Loads a dump with the recipe that {@code databases.md} has under a heading. */
   void loadByHand(Backup backup, String role, String heading) throws Exception {
-    set("\"accept\": [\"loadedByHand\"]");
+    set("\"accept\": [\"unchecked\"]");
     assertThat(reasons(() -> restore(backup, role)).getFirst()).contains("ready for you");
     String page = Files.readString(Path.of("../../docs/backup/databases.md"));
     String recipe = page.substring(page.indexOf("### " + heading)).split("```(sh)?", -1)[1];

@@ -35,16 +35,14 @@ public record DumpOptions(
 
   /** Something that Cutline refuses unless the user accepts it. */
   public enum Risk {
-    /**
-     * The user answers for the rows, having loaded the dump, finished its load, or checked them.
-     */
-    LOADED_BY_HAND("loadedByHand"),
     /** The target has another locale or encoding. */
     LOCALE("locale"),
     /** The target's default privileges apply to the restored objects. */
     PRIVILEGES("privileges"),
     /** The database seems to store transaction ids, which mean nothing in a restored dump. */
-    TRANSACTION_IDS("transactionIds");
+    TRANSACTION_IDS("transactionIds"),
+    /** A database that is already loaded is kept without comparing it with the backup. */
+    UNCHECKED("unchecked");
 
     private final String json;
 

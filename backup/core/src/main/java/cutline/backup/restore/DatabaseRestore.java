@@ -208,8 +208,8 @@ final class DatabaseRestore implements AutoCloseable {
   private void refuseChanges(List<String> tables) {
     if (!tables.isEmpty()) {
       findings.refuse(
-          "differs from the backup in %s, so the application seems to have run since it was loaded. %s. Only if this happens again after starting over, although nothing else has written, %s to keep it unchecked"
-              .formatted(Words.some(tables), howToStartOver(), Risk.LOADED_BY_HAND.advice()));
+          "differs from the backup in %s, so the application seems to have run since it was loaded. %s. Only if this happens again after starting over, although nothing else has written, %s to keep it"
+              .formatted(Words.some(tables), howToStartOver(), Risk.UNCHECKED.advice()));
     }
   }
 

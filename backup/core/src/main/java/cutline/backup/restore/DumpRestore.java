@@ -88,7 +88,7 @@ final class DumpRestore {
   /** Adds the reasons against a restore to the findings. This only reads. */
   void check() throws BackupException, IOException {
     TargetPreflight preflight = new TargetPreflight(server, selection, findings);
-    boolean isByHand = findings.accepts(Risk.LOADED_BY_HAND);
+    boolean isByHand = findings.accepts(Risk.UNCHECKED);
     if (state == State.MISSING) {
       preflight.checkCreation(definition);
     } else if (state == State.EMPTY) {
@@ -123,7 +123,7 @@ final class DumpRestore {
     if (state != State.MARKED) {
       return List.of();
     }
-    if (findings.accepts(Risk.LOADED_BY_HAND)) {
+    if (findings.accepts(Risk.UNCHECKED)) {
       findings.note(
           "was loaded by an earlier run, and its rows weren't compared with the backup's");
       return List.of();
@@ -136,8 +136,8 @@ final class DumpRestore {
     } catch (BackupException e) {
       throw new BackupException(
           e.kind(),
-          "%s. So its rows can't be compared with the backup's: correct that, and restore again. If you can't, and are sure that nothing has written to it, %s to keep it unchecked"
-              .formatted(e.getMessage(), Risk.LOADED_BY_HAND.advice()),
+          "%s. So its rows can't be compared with the backup's: correct that, and restore again. If you can't, and are sure that nothing has written to it, %s to keep it"
+              .formatted(e.getMessage(), Risk.UNCHECKED.advice()),
           e);
     }
   }
@@ -167,7 +167,7 @@ final class DumpRestore {
                 .formatted(target, String.join(", ", replaced)));
       }
     }
-    if (!isLoaded() && findings.accepts(Risk.LOADED_BY_HAND)) {
+    if (!isLoaded() && findings.accepts(Risk.UNCHECKED)) {
       throw target.refused(
           "is ready for you to load its dump. Do that, and then restore again. For example: pg_restore --dbname=%s %s"
               .formatted(url(), dump.path()));
@@ -189,7 +189,8 @@ final class DumpRestore {
             findings.note(
                 "was loaded by hand, so Cutline hasn't checked its schema, privileges, rows, sequences or large objects (see \"Compare the schema\" in docs/backup/databases.md)");
       }
-      Comparison comparison = new Comparison(inventory, Inventory.read(session), findings);
+      SchemaComparison comparison =
+          new SchemaComparison(inventory, Inventory.read(session), findings);
       if (state != State.LOADED_BY_HAND) { // An inventory can't show all that such a load may lack.
         comparison.noteDifferences(selection.objects(), excluded);
       }
@@ -219,7 +220,7 @@ final class DumpRestore {
     if (!errors.isEmpty()) {
       errors.add(
           "is only partly loaded. To continue, correct these errors in it, %s, and restore again. To load it again, drop the database. See docs/backup/databases.md"
-              .formatted(Risk.LOADED_BY_HAND.advice()));
+              .formatted(Risk.UNCHECKED.advice()));
       BackupException.throwAll(
           errors.stream()
               .map(why -> new BackupException(Kind.SERVER, target + " " + why))

@@ -60,7 +60,7 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
 
   private static final String NO_PRIVILEGE = "42501";
 
-  private static final String BY_HAND = Risk.LOADED_BY_HAND.advice();
+  private static final String BY_HAND = Risk.UNCHECKED.advice();
 
   void checkCreation(DatabaseDefinition definition) throws BackupException {
     if (!target.is("rolsuper OR rolcreatedb FROM pg_roles WHERE rolname = current_user")) {
@@ -86,7 +86,7 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
       findings.refuse(
           "has large objects, which the backup's could overwrite: restore to another database");
     }
-    if (!findings.accepts(Risk.LOADED_BY_HAND)) {
+    if (!findings.accepts(Risk.UNCHECKED)) {
       for (String conflict : selection.keepExisting(present)) {
         findings.refuse(
             "already has %s: drop it. Or, to load the dump yourself, %s"

@@ -13,7 +13,7 @@ import java.util.Set;
  * Notes how a restored database differs from the saved one. A dump assumes a pristine target, so it
  * doesn't undo what a provider has granted or set.
  */
-record Comparison(Inventory saved, Inventory restored, Findings findings) {
+record SchemaComparison(Inventory saved, Inventory restored, Findings findings) {
 
   private static final int MAX_LENGTH = 20_000;
 
