@@ -1,5 +1,6 @@
 # Rules for Prometheus. With several applications, copy the rules that name a directory.
 # For the CronJob, use kube_cronjob_status_last_successful_time{cronjob="cutline-backup"} instead.
+# It writes no metrics, so only its log reports lost records.
 groups:
   - name: cutline
     rules:

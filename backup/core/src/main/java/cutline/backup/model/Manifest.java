@@ -256,7 +256,8 @@ public record Manifest(
   /**
    * A partition at the cut.
    *
-   * @param start the oldest offset that Kafka had; with {@code lost} records, when it was copied
+   * @param start the oldest offset that Kafka had at the cut or, if a group has lost records, when
+   *     the partition was copied
    * @param from the first saved offset
    * @param end the offset of the first record after the cut
    * @param groups for each group, the offset of the next record that it has to read
