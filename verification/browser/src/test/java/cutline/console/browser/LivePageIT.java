@@ -12,12 +12,14 @@ import com.microsoft.playwright.Request;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
+import cutline.cli.testing.FreePorts;
 import cutline.console.Console;
 import cutline.console.web.AccessKeys;
 import cutline.core.ChannelOrder;
 import cutline.trace.Collector;
 import cutline.trace.EventDetails;
 import cutline.trace.LocalEvent;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,7 +45,10 @@ class LivePageIT {
 
   private final Browser browser = new Browser();
   private final AccessKeys keys = new AccessKeys();
-  private Console console = Consoles.live(0, keys, NAMES);
+  private final int port = FreePorts.one();
+  private Console console = Consoles.live(port, keys, NAMES);
+
+  LivePageIT() throws IOException {}
 
   @AfterEach
   void close() {
@@ -62,6 +67,28 @@ class LivePageIT {
   private Collector bank() {
     return new Collector(
         console.log().shape().processes(), ChannelOrder.FIFO, 100, console.log()::add);
+  }
+
+  /**
+   * Opens the page, and waits for its stream. Use this before you stop the server: Jetty may leave
+   * a connection open and unanswered if it arrives just then, unlike a process that ends.
+   */
+  private Page streamingPage() {
+    Page page = browser.page();
+    page.waitForResponse(
+        answer -> answer.url().contains("/api/events"), () -> page.navigate(console.launchLink()));
+    return page;
+  }
+
+  /**
+   * Tries until the server has its port again, which Jetty may hold briefly after it has stopped.
+   */
+  private void restart(Page page, AccessKeys accepted) {
+    page.waitForCondition(() -> {
+      console.close();
+      console = Consoles.live(port, accepted, NAMES);
+      return console.port() == port;
+    });
   }
 
   private static JsonObject state(Page page) {
@@ -253,8 +280,7 @@ class LivePageIT {
    */
   @Test
   void aPageResumesOnceItHasANewKey() {
-    Page page = browser.page();
-    page.navigate(console.launchLink());
+    Page page = streamingPage();
     Browser.awaitText(page.locator("#total"), "\\$4,000");
     List<String> refused = new ArrayList<>();
     page.onResponse(answer -> {
@@ -262,9 +288,7 @@ class LivePageIT {
         refused.add(answer.url());
       }
     });
-    int port = console.port();
-    console.close();
-    console = Consoles.live(port, new AccessKeys(), NAMES);
+    restart(page, new AccessKeys());
     Browser.awaitText(page.locator(".mode"), "OFFLINE");
     page.waitForCondition(
         () -> refused.size() > 1, new Page.WaitForConditionOptions().setTimeout(120_000));
@@ -278,17 +302,14 @@ class LivePageIT {
 
   @Test
   void noEventIsLostOrAppliedTwiceWhenTheServerRestarts() {
-    Page page = browser.page();
-    page.navigate(console.launchLink());
+    Page page = streamingPage();
     try (Trade _ = new Trade(console.log(), 1_000, 200, DELAY)) {
       Browser.awaitText(page.locator("#in-flight"), "\\$[1-9].*");
     }
-    int port = console.port();
     console.close();
     Browser.awaitText(page.locator(".mode"), "OFFLINE");
     Browser.awaitText(page.locator("#offline"), ".* no longer answers\\..*\\./cutline demo .*");
-    console = Consoles.live(port, keys, NAMES);
-    assertThat(console.port()).isEqualTo(port);
+    restart(page, keys);
     try (Trade _ = new Trade(console.log(), 1_000, 200, DELAY)) {
       Browser.awaitText(page.locator(".mode"), "LIVE");
       Browser.awaitText(page.locator("#in-flight"), "\\$[1-9].*");
